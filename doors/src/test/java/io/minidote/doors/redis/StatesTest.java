@@ -13,6 +13,8 @@ import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Any command may come in any state: in a transaction, behind a subscription, while nothing is
 /// answered, with any words.
@@ -100,6 +102,39 @@ class StatesTest {
                 assertThat(heard)
                         .as(() -> String.join("\n", said.stream().map(Object::toString).toList()))
                         .endsWith("+RESET", "\"here\"");
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "MONITOR, RESET",
+        "SUBSCRIBE news, RESET",
+        "SUBSCRIBE news, UNSUBSCRIBE",
+        "PSUBSCRIBE n*, PUNSUBSCRIBE",
+        "MINIDOTE.WATCH BUCKET 0, RESET",
+        "MINIDOTE.WATCH BUCKET 0, MINIDOTE.UNWATCH"
+    })
+    void noMessageFollowsTheEndOfItsSubscription(String begin, String end) throws IOException {
+        var replicas = Replicas.running("a");
+        try (var door =
+                        RedisDoor.open(
+                                RedisDoorOptions.at(0),
+                                replicas.node("a"),
+                                Admin.none(),
+                                NodeInfo.none());
+                var client = new RespClient(door.address());
+                var other = new RespClient(door.address())) {
+            for (var round = 0; round < 200; round++) {
+                assertThat(client.ask(begin.split(" "))).doesNotStartWith("-");
+                other.say(List.of(List.of("PUBLISH", "news", "text"), List.of("INCR", "n")));
+                client.say(List.of(List.of("PING"), List.of(end), List.of("ECHO", "here")));
+                for (var answer = ""; !answer.equals("\"here\""); answer = client.answer()) {
+                    assertThat(answer).isNotEqualTo("closed");
+                }
+                assertThat(List.of(other.answer(), other.answer()))
+                        .allMatch(each -> each.startsWith(":"));
+                assertThat(client.ask("PING")).isEqualTo("+PONG");
             }
         }
     }

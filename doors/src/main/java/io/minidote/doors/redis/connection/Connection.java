@@ -362,7 +362,7 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Co
         if (user.isEmpty() || user.get().denies(message.access()).isPresent()) {
             close();
         } else if (message.key().isEmpty() || user.get().mayRead(message.key().get())) {
-            outgoing.hear(message.answer(), message.bytes());
+            outgoing.hear(message.answer(), message.bytes(), () -> subscriptions.covers(message));
         }
     }
 
@@ -512,8 +512,17 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Co
         close();
     }
 
+    /// MONITOR: receives the commands of all clients, until RESET.
+    public void monitor() {
+        var monitors = door.monitors();
+        monitors.enter(
+                clientInfo,
+                (line, bytes) -> outgoing.hear(line, bytes, () -> monitors.has(clientInfo)));
+    }
+
     /// RESET: the state of a new connection.
     public void reset() {
+        outgoing.writeMessages();
         transaction.reset();
         subscriptions.end();
         objectWatch.end();

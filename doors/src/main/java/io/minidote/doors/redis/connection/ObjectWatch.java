@@ -107,7 +107,7 @@ public final class ObjectWatch {
     }
 
     private void hear(Answer answer) {
-        connection.outgoing().hear(answer, weight(answer));
+        connection.outgoing().hear(answer, weight(answer), () -> told.isPresent());
     }
 
     private static long weight(Answer answer) {

@@ -16,6 +16,7 @@ import io.netty.util.ReferenceCountUtil;
 import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,7 +43,8 @@ public final class Outgoing {
     /// A message of a subscription.
     ///
     /// @param inTurn whether it follows the replies to all requests that have begun
-    private record Message(Answer answer, long bytes, boolean inTurn) {}
+    /// @param isWanted see [#hear]
+    private record Message(Answer answer, long bytes, boolean inTurn, BooleanSupplier isWanted) {}
 
     private final Connection connection;
     private final DoorContext door;
@@ -158,13 +160,16 @@ public final class Outgoing {
     }
 
     /// Takes a message for the client. From any thread.
-    public void hear(Answer answer, long bytes) {
-        hear(new Message(answer, bytes, false));
+    ///
+    /// @param isWanted asked on the event loop before the message is written. A client that has
+    ///   ended its subscription by then would take the message for a reply.
+    public void hear(Answer answer, long bytes, BooleanSupplier isWanted) {
+        hear(new Message(answer, bytes, false, isWanted));
     }
 
     /// The same for a message that must not overtake replies.
-    void hearInTurn(Answer answer, long bytes) {
-        hear(new Message(answer, bytes, true));
+    void hearInTurn(Answer answer, long bytes, BooleanSupplier isWanted) {
+        hear(new Message(answer, bytes, true, isWanted));
     }
 
     private void hear(Message message) {
@@ -181,9 +186,12 @@ public final class Outgoing {
     public void writeMessages() {
         for (var next = messages.poll(); next != null; next = messages.poll()) {
             untaken.taken(next.bytes());
-            if (channel.isActive() && next.inTurn()) {
+            if (!channel.isActive() || !next.isWanted().getAsBoolean()) {
+                continue;
+            }
+            if (next.inTurn()) {
                 connection.replyQueue().addMessage(next.answer());
-            } else if (channel.isActive()) {
+            } else {
                 write(next.answer(), connection.clientInfo().protocol);
             }
         }

@@ -103,13 +103,18 @@ public final class Tracking implements Invalidations.Cache {
         var bytes = weight(keys);
         if (to.hasLeft()) {
             broken = true;
-            if (to != connection && connection.clientInfo().protocol == RespWriter.RESP3) {
+            if (to != connection && takesPushes(connection)) {
                 var said = List.of(Answer.bulk("tracking-redir-broken"), Answer.number(target()));
-                connection.outgoing().hear(new Answer.Push(said), bytes);
+                connection
+                        .outgoing()
+                        .hear(new Answer.Push(said), bytes, () -> takesPushes(connection));
             }
-        } else if (to.clientInfo().protocol == RespWriter.RESP3) {
+        } else if (takesPushes(to)) {
             to.outgoing()
-                    .hearInTurn(new Answer.Push(List.of(Answer.bulk("invalidate"), keys)), bytes);
+                    .hearInTurn(
+                            new Answer.Push(List.of(Answer.bulk("invalidate"), keys)),
+                            bytes,
+                            () -> takesPushes(to));
         } else if (to != connection && to.clientInfo().hears()) {
             to.outgoing()
                     .hear(
@@ -118,8 +123,13 @@ public final class Tracking implements Invalidations.Cache {
                                             Answer.bulk("message"),
                                             new Answer.Bulk(CHANNEL),
                                             keys)),
-                            bytes);
+                            bytes,
+                            to.clientInfo()::hears);
         }
+    }
+
+    private static boolean takesPushes(Connection connection) {
+        return connection.clientInfo().protocol == RespWriter.RESP3;
     }
 
     private static long weight(Answer keys) {

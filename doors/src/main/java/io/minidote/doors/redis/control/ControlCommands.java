@@ -179,6 +179,7 @@ public final class ControlCommands {
                             Manner.SUBSCRIBES,
                             "Ends the events.",
                             ConnectionStep.alone((connection, _) -> {
+                                connection.outgoing().writeMessages();
                                 connection.objectWatch().end();
                                 return Answer.OK;
                             })),

@@ -132,10 +132,9 @@ public final class PubSubCommands {
     private static ConnectionStep hearing(BiFunction<ClientSubscriptions, Request, Answer> change) {
         return ConnectionStep.alone(
                         (connection, request) -> {
-                            var answer = change.apply(connection.subscriptions(), request);
-                            // What came before is told before, and nothing behind the end of it.
+                            // Earlier messages precede the reply.
                             connection.outgoing().writeMessages();
-                            return answer;
+                            return change.apply(connection.subscriptions(), request);
                         })
                 .queued((connection, request) -> change.apply(connection.subscriptions(), request));
     }

@@ -116,12 +116,7 @@ public final class ServerCommands {
                             "Sends all commands of this replica's clients to this connection, until "
                                     + "RESET.",
                             (connection, _) -> {
-                                connection
-                                        .door()
-                                        .monitors()
-                                        .enter(
-                                                connection.clientInfo(),
-                                                connection.outgoing()::hear);
+                                connection.monitor();
                                 return Answer.OK;
                             }),
                     SERVER.talk(

@@ -44,6 +44,13 @@ public final class ClientSubscriptions {
         return bytes + (long) EACH * size();
     }
 
+    /// Whether the client still has a subscription for a message.
+    public boolean covers(Subscriptions.Message message) {
+        return message.pattern().isPresent()
+                ? patterns.contains(message.pattern().get())
+                : channels.contains(message.channel()) || shards.contains(message.channel());
+    }
+
     public int size() {
         return channels.size() + patterns.size() + shards.size();
     }
