@@ -78,8 +78,14 @@ public record Command(
 
         private final List<String> flags;
 
+        // Every request asks for these, and a search of the flags takes as long as decoding a word.
+        private final boolean blocks;
+        private final boolean adds;
+
         Manner(String... flags) {
             this.flags = List.of(flags);
+            blocks = this.flags.contains(BLOCKING);
+            adds = this.flags.contains("denyoom");
         }
 
         public List<String> flags() {
@@ -258,7 +264,12 @@ public record Command(
 
     /// Whether it may block its client until an element arrives.
     public boolean waits() {
-        return manner.flags().contains(BLOCKING);
+        return manner.blocks;
+    }
+
+    /// Whether it may need more memory.
+    public boolean adds() {
+        return manner.adds || runsScripts();
     }
 
     /// Whether the writer usually runs it in microseconds. A thread that has read such requests may
@@ -272,10 +283,10 @@ public record Command(
     /// Whether a replica that is still loading refuses it, because it needs the data or because
     /// Redis does so.
     public boolean waitsForData() {
-        var refusedByRedis = !manner.flags().contains("loading");
+
         return switch (action) {
             case Action.Contain _, Action.Refuse _ -> false;
-            case Action.Talk _ -> refusedByRedis;
+            case Action.Talk _ -> !manner.flags().contains("loading");
             case Action.Read _, Action.ReadAll _, Action.Write _ -> true;
             case Action.Flow(var step) -> step.needsData();
         };

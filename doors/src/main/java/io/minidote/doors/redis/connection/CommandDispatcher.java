@@ -136,9 +136,8 @@ public final class CommandDispatcher {
                 && !command.manner().flags().contains("allow_busy")) {
             return Optional.of(Scripts.BUSY);
         }
-        return command.waitsForData()
-                        && door.replica().serving()
-                                instanceof ReplicaAccess.Serving.NotYet(var progress)
+        return door.replica().serving() instanceof ReplicaAccess.Serving.NotYet(var progress)
+                        && command.waitsForData()
                 ? Optional.of(Errors.loading(progress))
                 : Optional.empty();
     }
@@ -149,7 +148,7 @@ public final class CommandDispatcher {
         if (!login.hasEntered() && !command.manner().flags().contains("no_auth")) {
             return Optional.of(Errors.NO_AUTH);
         }
-        if (FOR_KNOWN_USERS.contains(command.name()) && !login.isCertain()) {
+        if (!login.isCertain() && FOR_KNOWN_USERS.contains(command.name())) {
             return Optional.of(Errors.loading("the users are not loaded yet"));
         }
         var data = UserData.of(door.replica().view());
@@ -282,14 +281,14 @@ public final class CommandDispatcher {
             Request request,
             Command.Changing changing,
             Optional<StoredReply> kept) {
-        var adds = command.manner().flags().contains("denyoom") || command.runsScripts();
+
         // Here, because the writer's thread has more to do than those of connections.
         door.commandStats().noteUse(command, request, clientInfo, System.nanoTime());
         var doing = new CommandIntent(connection, command, request, changing);
         var intent =
                 door.eviction()
                         .makingRoom(
-                                adds,
+                                command.adds(),
                                 request,
                                 door.keyEvents().attributed(command, request, doing));
         if (command.waits()) {

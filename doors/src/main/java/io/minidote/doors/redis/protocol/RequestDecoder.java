@@ -43,6 +43,7 @@ public final class RequestDecoder {
     private static final int STRANGERS_BULK = 16 << 10;
 
     private final Limits limits;
+    private final WholeRequests whole = new WholeRequests();
     private boolean trusted = true;
 
     /// How many bytes one word may have; it may change.
@@ -119,6 +120,18 @@ public final class RequestDecoder {
         if (!error.isEmpty()) {
             return Found.MALFORMED;
         }
+        if (expected == 0 && trusted && in.isReadable()) {
+            words =
+                    whole.take(
+                            in, limits.arguments(), Math.min(largest.getAsInt(), limits.query()));
+            if (words.length > 0) {
+                return Found.REQUEST;
+            }
+        }
+        return nextInPieces(in);
+    }
+
+    private Found nextInPieces(ByteBuf in) {
         while (true) {
             if (expected == 0) {
                 if (!in.isReadable()) {

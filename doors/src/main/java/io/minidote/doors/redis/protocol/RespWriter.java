@@ -302,6 +302,10 @@ public final class RespWriter {
 
     private static void writeHeader(char kind, long number, ByteBuf out) {
         out.ensureWritable(24);
+        if (number >= 0 && number < 100_000) {
+            writeShortHeader(kind, (int) number, out);
+            return;
+        }
         out.writeByte(kind);
         if (number == Long.MIN_VALUE) {
             out.writeCharSequence(Long.toString(number), StandardCharsets.US_ASCII);
@@ -309,6 +313,21 @@ public final class RespWriter {
             writeDigits(number, out);
         }
         end(out);
+    }
+
+    /// Writes a line of up to eight bytes with one call: the buffer checks its bounds and its life
+    /// in each.
+    private static void writeShortHeader(char kind, int number, ByteBuf out) {
+        long line = '\n' << 8 | '\r';
+        var length = 3;
+        var rest = number;
+        do {
+            line = line << 8 | '0' + rest % 10;
+            rest /= 10;
+            length++;
+        } while (rest > 0);
+        var at = out.writerIndex();
+        out.setLongLE(at, line << 8 | kind).writerIndex(at + length);
     }
 
     private static void writeDigits(long number, ByteBuf out) {

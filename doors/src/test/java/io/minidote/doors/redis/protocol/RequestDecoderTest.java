@@ -182,4 +182,31 @@ class RequestDecoderTest {
     private static ByteBuf buffer(String text) {
         return Unpooled.buffer().writeBytes(text.getBytes(StandardCharsets.UTF_8));
     }
+
+    /// Whole requests take a short path.
+    @Test
+    void aDamagedStreamHasTheSameResultAsAWholeAndByteByByte() {
+        var random = new Random(1);
+        var letters = "*$\r\n0129-x";
+        for (var i = 0; i < 5_000; i++) {
+            var bytes = (STREAM + STREAM).getBytes(StandardCharsets.UTF_8);
+            bytes[random.nextInt(bytes.length)] =
+                    (byte) letters.charAt(random.nextInt(letters.length()));
+            assertThat(results(bytes, bytes.length)).isEqualTo(results(bytes, 1));
+        }
+    }
+
+    private static List<Object> results(byte[] bytes, int piece) {
+        var decoder = new RequestDecoder(SMALL);
+        var in = Unpooled.buffer();
+        var results = new ArrayList<Object>();
+        for (var at = 0; at < bytes.length; at += piece) {
+            in.writeBytes(bytes, at, piece);
+            while (decoder.next(in) == Found.REQUEST) {
+                results.add(List.of(decoder.words()));
+            }
+        }
+        results.add(decoder.error());
+        return results;
+    }
 }

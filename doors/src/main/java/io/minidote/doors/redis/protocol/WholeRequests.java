@@ -1,0 +1,92 @@
+package io.minidote.doors.redis.protocol;
+
+import io.minidote.base.Bytes;
+import io.netty.buffer.ByteBuf;
+import java.nio.ByteBuffer;
+
+/// The short path of [RequestDecoder], for a small request that has arrived as a whole.
+///
+/// It reads from the memory behind Netty's buffer, which checks its bounds and its life for each
+/// byte. It reports no errors: the decoder reads every other request from its beginning.
+final class WholeRequests {
+
+    /// Maximum length of a request. So an attempt that fails costs little.
+    private static final int LONGEST = 4 << 10;
+
+    private static final int MOST_WORDS = 64;
+    private static final int MOST_DIGITS = 4;
+    private static final Bytes[] NONE = {};
+
+    /// The position of the next byte.
+    private int at;
+
+    /// The name of the latest command. The next one usually has the same.
+    private Bytes name = Bytes.EMPTY;
+
+    /// Takes the first request of `in`.
+    ///
+    /// @param mostBytes maximum length of the request
+    /// @return its words; none if it was not taken
+    Bytes[] take(ByteBuf in, int mostWords, long mostBytes) {
+        var length = (int) Math.min(Math.min(in.readableBytes(), LONGEST), mostBytes);
+        var bytes = in.internalNioBuffer(in.readerIndex(), length);
+        var start = bytes.position();
+        at = start;
+        var count = header(bytes, '*');
+        if (count <= 0 || count > Math.min(mostWords, MOST_WORDS)) {
+            return NONE;
+        }
+        var words = new Bytes[count];
+        for (var i = 0; i < count; i++) {
+            var size = header(bytes, '$');
+            if (size < 0 || !endsLine(bytes, at + size)) {
+                return NONE;
+            }
+            words[i] = i == 0 && isName(bytes, size) ? name : word(bytes, size);
+            at += size + 2;
+        }
+        if (name != words[0]) { // a store into an old object is work for the garbage collector
+            name = words[0];
+        }
+        in.skipBytes(at - start);
+        return words;
+    }
+
+    /// Reads a line with a letter and a number; -1 if there is none.
+    private int header(ByteBuffer bytes, char kind) {
+        var first = at + 1;
+        var end = Math.min(bytes.limit(), first + MOST_DIGITS);
+        if (first >= end || bytes.get(at) != kind) {
+            return -1;
+        }
+        var value = 0;
+        var next = first;
+        for (; next < end; next++) {
+            var digit = bytes.get(next) - '0';
+            if (digit < 0 || digit > 9) {
+                break;
+            }
+            value = value * 10 + digit;
+        }
+        at = next + 2;
+        return next > first && endsLine(bytes, next) ? value : -1;
+    }
+
+    private static boolean endsLine(ByteBuffer bytes, int at) {
+        return at + 2 <= bytes.limit() && bytes.getShort(at) == ('\r' << 8 | '\n');
+    }
+
+    private boolean isName(ByteBuffer bytes, int size) {
+        var isSame = size == name.length();
+        for (var i = 0; isSame && i < size; i++) {
+            isSame = bytes.get(at + i) == name.at(i);
+        }
+        return isSame;
+    }
+
+    private Bytes word(ByteBuffer bytes, int size) {
+        var word = new byte[size];
+        bytes.get(at, word);
+        return Bytes.owning(word);
+    }
+}
