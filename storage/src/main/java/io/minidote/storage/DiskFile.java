@@ -16,6 +16,11 @@ public interface DiskFile extends Closeable {
     /// Writes all of `from`, and makes the file longer if necessary.
     void write(long at, ByteBuffer from) throws IOException;
 
+    /// The same for the last bytes in use. Some bytes behind them may become zeros.
+    default void writeLast(long at, ByteBuffer from) throws IOException {
+        write(at, from);
+    }
+
     /// Makes everything written before survive a crash. After a failure the content on disk is
     /// unknown.
     void sync() throws IOException;

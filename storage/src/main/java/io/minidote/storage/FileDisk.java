@@ -32,10 +32,15 @@ public final class FileDisk implements Disk {
             PosixFilePermissions.asFileAttribute(
                     EnumSet.of(PosixFilePermission.OWNER_READ, PosixFilePermission.OWNER_WRITE));
 
-    private static final int ZEROS = 1 << 20;
+    /// Bytes of zeros that one call writes into a new file. Linux caches a file in pieces as large
+    /// as the writes that made them, and each sync looks through all of a changed piece.
+    private static final int ZEROS = 64 << 10;
 
     /// Maximum bytes that are read or written by one call.
     private static final int PIECE = 1 << 20;
+
+    /// The usual size of a block of a file system.
+    private static final int BLOCK = 4 << 10;
 
     private final Path folder;
     private final boolean readOnly;
@@ -93,6 +98,7 @@ public final class FileDisk implements Disk {
             if (size > 0) {
                 file.sync(); // some file systems look for the room only now
             }
+
             return file;
         } catch (IOException failed) {
             file.close();
@@ -220,6 +226,10 @@ public final class FileDisk implements Disk {
         /// Whether the file is longer than when it was last synced.
         private volatile boolean grown;
 
+        /// A lower bound of its size. After each question for the size, Linux gives the next write
+        /// an exact time, and the next sync may have to write the inode.
+        private volatile long knownSize;
+
         OpenFile(Path path, FileChannel writing, boolean inPlace, FileStore store)
                 throws IOException {
             this.path = path;
@@ -285,11 +295,15 @@ public final class FileDisk implements Disk {
 
         @Override
         public void write(long at, ByteBuffer from) throws IOException {
-            var start = from.position();
-            var grows = at + from.remaining() > writing.size();
+            var end = at + from.remaining();
+            if (end > knownSize) {
+                knownSize = writing.size();
+            }
+            var grows = end > knownSize;
             if (grows) {
                 grown = true;
             }
+            var start = from.position();
             try {
                 while (from.hasRemaining()) {
                     var written = writing.write(piece(from), at + from.position() - start);
@@ -304,6 +318,15 @@ public final class FileDisk implements Disk {
                 Withheld.note(store); // a failed sync may have other reasons
                 throw new DiskFull(path.toString(), from.remaining(), failed);
             }
+        }
+
+        /// Fills a block that the write begins. Otherwise the system would first read that block
+        /// from the disk, if it has dropped it from its cache.
+        @Override
+        public void writeLast(long at, ByteBuffer from) throws IOException {
+            var blockEnd = Math.ceilDiv(at + from.remaining(), BLOCK) * BLOCK;
+            var fills = blockEnd - BLOCK >= at && blockEnd <= knownSize;
+            write(at, fills ? ByteBuffer.allocate((int) (blockEnd - at)).put(from).clear() : from);
         }
 
         @Override

@@ -117,7 +117,11 @@ final class GroupWriter {
     private void write(Segment segment, int at, ByteBuffer bytes) throws IOException {
         for (var failures = 1; ; failures++) {
             try {
-                segment.file.write(segment.end + at, bytes.duplicate());
+                if (at == 0) {
+                    segment.file.writeLast(segment.end, bytes.duplicate());
+                } else { // the rest of a large group is not copied
+                    segment.file.write(segment.end + at, bytes.duplicate());
+                }
                 return;
             } catch (DiskFull full) {
                 if (!makeRoom.after(failures)) {

@@ -39,7 +39,7 @@ final class SnapshotFormat {
     }
 
     /// The checksum of a chunk. It includes its number, so that exchanged chunks are detected.
-    private static int checksum(long number, byte[] chunk) {
+    private static int checksum(long number, ByteBuffer chunk) {
         var crc = new CRC32C();
         for (var shift = 56; shift >= 0; shift -= 8) {
             crc.update((int) (number >>> shift));
@@ -71,16 +71,17 @@ final class SnapshotFormat {
         }
 
         void write(Bytes chunk) throws IOException {
-            var bytes = chunk.toArray();
-            var out = new ByteWriter(CHUNK_HEADER + bytes.length);
-            out.writeInt(CHUNK);
-            out.writeInt(bytes.length);
-            out.writeInt(checksum(chunks, bytes));
-            out.writeInt(checksum(out));
-            out.writeRaw(chunk);
-            put(out);
+            var header = new ByteWriter(CHUNK_HEADER);
+            header.writeInt(CHUNK);
+            header.writeInt(chunk.length());
+            header.writeInt(checksum(chunks, chunk.asBuffer()));
+            header.writeInt(checksum(header));
+            var whole = ByteBuffer.allocate(CHUNK_HEADER + chunk.length()).put(header.toArray());
+            chunk.copyTo(whole);
+            file.write(position, whole.flip());
+            position += whole.capacity();
             chunks++;
-            payload += bytes.length;
+            payload += chunk.length();
         }
 
         void finish() throws IOException {
@@ -165,7 +166,7 @@ final class SnapshotFormat {
                         "a chunk of %d bytes where %d are left".formatted(length, size - position));
             }
             var chunk = take(length, "a chunk");
-            verify("chunk " + chunks, stored, checksum(chunks, chunk), start);
+            verify("chunk " + chunks, stored, checksum(chunks, ByteBuffer.wrap(chunk)), start);
             chunks++;
             payload += length;
             return Optional.of(Bytes.owning(chunk));

@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.minidote.storage.contract.DiskContract;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.NonWritableChannelException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -64,6 +66,22 @@ class FileDiskTest extends DiskContract {
             assertThat(read(file, 0, 4)).isEqualTo("text");
             assertThatThrownBy(() -> write(file, 0, "x"))
                     .isInstanceOf(NonWritableChannelException.class);
+        }
+    }
+
+    @Test
+    void lastBytesChangeNeitherEarlierOnesNorTheSize() throws IOException {
+        var expected = new StringBuilder();
+        try (var file = newDisk().create("f", 30_000)) {
+            for (var i = 0; expected.length() < 29_000; i++) {
+                var text = (i + ",").repeat(i % 7 * 40);
+                file.writeLast(
+                        expected.length(),
+                        ByteBuffer.wrap(text.getBytes(StandardCharsets.US_ASCII)));
+                expected.append(text);
+                assertThat(read(file, 0, expected.length())).isEqualTo(expected.toString());
+                assertThat(file.size()).isEqualTo(30_000);
+            }
         }
     }
 }
