@@ -11,10 +11,12 @@ import java.nio.charset.StandardCharsets;
 public class ByteReader {
 
     private final Bytes bytes;
+    private final byte[] array;
     private int position;
 
     public ByteReader(Bytes bytes) {
         this.bytes = bytes;
+        array = bytes.array();
     }
 
     /// The bytes that it reads from.
@@ -27,7 +29,7 @@ public class ByteReader {
     }
 
     public int remaining() {
-        return bytes.length() - position;
+        return array.length - position;
     }
 
     /// Returns to an earlier position.
@@ -37,14 +39,14 @@ public class ByteReader {
 
     public int readByte() {
         need(1, "a byte");
-        return bytes.at(position++) & 0xFF;
+        return array[position++] & 0xFF;
     }
 
     /// Skips the next byte if it has this value.
     ///
     /// @return whether it had
     public boolean skip(int value) {
-        if (remaining() == 0 || (bytes.at(position) & 0xFF) != value) {
+        if (remaining() == 0 || (array[position] & 0xFF) != value) {
             return false;
         }
         position++;
@@ -60,19 +62,43 @@ public class ByteReader {
     }
 
     public long readVarint() {
-        var start = position;
+        var at = position;
+        if (at < array.length && array[at] >= 0) { // most numbers are counts and lengths
+            position = at + 1;
+            return array[at];
+        }
+        return readLongVarint();
+    }
+
+    private long readLongVarint() {
+        var at = position;
         var value = 0L;
         for (var shift = 0; shift < 64; shift += 7) {
-            var next = readByte();
+            if (at >= array.length) {
+                throw malformed(at, "a byte", "0 bytes left");
+            }
+            var next = array[at++];
             value |= (long) (next & 0x7F) << shift;
-            if ((next & 0x80) == 0) {
-                if (next == 0 && shift > 0 || shift == 63 && next > 1) {
-                    throw malformed(start, "the shortest form of a number", "a longer one");
+            if (next >= 0) {
+                if (next == 0 || shift == 63 && next > 1) {
+                    throw malformed(position, "the shortest form of a number", "a longer one");
                 }
+                position = at;
                 return value;
             }
         }
-        throw malformed(start, "a number of at most 64 bits", "more");
+        throw malformed(position, "a number of at most 64 bits", "more");
+    }
+
+    /// Skips numbers in bytes that are known to be well-formed.
+    public void skipVarints(int count) {
+        var at = position;
+        for (var left = count; left > 0; at++) {
+            if (array[at] >= 0) {
+                left--;
+            }
+        }
+        position = at;
     }
 
     /// Reads a number from 0 to `limit`.
@@ -112,7 +138,7 @@ public class ByteReader {
         need(8, "eight bytes");
         var value = 0L;
         for (var i = 0; i < 8; i++) {
-            value = value << 8 | bytes.at(position++) & 0xFF;
+            value = value << 8 | array[position++] & 0xFF;
         }
         return value;
     }
@@ -121,13 +147,23 @@ public class ByteReader {
         need(4, "four bytes");
         var value = 0;
         for (var i = 0; i < 4; i++) {
-            value = value << 8 | bytes.at(position++) & 0xFF;
+            value = value << 8 | array[position++] & 0xFF;
         }
         return value;
     }
 
     public Bytes readBytes() {
         return readRaw((int) readVarint(remaining(), "a length"));
+    }
+
+    /// The same, but returns `usual` itself if the bytes are equal to it.
+    public Bytes readBytes(Bytes usual) {
+        var length = (int) readVarint(remaining(), "a length");
+        if (length <= remaining() && bytes.compare(position, position + length, usual) == 0) {
+            position += length;
+            return usual;
+        }
+        return readRaw(length);
     }
 
     /// Skips what [#readBytes] would read.
@@ -142,7 +178,7 @@ public class ByteReader {
     public int skipCharacters(int length) {
         var count = 0;
         for (var end = position + length; position < end; position++) {
-            count += (bytes.at(position) & 0xC0) == 0x80 ? 0 : 1;
+            count += (array[position] & 0xC0) == 0x80 ? 0 : 1;
         }
         return count;
     }

@@ -1,7 +1,6 @@
 package io.minidote.base;
 
-import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -64,9 +63,9 @@ public class ByteWriter {
         return last.at() + largeBytes - last.value().length();
     }
 
-    public void copyTo(MemorySegment target, long offset) {
+    public void copyTo(ByteBuffer target, int offset) {
         var whole = large.isEmpty() ? buffer : toArray();
-        MemorySegment.copy(whole, 0, target, ValueLayout.JAVA_BYTE, offset, length());
+        target.put(offset, whole, 0, length());
     }
 
     public Bytes toBytes() {
@@ -130,13 +129,24 @@ public class ByteWriter {
 
     /// An unsigned number; small ones take one byte.
     public void writeVarint(long value) {
+        if (value >>> 7 == 0 && length < buffer.length) { // most numbers are counts and lengths
+            buffer[length++] = (byte) value;
+        } else {
+            writeLongVarint(value);
+        }
+    }
+
+    private void writeLongVarint(long value) {
         room(10);
+        var to = buffer;
+        var at = length;
         var rest = value;
-        while ((rest & ~0x7FL) != 0) {
-            buffer[length++] = (byte) (rest & 0x7F | 0x80);
+        while (rest >>> 7 != 0) {
+            to[at++] = (byte) (rest | 0x80);
             rest >>>= 7;
         }
-        buffer[length++] = (byte) rest;
+        to[at] = (byte) rest;
+        length = at + 1;
     }
 
     /// A signed number; those near zero take one byte.

@@ -1,7 +1,5 @@
 package io.minidote.base;
 
-import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
@@ -73,6 +71,11 @@ public final class Bytes implements Comparable<Bytes>, Weighed {
         return owning(Arrays.copyOfRange(bytes, from, to));
     }
 
+    /// The array itself, which must not be changed.
+    byte[] array() {
+        return bytes;
+    }
+
     public byte[] toArray() {
         return bytes.clone();
     }
@@ -104,28 +107,27 @@ public final class Bytes implements Comparable<Bytes>, Weighed {
         target.put(bytes);
     }
 
-    /// A copy of bytes in a segment of memory.
-    public static Bytes from(MemorySegment segment, long offset, int length) {
+    public void copyTo(ByteBuffer target, int offset) {
+        target.put(offset, bytes);
+    }
+
+    /// A copy of bytes in a buffer.
+    public static Bytes from(ByteBuffer buffer, int offset, int length) {
         var bytes = new byte[length];
-        MemorySegment.copy(segment, ValueLayout.JAVA_BYTE, offset, bytes, 0, length);
+        buffer.get(offset, bytes);
         return owning(bytes);
     }
 
-    public void copyTo(MemorySegment target, long offset) {
-        MemorySegment.copy(bytes, 0, target, ValueLayout.JAVA_BYTE, offset, bytes.length);
-    }
-
-    /// Whether a segment of memory has the same bytes from `offset` on.
-    public boolean standsIn(MemorySegment segment, long offset) {
+    /// Whether a buffer in the native byte order has the same bytes from `offset` on.
+    public boolean standsIn(ByteBuffer buffer, int offset) {
         var i = 0;
         for (; i + Long.BYTES <= bytes.length; i += Long.BYTES) {
-            if (segment.get(ValueLayout.JAVA_LONG_UNALIGNED, offset + i)
-                    != (long) LONGS.get(bytes, i)) {
+            if (buffer.getLong(offset + i) != (long) LONGS.get(bytes, i)) {
                 return false;
             }
         }
         for (; i < bytes.length; i++) {
-            if (segment.get(ValueLayout.JAVA_BYTE, offset + i) != bytes[i]) {
+            if (buffer.get(offset + i) != bytes[i]) {
                 return false;
             }
         }

@@ -15,7 +15,7 @@ public final class ReplicaNumbers {
 
     private static final ReplicaId[] NONE = {};
 
-    private ReplicaId[] replicas = NONE;
+    private volatile ReplicaId[] replicas = NONE;
     private int size;
     private Map<ReplicaId, Integer> index = Collections.emptyMap(); // never iterated
 
@@ -46,6 +46,25 @@ public final class ReplicaNumbers {
             }
         }
         return 0;
+    }
+
+    /// Whether bytes with the numbers of `other` mean the same with these. Another thread may be
+    /// adding to `other`.
+    public boolean includes(ReplicaNumbers other) {
+        if (other == this) {
+            return true;
+        }
+        var theirs = other.replicas;
+        var count = other.size;
+        if (count > size || count > theirs.length) {
+            return false;
+        }
+        for (var i = 0; i < count; i++) {
+            if (!replicas[i].equals(theirs[i])) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /// Gives the next number to a replica that has none.

@@ -299,13 +299,16 @@ public final class FrameCodec {
         var count = in.readCount("effects");
         var effects = new ArrayList<Effect<?, ?, ?>>(Math.min(count, 1024));
         var next = 0;
+        var bucket = Bytes.EMPTY;
         for (var i = 0; i < count; i++) {
             var offset = next + (int) in.readVarint(dots, "a place among the dots");
             if (offset >= dots) {
                 throw in.malformed(
                         in.position(), "a place below " + dots, Integer.toString(offset));
             }
-            effects.add(readEffect(in, offset, readType(in)));
+            var type = readType(in);
+            bucket = in.readBytes(bucket);
+            effects.add(readEffect(in, offset, bucket, type));
             next = offset + 1;
         }
         return effects;
@@ -343,8 +346,8 @@ public final class FrameCodec {
     }
 
     private static <S extends Crdt<S, O, E>, O, E> Effect<S, O, E> readEffect(
-            CausalReader in, int offset, DataType<S, O, E> type) {
-        var key = new Key<>(in.readBytes(), in.readBytes(), type);
+            CausalReader in, int offset, Bytes bucket, DataType<S, O, E> type) {
+        var key = new Key<>(bucket, in.readBytes(), type);
         return new Effect<>(offset, key, type.readEffect(in));
     }
 }

@@ -10,15 +10,16 @@ import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Crdt;
-import io.minidote.crdt.DataType;
 import io.minidote.crdt.DataTypes;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.StringValue;
 import io.minidote.membership.Membership;
 import io.minidote.state.Bucket;
+import io.minidote.state.EncodedObject;
 import io.minidote.state.Objects;
 import io.minidote.state.ObjectsBuilder;
 import io.minidote.state.RememberedReplies;
+import io.minidote.state.SavedObject;
 import io.minidote.state.SavedState;
 import io.minidote.state.Scope;
 import io.minidote.state.View;
@@ -221,9 +222,16 @@ public final class SavedCodec {
         }
 
         @Override
-        public <S extends Crdt<S, O, E>, O, E> void accept(Key<S, O, E> key, CausalReader state) {
+        public <S extends Crdt<S, O, E>, O, E> void accept(
+                Key<S, O, E> key, CausalReader state, boolean isAll) {
             writeKey(key);
-            key.type().copyState(state, out);
+            if (isAll && out.numbers().includes(state.numbers())) {
+                var end = state.all().length();
+                out.writeRaw(state.all(), state.position(), end);
+                state.returnTo(end);
+            } else {
+                key.type().copyState(state, out);
+            }
         }
 
         private void writeKey(Key<?, ?, ?> key) {
@@ -371,11 +379,13 @@ public final class SavedCodec {
         }
 
         /// Adds the objects of the next chunk.
-        public Decoded<Integer> accept(List<Objects.Entry<?, ?, ?>> chunk) {
+        public Decoded<Integer> accept(List<SavedObject> chunk) {
             Invariant.check(isAtObjects(), "%s answers come first", answersLeft);
             for (var object : chunk) {
-                if (!put(object)) {
-                    return new Decoded.Malformed<>(0, ONCE, again(object));
+                var isCopied =
+                        whole && object instanceof EncodedObject encoded && objects.add(encoded);
+                if (!isCopied && !put(object.decoded())) {
+                    return new Decoded.Malformed<>(0, ONCE, again(object.decoded()));
                 }
             }
             objects.build(); // so that large buckets are laid out early
@@ -384,7 +394,7 @@ public final class SavedCodec {
 
         private void readObject(CausalReader in) {
             var start = in.position();
-            var object = SavedCodec.readObject(in, FrameCodec.readType(in));
+            var object = Objects.Entry.read(readKey(in, Bytes.EMPTY), in);
             if (!put(object)) {
                 throw in.malformed(start, ONCE, again(object));
             }
@@ -416,28 +426,26 @@ public final class SavedCodec {
         }
     }
 
-    /// Decodes the objects of a chunk with nothing else. This is half of the work of reading a
+    /// Decodes the objects of a chunk with nothing else. This is most of the work of reading a
     /// state. Chunks are independent, so any thread can do it.
-    public static Decoded<List<Objects.Entry<?, ?, ?>>> readObjects(Bytes chunk) {
+    public static Decoded<List<SavedObject>> readObjects(Bytes chunk) {
         return Decoded.of(
                 new CausalReader(chunk),
                 in -> {
-                    var objects = new ArrayList<Objects.Entry<?, ?, ?>>();
+                    var objects = new ArrayList<SavedObject>();
+                    var bucket = Bytes.EMPTY;
                     while (in.remaining() > 0) {
-                        objects.add(readObject(in, FrameCodec.readType(in)));
+                        var key = readKey(in, bucket);
+                        bucket = key.bucket();
+                        objects.add(EncodedObject.read(key, in));
                     }
                     return objects;
                 });
     }
 
-    private static <S extends Crdt<S, O, E>, O, E> Objects.Entry<S, O, E> readObject(
-            CausalReader in, DataType<S, O, E> type) {
-        var start = in.position();
-        var key = new Key<>(in.readBytes(), in.readBytes(), type);
-        var state = type.readState(in);
-        if (state.equals(type.empty())) {
-            throw in.malformed(start, "an object", "nothing at " + key);
-        }
-        return new Objects.Entry<>(key, state);
+    /// @param bucket of the key before it
+    private static Key<?, ?, ?> readKey(CausalReader in, Bytes bucket) {
+        var type = FrameCodec.readType(in);
+        return new Key<>(in.readBytes(bucket), in.readBytes(), type);
     }
 }

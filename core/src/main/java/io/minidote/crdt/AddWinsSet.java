@@ -306,8 +306,7 @@ public final class AddWinsSet
             if (!in.skip(1)) {
                 return false;
             }
-            in.readVarint(); // the number of the replica
-            in.readVarint(); // the counter
+            in.skipVarints(2); // the number of the replica, and the counter
             return true;
         }
 

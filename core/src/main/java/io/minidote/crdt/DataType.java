@@ -93,7 +93,8 @@ public interface DataType<S extends Crdt<S, O, E>, O, E> {
         return readState(in);
     }
 
-    /// Whether the state is kept in memory as [PackedEntries].
+    /// Whether the state is kept in memory as [PackedEntries] or [PackedRuns], and waits for no dot
+    /// to become stable.
     default boolean isPacked(S state) {
         return false;
     }
@@ -104,8 +105,9 @@ public interface DataType<S extends Crdt<S, O, E>, O, E> {
         return readKept(in);
     }
 
-    /// Copies an encoded state. The numbers of replicas may differ between input and output.
+    /// Copies a state that is kept in memory as bytes. The numbers of replicas may differ between
+    /// input and output.
     default void copyState(CausalReader in, CausalWriter out) {
-        writeState(readState(in), out);
+        writeState(readKept(in), out);
     }
 }

@@ -35,6 +35,10 @@ public final class Elements implements Weighed {
         if (elements.isEmpty()) {
             throw new IllegalArgumentException("one or more elements, not none");
         }
+        if (elements.size() == 1) {
+            var only = elements.iterator().next();
+            return of(only, new int[] {only.length()});
+        }
         var ends = new int[elements.size()];
         var end = 0;
         var next = 0;
@@ -197,7 +201,10 @@ public final class Elements implements Weighed {
             out.writeRaw(bytes);
         } else {
             out.writeVarint(2L * size());
-            list().forEach(out::writeBytes);
+            for (var i = 0; i < size(); i++) {
+                out.writeVarint(end(i) - end(i - 1));
+                out.writeRaw(bytes, end(i - 1), end(i));
+            }
         }
     }
 

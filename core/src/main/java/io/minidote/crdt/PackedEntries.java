@@ -188,7 +188,7 @@ final class PackedEntries implements Weighed {
     /// @param copy copies what follows a key for a writer with other numbers for replicas
     void write(CausalWriter out, Copy copy) {
         out.writeVarint(size);
-        if (out.numbers() == numbers) {
+        if (out.numbers().includes(numbers)) {
             out.writeRaw(bytes, start, end);
             return;
         }

@@ -99,7 +99,7 @@ record PackedRuns(
         }
 
         /// Whether the names of another run continue those of this one.
-        private boolean isFollowedBy(boolean isTyped, int replica, long counter, int offset) {
+        boolean isFollowedBy(boolean isTyped, int replica, long counter, int offset) {
             return isTyped() == isTyped
                     && this.replica == replica
                     && (isTyped
@@ -331,7 +331,7 @@ record PackedRuns(
 
     /// @return false if `out` writes other numbers for replicas
     boolean write(CausalWriter out) {
-        if (out.numbers() != numbers) {
+        if (!out.numbers().includes(numbers)) {
             return false;
         }
         out.writeVarint(count);

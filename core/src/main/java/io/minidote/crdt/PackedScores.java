@@ -23,13 +23,11 @@ final class PackedScores {
         return PackedEntries.readRest(in, PackedScores::skip);
     }
 
-    private static boolean skip(CausalReader in) {
+    static boolean skip(CausalReader in) {
         if (!in.skip(1)) {
             return false;
         }
-        for (var i = 0; i < 3; i++) {
-            in.readVarint(); // the number of the replica, the counter and the time
-        }
+        in.skipVarints(3); // the number of the replica, the counter and the time
         return !ScoredSetType.isCondition(in.readLong()) && in.skip(0) && in.skip(0);
     }
 
@@ -68,8 +66,13 @@ final class PackedScores {
     }
 
     private static void write(Adjusted.Assigned<Given> assigned, CausalWriter out) {
-        out.writeVarint(assigned.packed());
-        ScoredSetType.writeGiven(out, assigned.value());
+        write(assigned.packed(), assigned.value(), out);
+    }
+
+    /// Writes the bytes behind the dot of a plain score.
+    static void write(long time, Given score, CausalWriter out) {
+        out.writeVarint(time);
+        ScoredSetType.writeGiven(out, score);
         out.writeVarint(0); // the increases that the assignment has seen
         out.writeVarint(0); // other increases
     }

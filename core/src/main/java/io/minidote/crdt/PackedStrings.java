@@ -10,7 +10,7 @@ import java.util.function.BiConsumer;
 /// The fields of a small map whose objects are all plain strings: see [StringValue#isPlain].
 record PackedStrings(PackedEntries entries) implements FieldObjects {
 
-    private static final int STRING = DataTypes.number(StringValue.TYPE);
+    static final int STRING = DataTypes.number(StringValue.TYPE);
 
     /// Reads what [Fields#write] has written; empty if not all fields are plain strings.
     static Optional<PackedStrings> read(CausalReader in) {
@@ -22,7 +22,7 @@ record PackedStrings(PackedEntries entries) implements FieldObjects {
         return new PackedStrings(PackedEntries.readRest(in, PackedStrings::skip));
     }
 
-    private static boolean skip(CausalReader in) {
+    static boolean skip(CausalReader in) {
         return in.skip(STRING) && StringValueType.skipPlain(in);
     }
 

@@ -1,104 +1,107 @@
 package io.minidote.crdt;
 
+import io.minidote.base.Bytes;
 import io.minidote.base.Weighed;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
 import io.minidote.clock.Dot;
 import io.minidote.clock.ReplicaId;
 import java.util.Optional;
-import java.util.OptionalLong;
 
-/// A [StringValue] that consists of integer increments of a few replicas, none of them undone.
+/// A [StringValue] that consists of integer increments of a few replicas, none of them undone,
+/// after one more increment.
 ///
-/// Nearly all counters are like this. Their increments need no other objects than these: one for
-/// each replica that has incremented, in ascending order.
+/// Nearly all counters are like this. An increment decodes the total of its own replica, and copies
+/// the bytes of the others.
 ///
+/// @param bytes the state before the increment; its totals begin at `start`
+/// @param from the new total replaces the bytes from here up to `to`
+/// @param origins the number of replicas that have incremented it
 /// @param first see [OriginTotals.Entry]
 /// @param last see [OriginTotals.Entry]
 /// @param total the sum of the increments of `origin`
-/// @param more the increments of later replicas
+/// @param sum the value that clients see
 public record PlainCounter(
-        ReplicaId origin, long first, long last, long total, Optional<PlainCounter> more) {
+        Bytes bytes,
+        int start,
+        int from,
+        int to,
+        int origins,
+        ReplicaId origin,
+        long first,
+        long last,
+        long total,
+        long sum) {
 
     private static final int MOST_REPLICAS = 16;
+
+    /// The bytes behind the totals: there are no edits.
+    private static final Bytes END = Bytes.owning(new byte[] {0});
 
     /// Upper bound of the memory that an increment adds to a state.
     public static final long MOST_WEIGHT = Weighed.object(64) + Weighed.object(28) + 64;
 
     /// The counter after its first increment.
     public static PlainCounter begin(long n, Dot dot) {
-        return begin(n, dot, Optional.empty());
+        return new PlainCounter(END, 0, 0, 0, 1, dot.replica(), dot.counter(), dot.counter(), n, n);
     }
 
-    private static PlainCounter begin(long n, Dot dot, Optional<PlainCounter> more) {
-        return new PlainCounter(dot.replica(), dot.counter(), dot.counter(), n, more);
-    }
-
-    /// The counter after another increment; empty if it is not plain any more.
-    public Optional<PlainCounter> plus(long n, Dot dot) {
-        return origin.equals(dot.replica())
-                ? add(n, dot.counter()) // always, while one replica increments
-                : plus(n, dot, MOST_REPLICAS - 1);
-    }
-
-    private Optional<PlainCounter> add(long n, long counter) {
-        return overflows(total, n)
+    /// The counter after another increment; empty if it is not plain any more, or if a sum takes
+    /// more than 64 bits.
+    ///
+    /// @param in the state of a string that is a plain counter, which ends with the input
+    public static Optional<PlainCounter> plus(CausalReader in, long n, Dot dot) {
+        var _ = in.skip(0); // assignments
+        var origins = (int) in.readVarint();
+        var start = in.position();
+        var from = start;
+        var to = start;
+        var first = dot.counter();
+        var last = first;
+        var total = 0L;
+        var sum = 0L;
+        for (var i = 0; i < origins; i++) {
+            var order = in.readReplica().compareTo(dot.replica());
+            if (order == 0) {
+                first = in.readVarint();
+                last = Math.max(last, first + in.readVarint());
+            } else {
+                in.skipVarints(2);
+            }
+            var each = Codes.readSmall(in, (int) in.readVarint());
+            var _ = in.skip(0); // increments that are undone
+            if (overflows(sum, each)) {
+                return Optional.empty();
+            }
+            sum += each;
+            total = order == 0 ? each : total;
+            from = order < 0 ? in.position() : from;
+            to = order <= 0 ? in.position() : to;
+        }
+        origins += from == to ? 1 : 0;
+        return origins > MOST_REPLICAS || overflows(total, n) || overflows(sum, n)
                 ? Optional.empty()
                 : Optional.of(
-                        new PlainCounter(origin, first, Math.max(last, counter), total + n, more));
-    }
-
-    /// @param behind how many replicas may come after this one
-    private Optional<PlainCounter> plus(long n, Dot dot, int behind) {
-        if (behind < 0) {
-            return Optional.empty();
-        }
-        var order = origin.compareTo(dot.replica());
-        if (order > 0) {
-            return hasAtMost(behind)
-                    ? Optional.of(begin(n, dot, Optional.of(this)))
-                    : Optional.empty();
-        }
-        if (order < 0) {
-            var rest =
-                    more.isPresent()
-                            ? more.get().plus(n, dot, behind - 1)
-                            : Optional.of(begin(n, dot)).filter(_ -> behind > 0);
-            return rest.isPresent() ? Optional.of(with(rest)) : rest;
-        }
-        return add(n, dot.counter());
-    }
-
-    private boolean hasAtMost(int replicas) {
-        return replicas > 0 && (more.isEmpty() || more.get().hasAtMost(replicas - 1));
+                        new PlainCounter(
+                                in.all(),
+                                start,
+                                from,
+                                to,
+                                origins,
+                                dot.replica(),
+                                first,
+                                last,
+                                total + n,
+                                sum + n));
     }
 
     private static boolean overflows(long a, long b) {
         return ((a ^ a + b) & (b ^ a + b)) < 0;
     }
 
-    /// The value that clients see; empty if the sum of some increments takes more than 64 bits.
-    public OptionalLong sum() {
-        var sum = total;
-        for (var each = more; each.isPresent(); each = each.get().more) {
-            if (overflows(sum, each.get().total)) {
-                return OptionalLong.empty();
-            }
-            sum += each.get().total;
-        }
-        return OptionalLong.of(sum);
-    }
-
-    /// Whether a replica has incremented it exactly once.
-    public boolean isNewTo(ReplicaId replica) {
-        var each = this;
-        while (!each.origin.equals(replica)) {
-            if (each.more.isEmpty()) {
-                return false;
-            }
-            each = each.more.get();
-        }
-        return each.first == each.last;
+    /// Whether the increment is the first one of its replica.
+    public boolean begins() {
+        return from == to;
     }
 
     static boolean is(StringValue string) {
@@ -117,50 +120,18 @@ public record PlainCounter(
         return true;
     }
 
-    /// Reads the state of a string that is a plain counter, in the format of its type.
-    public static PlainCounter read(CausalReader in) {
-        var _ = in.skip(0); // assignments
-        return in.skip(1) ? readTotal(in) : read(in, (int) in.readVarint());
-    }
-
-    private static PlainCounter read(CausalReader in, int origins) {
-        var first = readTotal(in);
-        return origins == 1 ? first : first.with(Optional.of(read(in, origins - 1)));
-    }
-
-    private PlainCounter with(Optional<PlainCounter> more) {
-        return new PlainCounter(origin, first, last, total, more);
-    }
-
-    private static PlainCounter readTotal(CausalReader in) {
-        var origin = in.readReplica();
-        var first = in.readVarint();
-        var last = first + in.readVarint();
-        var total = Codes.readSmall(in, (int) in.readVarint());
-        var _ = in.skip(0); // increments that are undone
-        return new PlainCounter(origin, first, last, total, Optional.empty());
-    }
-
     /// Writes it in the format of a string.
+    ///
+    /// @param out has the same numbers for replicas as [#bytes]
     public void write(CausalWriter out) {
         out.writeVarint(0); // assignments
-        var origins = 1;
-        for (var each = more; each.isPresent(); each = each.get().more) {
-            origins++;
-        }
         out.writeVarint(origins);
-        writeTotal(out);
-        for (var each = more; each.isPresent(); each = each.get().more) {
-            each.get().writeTotal(out);
-        }
-        out.writeVarint(0); // edits
-    }
-
-    private void writeTotal(CausalWriter out) {
+        out.writeRaw(bytes, start, from);
         out.writeReplica(origin);
         out.writeVarint(first);
         out.writeVarint(last - first);
         Codes.writeSmall(out, total);
         out.writeVarint(0); // increments that are undone
+        out.writeRaw(bytes, to, bytes.length());
     }
 }

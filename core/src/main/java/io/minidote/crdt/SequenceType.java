@@ -3,6 +3,7 @@ package io.minidote.crdt;
 import io.minidote.base.Bytes;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
+import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
 import io.minidote.crdt.Run.Content;
 import io.minidote.crdt.Sequence.Effect;
@@ -298,10 +299,10 @@ final class SequenceType implements DataType<Sequence, Operation, Effect> {
     /// Runs that continue each other are written as one.
     @Override
     public void writeState(Sequence state, CausalWriter out) {
-        var groups = new ArrayList<List<Run>>();
         if (state.packed().isPresent() && state.packed().get().write(out)) {
             return;
         }
+        var groups = new ArrayList<List<Run>>();
         state.runs()
                 .forEach(run -> {
                     if (groups.isEmpty() || !groups.getLast().getLast().followedBy(run)) {
@@ -380,6 +381,12 @@ final class SequenceType implements DataType<Sequence, Operation, Effect> {
         }
     }
 
+    /// The same for a run of one element.
+    static void writeStable(CausalWriter out, Dot dot) {
+        out.writeByte(PLAIN + TYPED);
+        out.writeDot(dot);
+    }
+
     private static void writeValue(CausalWriter out, Run.Value value) {
         out.writeTime(value.time());
         out.writeBytes(value.bytes());
@@ -394,6 +401,11 @@ final class SequenceType implements DataType<Sequence, Operation, Effect> {
     @Override
     public Sequence readKept(CausalReader in) {
         return Sequence.readKept(in);
+    }
+
+    @Override
+    public boolean isPacked(Sequence state) {
+        return state.packed().isPresent() && state.awaitsStability().isEmpty();
     }
 
     @Override

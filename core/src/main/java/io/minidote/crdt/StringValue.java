@@ -478,4 +478,11 @@ public record StringValue(Adjusted<Bytes> adjusted, Edits edits)
         var awaited = adjusted.awaitsStability();
         return edits.isEmpty() ? awaited : awaited.with(edits.awaits(on(adjusted))).firsts();
     }
+
+    /// Skips a plain string of a replica that has a number, in bytes that may be malformed.
+    ///
+    /// @return false if it is another or a longer string; the position is then anywhere in it
+    public static boolean checkPlain(CausalReader in, int longest) {
+        return StringValueType.checkPlain(in, longest);
+    }
 }

@@ -321,9 +321,7 @@ final class StringValueType implements DataType<StringValue, Operation, Effect> 
         if (!in.skip(1) || in.skip(0)) { // a replica without a number is written by its name
             return Optional.empty();
         }
-        for (var i = 0; i < 3; i++) {
-            in.readVarint(); // the replica's number, the counter and the time
-        }
+        in.skipVarints(3); // the replica's number, the counter and the time
         var bytes = in.readBytes();
         return skipsNothings(in) && in.remaining() == 0 ? Optional.of(bytes) : Optional.empty();
     }
@@ -335,10 +333,24 @@ final class StringValueType implements DataType<StringValue, Operation, Effect> 
         if (!in.skip(1)) {
             return false;
         }
-        for (var i = 0; i < 3; i++) {
-            in.readVarint(); // the replica's number, the counter and the time
-        }
+        in.skipVarints(3); // the replica's number, the counter and the time
         in.skipBytes();
+        return skipsNothings(in);
+    }
+
+    /// See [StringValue#checkPlain].
+    static boolean checkPlain(CausalReader in, int longest) {
+        if (!in.skip(1) || in.skip(0)) {
+            return false;
+        }
+        in.readReplica();
+        in.readCounter();
+        in.readTime();
+        var length = in.readVarint();
+        if (length < 0 || length > Math.min(longest, in.remaining())) {
+            return false;
+        }
+        in.returnTo(in.position() + (int) length);
         return skipsNothings(in);
     }
 

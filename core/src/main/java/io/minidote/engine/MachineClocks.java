@@ -98,7 +98,8 @@ final class MachineClocks {
     }
 
     static boolean isFar(Duration difference) {
-        return difference.abs().compareTo(CLOSE) > 0;
+        // Each turn asks this, and Duration.abs computes with BigDecimal.
+        return difference.compareTo(CLOSE) > 0 || difference.plus(CLOSE).isNegative();
     }
 
     private Duration median() {

@@ -204,13 +204,15 @@ final class SharedTransaction {
     /// @return false if a check fails; the update then gets a transaction of its own, which either
     ///   succeeds or is refused with the reason
     private boolean add(OneChange change, Open at) {
-        for (var effect : change.end()) {
+        var effects = change.end();
+        if (!effects.isEmpty()) {
+            var effect = effects.getFirst(); // the only one
             if (!writer.mayWrite(effect)
                     || !writer.hasMemory(change)
                     || !at.frame().add(effect, at.most())) {
                 return false;
             }
-            if (UnchangedObjects.leavesAsItIs(context.state, effect)) {
+            if (!change.addsEntry() && UnchangedObjects.leavesAsItIs(context.state, effect)) {
                 at.alike().add(effect.key());
             }
             at.effects().add(effect);

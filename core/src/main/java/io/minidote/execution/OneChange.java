@@ -10,11 +10,14 @@ import io.minidote.crdt.BoundedCounter;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.Deletions;
+import io.minidote.crdt.EntrySplice;
 import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Key;
-import io.minidote.crdt.PlainCounter;
+import io.minidote.crdt.PlainEntry;
 import io.minidote.crdt.Prepared;
+import io.minidote.crdt.PushSplice;
 import io.minidote.crdt.RecursiveResetMap;
+import io.minidote.crdt.Sequence;
 import io.minidote.crdt.Stamp;
 import io.minidote.crdt.StringValue;
 import io.minidote.membership.Upgrade;
@@ -30,6 +33,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.SortedSet;
 import java.util.function.Supplier;
@@ -69,75 +73,6 @@ public final class OneChange implements Writing, TransactionDraft {
         }
     }
 
-    /// A change of a string or counter that needs no object for the state before it.
-    private sealed interface Brief {
-
-        Key<StringValue, StringValue.Operation, StringValue.Effect> key();
-
-        StringValue.Operation operation();
-
-        StringValue.Effect effect();
-
-        void install(WorkingState state, Stamp stamp);
-
-        /// Upper bound of the growth of memory.
-        long weight();
-
-        default Change<StringValue, StringValue.Operation, StringValue.Effect> whole(
-                WorkingState state, Stamp stamp) {
-            var before = state.get(key());
-            return new Change<>(
-                    key(), operation(), effect(), before, before.apply(effect(), stamp));
-        }
-    }
-
-    /// See [WorkingState#takesPlainString].
-    private record Assignment(
-            Key<StringValue, StringValue.Operation, StringValue.Effect> key,
-            StringValue.Operation.Assign operation,
-            StringValue.Effect.Assign effect)
-            implements Brief {
-
-        @Override
-        public void install(WorkingState state, Stamp stamp) {
-            state.assign(key, operation.bytes(), stamp);
-        }
-
-        @Override
-        public long weight() {
-            return Objects.plainWeight(key, operation.bytes());
-        }
-    }
-
-    /// See [WorkingState#increment].
-    private record Increment(
-            Key<StringValue, StringValue.Operation, StringValue.Effect> key,
-            long n,
-            boolean begins,
-            PlainCounter after)
-            implements Brief {
-
-        @Override
-        public StringValue.Operation operation() {
-            return new StringValue.Operation.Increment(n);
-        }
-
-        @Override
-        public StringValue.Effect effect() {
-            return new StringValue.Effect.Increment(n, begins);
-        }
-
-        @Override
-        public void install(WorkingState state, Stamp stamp) {
-            state.put(key, after);
-        }
-
-        @Override
-        public long weight() {
-            return Objects.plainWeight(key, Bytes.EMPTY) + PlainCounter.MOST_WEIGHT;
-        }
-    }
-
     private final WorkingState state;
     private final Stamp stamp;
     private final HybridTime time;
@@ -146,7 +81,7 @@ public final class OneChange implements Writing, TransactionDraft {
     private Optional<Change<?, ?, ?>> change = Optional.empty();
 
     /// The change if it has a short form; [#change] is made from it only when it is needed.
-    private Optional<Brief> brief = Optional.empty();
+    private Optional<PlainChange<?, ?, ?>> brief = Optional.empty();
 
     /// Present once it has taken over.
     private Optional<TransactionBuilder> builder = Optional.empty();
@@ -177,9 +112,15 @@ public final class OneChange implements Writing, TransactionDraft {
 
     private Optional<Change<?, ?, ?>> change() {
         if (change.isEmpty() && brief.isPresent()) {
-            change = Optional.of(brief.get().whole(state, stamp));
+            change = Optional.of(whole(brief.get()));
         }
         return change;
+    }
+
+    private <S extends Crdt<S, O, E>, O, E> Change<S, O, E> whole(PlainChange<S, O, E> plain) {
+        var before = state.get(plain.key());
+        var after = state.after(before, plain.effect(), stamp);
+        return new Change<>(plain.key(), plain.operation(), plain.effect(), before, after);
     }
 
     private boolean hasChanged() {
@@ -223,7 +164,7 @@ public final class OneChange implements Writing, TransactionDraft {
             return builder().update(key, operation);
         }
         if (operation instanceof StringValue.Operation.Assign assign
-                && state.takesPlainString(key, assign.bytes())) {
+                && state.plain().takesString(key, assign.bytes())) {
             return assign(key, assign);
         }
         return switch (key.type().among(operation, state::remaining)) {
@@ -236,17 +177,48 @@ public final class OneChange implements Writing, TransactionDraft {
     @Override
     public OptionalLong increment(
             Key<StringValue, StringValue.Operation, StringValue.Effect> key, long n) {
-        if (builder.isPresent()
-                || hasChanged()
-                || !state.expiryIndex().isLasting(key.bucket(), key.key())) {
+        if (!mayBeBrief(key)) {
             return OptionalLong.empty();
         }
-        var after = state.increment(key.bucket(), key.key(), n, stamp.dot());
-        var sum = after.isPresent() ? after.get().sum() : OptionalLong.empty();
-        if (sum.isPresent()) {
-            brief = Optional.of(new Increment(key, n, after.get().isNewTo(self()), after.get()));
+        var after = state.plain().increment(key, n, stamp.dot());
+        if (after.isEmpty()) {
+            return OptionalLong.empty();
         }
-        return sum;
+        brief = Optional.of(new PlainChange.Increment(key, n, after.get()));
+        return OptionalLong.of(after.get().sum());
+    }
+
+    @Override
+    public <S extends Crdt<S, O, E>, O, E> OptionalInt put(
+            Key<S, O, E> key, PlainEntry<S, O, E> entry) {
+        var splice =
+                mayBeBrief(key) ? state.plain().find(key, entry) : Optional.<EntrySplice>empty();
+        if (splice.isEmpty()) {
+            return OptionalInt.empty();
+        }
+        brief = Optional.of(new PlainChange.Put<>(key, entry, splice.get()));
+        return OptionalInt.of(splice.get().isNew() ? 1 : 0);
+    }
+
+    @Override
+    public OptionalInt push(
+            Key<Sequence, Sequence.Operation, Sequence.Effect> key,
+            Sequence.Operation.Insert insert) {
+        var splice =
+                mayBeBrief(key)
+                        ? state.plain().find(key, insert, stamp.dot())
+                        : Optional.<PushSplice>empty();
+        if (splice.isEmpty()) {
+            return OptionalInt.empty();
+        }
+        brief = Optional.of(new PlainChange.Push(key, insert, splice.get()));
+        return OptionalInt.of(splice.get().size());
+    }
+
+    private boolean mayBeBrief(Key<?, ?, ?> key) {
+        return builder.isEmpty()
+                && !hasChanged()
+                && state.expiryIndex().isLasting(key.bucket(), key.key());
     }
 
     @SuppressWarnings("unchecked") // only strings have this operation
@@ -255,7 +227,7 @@ public final class OneChange implements Writing, TransactionDraft {
         var effect = new StringValue.Effect.Assign(operation.bytes(), List.of());
         brief =
                 Optional.of(
-                        new Assignment(
+                        new PlainChange.Assignment(
                                 (Key<StringValue, StringValue.Operation, StringValue.Effect>)
                                         (Key<?, ?, ?>) key,
                                 operation,
@@ -354,13 +326,20 @@ public final class OneChange implements Writing, TransactionDraft {
             return builder.get().end();
         }
         if (brief.isPresent()) {
-            return List.of(new Effect<>(offset(), brief.get().key(), brief.get().effect()));
+            return List.of(brief.get().at(offset()));
         }
         return change.isPresent() ? List.of(effect(change.get())) : List.of();
     }
 
     private <S extends Crdt<S, O, E>, O, E> Effect<S, O, E> effect(Change<S, O, E> change) {
         return new Effect<>(offset(), change.key(), change.effect());
+    }
+
+    /// Whether the change is known to add an entry, so that the value of its object changes.
+    public boolean addsEntry() {
+        return brief.isPresent()
+                && brief.get() instanceof PlainChange.Put<?, ?, ?> put
+                && put.splice().isNew();
     }
 
     /// The place of the change in its transaction.

@@ -3,6 +3,7 @@ package io.minidote.execution;
 import io.minidote.broadcast.Tagged;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.Key;
+import io.minidote.crdt.StringValue;
 import io.minidote.state.Location;
 import io.minidote.transaction.Effect;
 import io.minidote.transaction.Transaction;
@@ -50,6 +51,8 @@ public final class UnchangedObjects {
     /// Whether an effect will certainly not change the value of its object.
     public static <S extends Crdt<S, O, E>, O, E> boolean leavesAsItIs(
             WorkingState state, Effect<S, O, E> effect) {
-        return effect.key().type().leavesAsItIs(() -> state.get(effect.key()), effect.effect());
+        // Strings are most frequent, and need not pay for the function.
+        return effect.key().type() != StringValue.TYPE
+                && effect.key().type().leavesAsItIs(() -> state.get(effect.key()), effect.effect());
     }
 }

@@ -13,7 +13,6 @@ import io.minidote.crdt.DotFun;
 import io.minidote.crdt.Draft;
 import io.minidote.crdt.Field;
 import io.minidote.crdt.Key;
-import io.minidote.crdt.PlainCounter;
 import io.minidote.crdt.RecursiveResetMap;
 import io.minidote.crdt.Stamp;
 import io.minidote.crdt.StringValue;
@@ -33,6 +32,7 @@ import io.minidote.state.View;
 import io.minidote.transaction.Effect;
 import io.minidote.transaction.RequestRecord;
 import io.minidote.transaction.Transaction;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -52,6 +52,7 @@ public final class WorkingState implements BaseState {
     private static final int TOGETHER = 64;
 
     private ObjectsBuilder objects;
+    private final PlainUpdates plain = new PlainUpdates(this);
     private final UnstableObjects unstable = new UnstableObjects();
     private final ExpiryIndex expiryIndex = new ExpiryIndex();
 
@@ -129,11 +130,12 @@ public final class WorkingState implements BaseState {
     /// Fetches the objects that transactions change from memory, all together: one after the other
     /// takes longer.
     public void fetch(Stream<Transaction> transactions) {
-        var keys =
-                transactions
-                        .flatMap(transaction -> transaction.effects().stream())
-                        .map(effect -> Location.of(effect.key()))
-                        .toList();
+        var keys = new ArrayList<Location>();
+        transactions.forEach(transaction -> {
+            for (var effect : transaction.effects()) {
+                keys.add(Location.of(effect.key()));
+            }
+        });
         if (keys.size() > 1) {
             fetch(keys);
         }
@@ -260,28 +262,20 @@ public final class WorkingState implements BaseState {
         this.settled = settled;
     }
 
-    /// Whether [#assign] may set a string: the state before it does not matter then. The assignment
-    /// is made on the newest state, at a key that does not expire.
-    boolean takesPlainString(Key<?, ?, ?> key, Bytes string) {
-        return objects.takesPlainString(key.bucket(), key.key(), string);
+    boolean isSettled() {
+        return !settled.isEmpty();
     }
 
-    /// Sets a string without reading the state before it: see [#takesPlainString].
-    void assign(Key<?, ?, ?> key, Bytes string, Stamp stamp) {
-        noteName(key, objects.assign(key.bucket(), key.key(), string, stamp));
+    PlainUpdates plain() {
+        return plain;
     }
 
-    /// See [ObjectsBuilder#increment].
-    Optional<PlainCounter> increment(Bytes bucket, Bytes key, long n, Dot dot) {
-        return objects.increment(bucket, key, n, dot);
-    }
-
-    void put(Key<?, ?, ?> key, PlainCounter counter) {
-        noteName(key, objects.put(key.bucket(), key.key(), counter));
+    ObjectsBuilder builder() {
+        return objects;
     }
 
     /// @param more change of the number of keys: 1, 0 or -1
-    private void noteName(Key<?, ?, ?> key, int more) {
+    void noteName(Key<?, ?, ?> key, int more) {
         if (more > 0 && !isAlone()) {
             newNames.appears(NewNames.name(Location.of(key)));
         } else if (more < 0 && !isAlone()) {
@@ -291,7 +285,7 @@ public final class WorkingState implements BaseState {
 
     /// Whether there is no other member. One that joins later has seen all that happened before.
     public boolean isAlone() {
-        return membership.members().size() == 1;
+        return membership.joins().size() == 1;
     }
 
     private void noteFields(
@@ -324,8 +318,7 @@ public final class WorkingState implements BaseState {
         var origin = tagged.first().replica();
         var before = membership;
         switch (tagged.payload()) {
-            case Transaction.Changes(var effects, _, _) ->
-                    effects.forEach(effect -> apply(effect, tagged, tagged.time()));
+            case Transaction.Changes(var effects, _, _) -> apply(effects, tagged, tagged.time());
             case Transaction.Founded(var cluster) ->
                     membership = membership.founded(cluster, origin);
             case Transaction.Joined(var replica, _) ->
@@ -341,7 +334,7 @@ public final class WorkingState implements BaseState {
                     membership = membership.retired(replica, at, tagged.first());
             case Transaction.Reissued(var of, var upTo, var time, var effects, _) -> {
                 membership = membership.reissued(of, upTo);
-                effects.forEach(effect -> apply(effect, tagged, time));
+                apply(effects, tagged, time);
             }
         }
         if (membership != before) {
@@ -373,32 +366,23 @@ public final class WorkingState implements BaseState {
                 .orElse(0L);
     }
 
-    private <S extends Crdt<S, O, E>, O, E> void apply(
-            Effect<S, O, E> effect, Tagged<Transaction> tagged, HybridTime time) {
+    private void apply(List<Effect<?, ?, ?>> effects, Tagged<Transaction> tagged, HybridTime time) {
         var origin = tagged.first().replica();
         var first = new Dot(names.computeIfAbsent(origin, name -> name), tagged.first().counter());
-        var stamp = new Stamp(first.plus(effect.offset()), first, tagged.seen(), time);
+        for (var effect : effects) {
+            apply(effect, new Stamp(first.plus(effect.offset()), first, tagged.seen(), time));
+        }
+    }
+
+    private <S extends Crdt<S, O, E>, O, E> void apply(Effect<S, O, E> effect, Stamp stamp) {
         if (effect.key().type() == Deletions.TYPE) {
-            empty(Location.of(effect.key()), stamp.seen(), origin, time);
+            empty(Location.of(effect.key()), stamp.seen(), stamp.dot().replica(), stamp.time());
         } else if (isDeleted(effect.key(), stamp)) {
             skip(effect, stamp);
             return;
         }
-        if (effect.effect() instanceof StringValue.Effect.Assign(var string, var increments)
-                && increments.isEmpty()
-                && expiryIndex.isLasting(effect.key().bucket(), effect.key().key())
-                && objects.takesPlainString(
-                        effect.key().bucket(), effect.key().key(), string, stamp::saw)) {
-            assign(effect.key(), string, stamp);
+        if (plain.apply(effect.key(), effect.effect(), stamp)) {
             return;
-        }
-        if (effect.effect() instanceof StringValue.Effect.Increment(var n, var begins)
-                && expiryIndex.isLasting(effect.key().bucket(), effect.key().key())) {
-            var counter = increment(effect.key().bucket(), effect.key().key(), n, stamp.dot());
-            if (counter.isPresent() && counter.get().isNewTo(origin) == begins) {
-                put(effect.key(), counter.get());
-                return;
-            }
         }
         var before = get(effect.key());
         var after = before.apply(effect.effect(), stamp);
@@ -407,7 +391,7 @@ public final class WorkingState implements BaseState {
         lostWrites.ifPresent(noted -> noted.applied(effect.key(), effect.effect(), before, after));
         if (effect.effect() instanceof RecursiveResetMap.Effect.Remove removal
                 && before instanceof RecursiveResetMap map) {
-            var deletion = new DotFun.Entry<>(stamp.dot(), time);
+            var deletion = new DotFun.Entry<>(stamp.dot(), stamp.time());
             removal.deletions()
                     .forEach(name -> noteDeleted(effect.key(), name, map, deletion, stamp.seen()));
         }

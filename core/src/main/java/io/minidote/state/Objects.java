@@ -119,7 +119,24 @@ public final class Objects implements Weighed {
     }
 
     /// An object and its key.
-    public record Entry<S extends Crdt<S, O, E>, O, E>(Key<S, O, E> key, S state) {
+    public record Entry<S extends Crdt<S, O, E>, O, E>(Key<S, O, E> key, S state)
+            implements SavedObject {
+
+        /// Reads the state of an object, which must not be the empty one.
+        public static <S extends Crdt<S, O, E>, O, E> Entry<S, O, E> read(
+                Key<S, O, E> key, CausalReader in) {
+            var start = in.position();
+            var state = key.type().readState(in);
+            if (state.equals(key.type().empty())) {
+                throw in.malformed(start, "an object", "nothing at " + key);
+            }
+            return new Entry<>(key, state);
+        }
+
+        @Override
+        public Entry<S, O, E> decoded() {
+            return this;
+        }
 
         /// Whether the previous release can read it.
         public boolean isEarlier() {
@@ -347,7 +364,9 @@ public final class Objects implements Weighed {
         <S extends Crdt<S, O, E>, O, E> void accept(Key<S, O, E> key, S state);
 
         /// @param state as the type has written it; the sink has to read all of it
-        <S extends Crdt<S, O, E>, O, E> void accept(Key<S, O, E> key, CausalReader state);
+        /// @param isAll whether the state is known to end with the input
+        <S extends Crdt<S, O, E>, O, E> void accept(
+                Key<S, O, E> key, CausalReader state, boolean isAll);
     }
 
     /// Passes the objects of a bucket to a sink, key by key, until it is full.
@@ -376,9 +395,9 @@ public final class Objects implements Weighed {
         }
 
         @Override
-        public void accept(Bytes key, CausalReader slot) {
+        public void accept(Bytes key, CausalReader slot, int mark) {
             while (slot.remaining() > 0) {
-                sink.accept(new Key<>(bucket, key, SlotForm.readType(slot)), slot);
+                sink.accept(new Key<>(bucket, key, SlotForm.readType(slot)), slot, mark != 0);
             }
         }
     }

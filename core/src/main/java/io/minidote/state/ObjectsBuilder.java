@@ -3,13 +3,15 @@ package io.minidote.state;
 import io.minidote.base.Bytes;
 import io.minidote.base.PersistentMap;
 import io.minidote.base.Weighed;
-import io.minidote.clock.CausalWriter;
+import io.minidote.clock.CausalReader;
 import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
+import io.minidote.crdt.DataTypes;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.PlainCounter;
+import io.minidote.crdt.Splice;
 import io.minidote.crdt.Stamp;
 import io.minidote.crdt.StringValue;
 import io.minidote.membership.Upgrade;
@@ -20,16 +22,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Consumer;
-import java.util.function.Predicate;
 
 /// Builds new versions of the objects, for the one writer. A result of [#build] never changes.
 public final class ObjectsBuilder implements Weighed {
 
-    private static final SlotForm FORM = new SlotForm();
+    static final SlotForm FORM = new SlotForm();
 
     /// A longer string may have to be kept as an object.
-    private static final int LONGEST_PLAIN = 8 << 10;
+    static final int LONGEST_PLAIN = 8 << 10;
 
     private static final KeyMap.Editor<Slot> NOT_OPEN = KeyMap.<Slot>empty().edit(FORM);
 
@@ -43,6 +43,10 @@ public final class ObjectsBuilder implements Weighed {
     /// The bucket that was used last, which is nearly always the next one, too.
     private Optional<Touched> latest = Optional.empty();
 
+    /// A bucket that is known to have no keys. Each update of a client reads the bucket of the
+    /// users, which is often empty.
+    private Optional<Bytes> absent = Optional.empty();
+
     private Objects built;
     private long weight;
     private long oldBytes;
@@ -51,6 +55,9 @@ public final class ObjectsBuilder implements Weighed {
     private PersistentMap<Bytes, KeyCount> counts;
 
     private HybridTime counted;
+
+    /// Number of new keys in the [#latest] bucket that [#counts] lacks. None of them expires.
+    private int uncounted;
 
     private record Touched(Bytes name, KeyMap.Editor<Slot> keys) {}
 
@@ -144,23 +151,20 @@ public final class ObjectsBuilder implements Weighed {
 
     /// The same for an assignment of any replica.
     ///
-    /// @param saw the dots that the assignment has seen
-    public boolean takesPlainString(Bytes bucket, Bytes key, Bytes string, Predicate<Dot> saw) {
+    /// @param stamp of the assignment
+    public boolean takesPlainString(Bytes bucket, Bytes key, Bytes string, Stamp stamp) {
         var keys = touch(bucket);
         return takesPlainString(bucket, key, string)
                 && (keys.mark(key) == KeyMap.Editor.NO_VALUE
-                        || saw.test(SlotForm.readPlainDot(keys.read(key))));
+                        || stamp.saw(SlotForm.readPlainDot(keys.read(key))));
     }
 
     /// Puts a string at a key that [takes it][#takesPlainString].
     ///
     /// @return change of the number of keys: 1 or 0
     public int assign(Bytes name, Bytes key, Bytes string, Stamp stamp) {
-        return write(
-                name,
-                key,
-                SlotForm.PLAIN_STRING,
-                out -> SlotForm.writePlainString(string, stamp, out));
+        SlotForm.writePlainString(string, stamp, touch(name).newValue());
+        return write(name, key, SlotForm.PLAIN_STRING);
     }
 
     /// The counter at a key after an increment, if the key is empty or has a plain counter that
@@ -169,7 +173,7 @@ public final class ObjectsBuilder implements Weighed {
         var keys = touch(bucket);
         return switch (keys.mark(key)) {
             case KeyMap.Editor.NO_VALUE -> Optional.of(PlainCounter.begin(n, dot));
-            case SlotForm.PLAIN_COUNTER -> SlotForm.readPlainCounter(keys.read(key)).plus(n, dot);
+            case SlotForm.PLAIN_COUNTER -> SlotForm.increment(keys.read(key), n, dot);
             default -> Optional.empty();
         };
     }
@@ -178,18 +182,55 @@ public final class ObjectsBuilder implements Weighed {
     ///
     /// @return change of the number of keys: 1 or 0
     public int put(Bytes name, Bytes key, PlainCounter counter) {
-        return write(name, key, SlotForm.PLAIN_COUNTER, out -> SlotForm.write(counter, out));
+        SlotForm.write(counter, touch(name).newValue());
+        return write(name, key, SlotForm.PLAIN_COUNTER);
     }
 
-    private int write(Bytes name, Bytes key, int mark, Consumer<CausalWriter> value) {
+    /// Whether a key is empty, in a bucket that takes a [Splice].
+    public boolean isVacant(Key<?, ?, ?> key) {
+        return touch(key.bucket()).mark(key.key()) == KeyMap.Editor.NO_VALUE;
+    }
+
+    /// The bytes of an object that is packed, and the only one of its key.
+    public Optional<CausalReader> packed(Key<?, ?, ?> key) {
+        var keys = touch(key.bucket());
+        if (keys.mark(key.key()) != SlotForm.PACKED) {
+            return Optional.empty();
+        }
+        var in = keys.read(key.key());
+        return SlotForm.readType(in) == key.type() ? Optional.of(in) : Optional.empty();
+    }
+
+    /// Changes a key that [is vacant][#isVacant] or [#packed].
+    ///
+    /// @return change of the number of keys: 1 or 0
+    public int put(Bytes name, Bytes key, Splice splice, Stamp stamp) {
+        var out = touch(name).newValue();
+        out.writeVarint(DataTypes.number(splice.type()));
+        splice.write(stamp, out);
+        return write(name, key, SlotForm.PACKED);
+    }
+
+    /// Puts an object without decoding it, if its key is empty and its bucket is a table.
+    ///
+    /// @return whether it was put
+    public boolean add(EncodedObject object) {
+        var key = object.key();
+        if (!isVacant(key)) {
+            return false;
+        }
+        object.write(touch(key.bucket()).newValue());
+        return write(key.bucket(), key.key(), object.mark()) > 0;
+    }
+
+    /// Puts the bytes in [KeyMap.Editor#newValue].
+    private int write(Bytes name, Bytes key, int mark) {
         var bucket = touch(name);
         var before = bucket.size();
         weight -= weight(name, before, bucket);
-        bucket.write(key, mark, value);
+        bucket.write(key, mark);
         weight += weight(name, bucket.size(), bucket);
-        if (bucket.size() > before) {
-            count(name, KeyCount.NONE, KeyCount.lasting());
-        }
+        uncounted += bucket.size() - before;
         return bucket.size() - before;
     }
 
@@ -237,6 +278,13 @@ public final class ObjectsBuilder implements Weighed {
         }
     }
 
+    private void countLatest() {
+        if (uncounted > 0) {
+            count(latest.orElseThrow().name(), KeyCount.NONE, new KeyCount(uncounted, 0, 0));
+            uncounted = 0;
+        }
+    }
+
     /// Updates the numbers of keys that clients see, for a later time.
     ///
     /// @param changed the keys that clients may see differently since the last time, each once
@@ -254,6 +302,8 @@ public final class ObjectsBuilder implements Weighed {
 
     private KeyMap.Editor<Slot> touch(Bytes name) {
         if (latest.isEmpty() || !latest.get().name().equals(name)) {
+            countLatest();
+            absent = Optional.empty();
             var keys =
                     touched.computeIfAbsent(
                             name, _ -> buckets.getOrDefault(name, KeyMap.empty()).edit(this));
@@ -276,10 +326,18 @@ public final class ObjectsBuilder implements Weighed {
         if (latest.isPresent() && latest.get().name().equals(bucket)) {
             return latest.get().keys().find(key);
         }
+        if (absent.isPresent() && absent.get() == bucket) {
+            return Optional.empty();
+        }
         var open = touched.get(bucket);
-        return open == null
-                ? buckets.getOrDefault(bucket, KeyMap.empty()).find(key)
-                : open.find(key);
+        if (open != null) {
+            return open.find(key);
+        }
+        var keys = buckets.getOrDefault(bucket, KeyMap.empty());
+        if (keys.isEmpty()) {
+            absent = Optional.of(bucket);
+        }
+        return keys.find(key);
     }
 
     /// All objects as they are now.
@@ -292,6 +350,7 @@ public final class ObjectsBuilder implements Weighed {
 
     private Objects make() {
         var maker = layout == Layout.VALUES ? Optional.<ObjectsBuilder>empty() : Optional.of(this);
+        countLatest();
         touched.forEach(this::settle);
         touched.clear();
         latest = Optional.empty();
@@ -322,9 +381,11 @@ public final class ObjectsBuilder implements Weighed {
         changing.values().forEach(KeyMap.Editor::undo);
         touched.clear();
         latest = Optional.empty();
+        absent = Optional.empty();
         buckets = built.all().builder();
         weight = built.weight();
         counts = built.counts;
+        uncounted = 0;
         counted = built.counted;
         settle();
     }

@@ -27,7 +27,7 @@ final class SlotForm implements Form<Slot> {
     static final int PLAIN_COUNTER = 2;
 
     /// The mark of a slot that has one object, which is [packed][DataType#isPacked].
-    private static final int PACKED = 3;
+    static final int PACKED = 3;
 
     @Override
     public int mark(Slot slot) {
@@ -56,10 +56,10 @@ final class SlotForm implements Form<Slot> {
         counter.write(out);
     }
 
-    /// Reads a slot that has the mark of a plain counter.
-    static PlainCounter readPlainCounter(CausalReader in) {
+    /// The result of an increment of a slot that has the mark of a plain counter.
+    static Optional<PlainCounter> increment(CausalReader in, long n, Dot dot) {
         var _ = in.skip(STRING);
-        return PlainCounter.read(in);
+        return PlainCounter.plus(in, n, dot);
     }
 
     /// Writes a slot with the plain string that results from an assignment.

@@ -1,13 +1,13 @@
 package io.minidote.store;
 
 import io.minidote.base.Invariant;
-import java.lang.foreign.MemorySegment;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /// Memory in blocks, which come from chunks of one size.
 ///
 /// An address counts units of eight bytes, so 32 bits reach 32 GiB; 0 is no address. Chunks are
-/// bounded segments: a wrong address ends in an exception and never in a crash of the process.
+/// bounded buffers: a wrong address ends in an exception and never in a crash of the process.
 ///
 /// There are blocks of each size up to [#EXACT] units, then of eight sizes for each doubling, so a
 /// large block wastes an eighth at most. A freed block is used again for its size, cut into smaller
@@ -26,7 +26,7 @@ final class Blocks {
     private final int shift;
 
     /// Readers look at this only after they have found an address in a slot or a record.
-    private MemorySegment[] chunks = {};
+    private ByteBuffer[] chunks = {};
 
     private int count;
 
@@ -50,6 +50,15 @@ final class Blocks {
         chunkUnits = layout.chunkBytes() / UNIT;
         shift = Integer.numberOfTrailingZeros(chunkUnits);
         free = new FreeBlocks(chunkUnits);
+    }
+
+    int chunkBytes() {
+        return chunkUnits * UNIT;
+    }
+
+    /// Size of a block that was given out recently. For any thread.
+    int latestBytes() {
+        return bytes(latest);
     }
 
     /// Size of the largest block, in bytes.
@@ -148,7 +157,9 @@ final class Blocks {
     void free(int address, int kind) {
         used -= bytes(kind);
         if (layout.poisons()) {
-            chunk(address).asSlice(offset(address), bytes(kind)).fill((byte) 0xDD);
+            for (var at = 0; at < bytes(kind); at += UNIT) {
+                chunk(address).putLong(offset(address) + at, 0xDDDD_DDDD_DDDD_DDDDL);
+            }
         }
         free.put(address, kind);
     }
@@ -159,12 +170,12 @@ final class Blocks {
         return free.upcoming(latest, count);
     }
 
-    MemorySegment chunk(int address) {
+    ByteBuffer chunk(int address) {
         return chunks[address >>> shift];
     }
 
-    long offset(int address) {
-        return (long) (address & chunkUnits - 1) * UNIT;
+    int offset(int address) {
+        return (address & chunkUnits - 1) * UNIT;
     }
 
     /// Whether a record may begin at this address. A reader checks it, because it may have read the

@@ -1,19 +1,21 @@
 package io.minidote.store;
 
-import java.lang.foreign.Arena;
-import java.lang.foreign.MemorySegment;
+import java.nio.ByteBuffer;
 
 /// The source of memory for tables.
+///
+/// Chunks are buffers and not memory segments: each access to a segment passes a dozen methods,
+/// which are slow until they are compiled, and take long to compile.
 @FunctionalInterface
 public interface Chunks {
 
-    Chunks IN_HEAP = bytes -> MemorySegment.ofArray(new long[bytes / Long.BYTES]);
+    Chunks IN_HEAP = ByteBuffer::allocate;
 
     /// It is in the heap if the JVM may take no more memory outside: `-XX:MaxDirectMemorySize`.
     Chunks OUTSIDE =
             bytes -> {
                 try {
-                    return Arena.ofAuto().allocate(bytes, Long.BYTES);
+                    return ByteBuffer.allocateDirect(bytes);
                 } catch (OutOfMemoryError _) {
                     return IN_HEAP.take(bytes);
                 }
@@ -21,5 +23,5 @@ public interface Chunks {
 
     /// Returns memory that contains zeros. The garbage collector frees it once neither a table nor
     /// a reader can reach it.
-    MemorySegment take(int bytes);
+    ByteBuffer take(int bytes);
 }

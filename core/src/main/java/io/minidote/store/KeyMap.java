@@ -12,7 +12,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 
 /// The keys of one bucket and their values at one moment. It never changes, any thread may read it,
 /// and it need not be closed.
@@ -61,7 +60,8 @@ public interface KeyMap<V extends Weighed> extends Weighed {
         void accept(Bytes key, V value);
 
         /// @param value as the [Form] of the map has written it
-        void accept(Bytes key, CausalReader value);
+        /// @param mark see [Form#mark]
+        void accept(Bytes key, CausalReader value, int mark);
     }
 
     /// Hands entries to a sink in the order of their places, until it is full.
@@ -136,8 +136,14 @@ public interface KeyMap<V extends Weighed> extends Weighed {
             throw new IllegalStateException("only a table has marks");
         }
 
-        /// Replaces the value of a key that has a [#mark], by bytes as the [Form] would write them.
-        default void write(Bytes key, int mark, Consumer<CausalWriter> value) {
+        /// An empty writer for the next [#write].
+        default CausalWriter newValue() {
+            throw new IllegalStateException("only a table has marks");
+        }
+
+        /// Replaces the value of a key that has a [#mark] by the bytes in [#newValue], which are as
+        /// the [Form] would write them.
+        default void write(Bytes key, int mark) {
             throw new IllegalStateException("only a table has marks");
         }
 

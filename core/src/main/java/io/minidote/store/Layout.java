@@ -1,6 +1,7 @@
 package io.minidote.store;
 
-import java.lang.foreign.MemorySegment;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 
 /// The memory layout of buckets.
 ///
@@ -46,7 +47,7 @@ public record Layout(
         return new Layout(tableFrom, chunkBytes, chunks, poisons, wantsCollection);
     }
 
-    MemorySegment chunk() {
-        return chunks.take(chunkBytes);
+    ByteBuffer chunk() {
+        return chunks.take(chunkBytes).order(ByteOrder.nativeOrder());
     }
 }

@@ -93,7 +93,7 @@ final class Places {
     /// loads many slots at the same time.
     long load(int place) {
         var slots = slots(segment(place));
-        return slot(slots, home(place, slots));
+        return slots[home(place, slots)];
     }
 
     /// For the writer: the newest record of a place, or 0. Remembers the slot for [#set].
@@ -139,7 +139,8 @@ final class Places {
         var old = segments[segment];
         var living = filled[segment] - dead[segment];
         var overflow = OVERFLOW;
-        var length = living + living / 2 + 8;
+        var expected = dead[segment] == 0 ? Math.max(living, usual(segment)) : living;
+        var length = expected + expected / 2 + 8;
         var slots = copy(old, length, overflow);
         while (slots.length == 0) { // only if keys were chosen for adjacent places
             overflow *= 2;
@@ -148,6 +149,14 @@ final class Places {
         filled[segment] = living;
         dead[segment] = 0;
         SEGMENT.setRelease(segments, segment, slots);
+    }
+
+    /// The number of places that a segment will probably get, judged by the segment before it.
+    ///
+    /// A snapshot has its keys in the order of places. In an array that grew with them, they would
+    /// all select the first slots, and each would have to pass the others.
+    private int usual(int segment) {
+        return segment == 0 ? 0 : filled[segment - 1] - dead[segment - 1];
     }
 
     /// @return empty if the places don't fit
@@ -181,7 +190,7 @@ final class Places {
         boolean visit(int place);
 
         /// Announces records that will probably be read next, a few dozen at a time.
-        default void expect(int record) {}
+        default void expect(int[] records) {}
     }
 
     /// Visits places from `from` on: all that had a record when the walk began, and possibly
@@ -215,9 +224,11 @@ final class Places {
     }
 
     private static boolean show(long[] found, int count, Visitor visitor) {
+        var records = new int[count];
         for (var i = 0; i < count; i++) {
-            visitor.expect((int) found[i]);
+            records[i] = (int) found[i];
         }
+        visitor.expect(records);
         for (var i = 0; i < count; i++) {
             if (!visitor.visit(placeOf(found[i] ^ Long.MIN_VALUE))) {
                 return false;

@@ -2,7 +2,7 @@ package io.minidote.store;
 
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
-import java.lang.foreign.ValueLayout;
+import java.nio.ByteBuffer;
 
 /// The layout of the records of a [Table].
 ///
@@ -17,6 +17,9 @@ final class Records {
     static final int HEADER = 16;
 
     private static final int CACHE_LINE = 64;
+
+    /// The processor loads further lines of a record by itself.
+    private static final int MOST_LINES = 4;
 
     /// Maximum length of a key that is stored in its record.
     static final int LONGEST_KEY = 1_024;
@@ -34,9 +37,6 @@ final class Records {
     /// There is no value; the record has its place instead.
     static final int GONE = 4;
 
-    private static final ValueLayout.OfLong LONG = ValueLayout.JAVA_LONG;
-    private static final ValueLayout.OfInt INT = ValueLayout.JAVA_INT_UNALIGNED;
-
     final Blocks blocks;
 
     /// Values that are kept as objects.
@@ -47,25 +47,43 @@ final class Records {
     }
 
     private long first(int record) {
-        return blocks.chunk(record).get(LONG, blocks.offset(record));
+        return blocks.chunk(record).getLong(blocks.offset(record));
     }
 
     private long second(int record) {
-        return blocks.chunk(record).get(LONG, blocks.offset(record) + Long.BYTES);
+        return blocks.chunk(record).getLong(blocks.offset(record) + Long.BYTES);
     }
 
     private void setSecond(int record, long value) {
-        blocks.chunk(record).set(LONG, blocks.offset(record) + Long.BYTES, value);
+        blocks.chunk(record).putLong(blocks.offset(record) + Long.BYTES, value);
     }
 
-    /// Loads the cache lines that a small record occupies.
-    long load(int record) {
-        var chunk = blocks.chunk(record);
-        var at = blocks.offset(record);
-        var last = chunk.byteSize() - Long.BYTES;
-        return chunk.get(LONG, at)
-                + chunk.get(LONG, Math.min(at + CACHE_LINE, last))
-                + chunk.get(LONG, Math.min(at + 2 * CACHE_LINE, last));
+    /// Loads the first cache lines of records, about as many as the latest record has.
+    ///
+    /// The processor waits for many loads at once only if few instructions lie between them. So the
+    /// addresses are computed first, and each pass does nothing but load.
+    ///
+    /// @param records may contain numbers that are no records; overwritten
+    /// @return a number without a meaning
+    long load(int[] records) {
+        var chunks = new ByteBuffer[records.length];
+        var span =
+                Math.min(Math.max(blocks.latestBytes(), CACHE_LINE), MOST_LINES * CACHE_LINE) - 1;
+        var count = 0;
+        for (var record : records) {
+            if (blocks.has(record)) {
+                chunks[count] = blocks.chunk(record);
+                records[count++] = Math.min(blocks.offset(record), blocks.chunkBytes() - 1 - span);
+            }
+        }
+        var sum = 0L;
+        for (var line = 0; line < span + CACHE_LINE; line += CACHE_LINE) {
+            var at = Math.min(line, span);
+            for (var i = 0; i < count; i++) {
+                sum += chunks[i].get(records[i] + at);
+            }
+        }
+        return sum;
     }
 
     long version(int record) {
@@ -99,7 +117,12 @@ final class Records {
 
     /// The kind of its block.
     int kind(int record) {
-        return Blocks.kind(HEADER + keyLength(record) + valueLength(record));
+        var lengths = (int) second(record);
+        return kind(lengths >>> 16, lengths & 0xFFFF);
+    }
+
+    static int kind(int keyLength, int valueLength) {
+        return Blocks.kind(HEADER + keyLength + valueLength);
     }
 
     boolean fits(int keyLength, int valueLength) {
@@ -121,35 +144,35 @@ final class Records {
         return Bytes.from(blocks.chunk(record), valueAt(record), valueLength(record));
     }
 
-    private long valueAt(int record) {
+    private int valueAt(int record) {
         return blocks.offset(record) + HEADER + keyLength(record);
     }
 
     /// The number in a record whose value is not bytes: that of a box, or a place.
     int number(int record) {
-        return blocks.chunk(record).get(INT, valueAt(record));
+        return blocks.chunk(record).getInt(valueAt(record));
     }
 
     /// A record whose value is bytes.
     int create(long version, int previous, Bytes key, int mark, ByteWriter value) {
         var record = begin(version, mark << 8 | BYTES, previous, key, value.length());
-        value.copyTo(blocks.chunk(record), valueAt(record));
+        value.copyTo(blocks.chunk(record), blocks.offset(record) + HEADER + key.length());
         return record;
     }
 
     /// A record whose value is a number.
     int create(long version, int form, int previous, Bytes key, int number) {
         var record = begin(version, form, previous, key, Integer.BYTES);
-        blocks.chunk(record).set(INT, valueAt(record), number);
+        blocks.chunk(record).putInt(valueAt(record), number);
         return record;
     }
 
     private int begin(long version, int form, int previous, Bytes key, int valueLength) {
-        var record = blocks.allocate(Blocks.kind(HEADER + key.length() + valueLength));
+        var record = blocks.allocate(kind(key.length(), valueLength));
         var chunk = blocks.chunk(record);
         var at = blocks.offset(record);
-        chunk.set(LONG, at, version << 16 | form);
-        chunk.set(LONG, at + Long.BYTES, second(previous, key.length(), valueLength));
+        chunk.putLong(at, version << 16 | form);
+        chunk.putLong(at + Long.BYTES, second(previous, key.length(), valueLength));
         key.copyTo(chunk, at + HEADER);
         return record;
     }
@@ -161,11 +184,11 @@ final class Records {
     /// Replaces the bytes of a record that no reader's version covers, if its block has room.
     boolean overwrite(int record, int mark, ByteWriter value) {
         var keyLength = keyLength(record);
-        if (Blocks.kind(HEADER + keyLength + value.length()) != kind(record)) {
+        if (kind(keyLength, value.length()) != kind(record)) {
             return false;
         }
         blocks.chunk(record)
-                .set(LONG, blocks.offset(record), version(record) << 16 | mark << 8 | BYTES);
+                .putLong(blocks.offset(record), version(record) << 16 | mark << 8 | BYTES);
         setSecond(record, second(previous(record), keyLength, value.length()));
         value.copyTo(blocks.chunk(record), valueAt(record));
         return true;

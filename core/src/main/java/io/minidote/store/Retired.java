@@ -64,9 +64,25 @@ final class Retired {
     void add(int record, int successor, long version) {
         var ended = successor != 0 && records.form(successor) == Records.GONE ? ENDED : 0;
         var boxed = records.isBoxed(record) ? BOXED : 0;
+        add(
+                record,
+                records.kind(record) << 8 | ended | boxed,
+                records.version(record),
+                successor,
+                version);
+    }
+
+    /// The same if the values of both records are bytes.
+    ///
+    /// @param from the version of the record
+    void addBytes(int record, int kind, long from, int successor, long version) {
+        add(record, kind << 8, from, successor, version);
+    }
+
+    private void add(int record, int kindAndFlags, long from, int successor, long version) {
         replaced.add((long) record << 32 | Integer.toUnsignedLong(successor));
-        replaced.add(version << 16 | (long) records.kind(record) << 8 | ended | boxed);
-        replaced.add(records.version(record));
+        replaced.add(version << 16 | kindAndFlags);
+        replaced.add(from);
     }
 
     /// Number of replaced records that are not free yet.
@@ -129,7 +145,11 @@ final class Retired {
     /// Loads the records that [#settle] will examine next, all at once.
     private void load() {
         for (var i = 0; i < Math.min(TOGETHER, replaced.size() / REPLACED_PARTS); i++) {
-            var names = replaced.get(i * REPLACED_PARTS);
+            var at = i * REPLACED_PARTS;
+            if (views.isPinned(replaced.get(at + PARTS), until(replaced.get(at + 1)))) {
+                continue; // it is kept without being read
+            }
+            var names = replaced.get(at);
             var successor = (int) names;
             loaded += records.previous(record(names));
             loaded += successor == 0 ? 0 : records.previous(successor);

@@ -7,18 +7,15 @@ import io.minidote.base.Weighed;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
 import io.minidote.clock.ReplicaNumbers;
-import java.lang.invoke.VarHandle;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 
 /// All versions of a large bucket in one hash table, whose entries are bytes outside the heap.
 ///
 /// One thread changes it, any number of threads read, and none takes a lock. Each [#build] ends a
 /// version. A change writes a new [record][Records], which points to the one it replaces, and then
-/// sets the slot of its [place][Places] to the new one. A reader follows these pointers to the
-/// newest record that its version covers. [Retired] frees the records that no reader can reach.
+/// sets the slot of its [place][Places] to the new one. A [TableReader] follows these pointers to
+/// the newest record that its version covers. [Retired] frees the records that no reader can reach.
 ///
 /// Rich or large values stay objects, and a record holds their number. So do keys that share a
 /// place, which an attacker may have chosen: they are an immutable map.
@@ -30,8 +27,11 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
     /// Represents the absence of a key; compared by identity.
     private static final Bytes NO_KEY = Bytes.of("none");
 
-    /// Not a record: the result if a reader has met reused memory.
-    private static final int LOST = -1;
+    /// A table of less weight stays in the processor's cache while it is used.
+    private static final long CACHED = 256 << 10;
+
+    /// Not a mark.
+    private static final int UNKNOWN = -2;
 
     /// Bytes that may wait for a collection before it is requested.
     private static final long MUCH = 16 << 20;
@@ -44,6 +44,7 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
     private final Places places = new Places();
     private final Views views = new Views();
     private final Retired retired;
+    private final TableReader<V> reader;
 
     /// The current value as bytes.
     private final CausalWriter value = new CausalWriter(replicas);
@@ -76,6 +77,9 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
     private int place;
     private int newest;
 
+    /// The result of [#mark(Bytes)] for that key, or [#UNKNOWN].
+    private int newestMark;
+
     /// Never used: without it the compiler would remove the reads in [#fetch].
     @SuppressWarnings("UnusedVariable")
     private long fetched;
@@ -94,6 +98,7 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
         this.form = form;
         records = new Records(layout);
         retired = new Retired(records, places, views);
+        reader = new TableReader<>(form, replicas, records, places, retired);
         built = new TableView<>(this, 0, 0, 0);
         views.add(built, 0); // also a reader of the empty table needs its version
     }
@@ -110,199 +115,14 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
         return editor == owner && view == built;
     }
 
-    // --- readers
-
-    Optional<V> find(Bytes key, long version) {
-        return read(asOf(Places.place(key), version), key);
+    TableReader<V> reader() {
+        return reader;
     }
-
-    /// See [KeyMap#bytes].
-    Optional<Bytes> bytes(Bytes key, long version) {
-        var record = asOf(Places.place(key), version);
-        return record != 0 && records.form(record) == Records.BYTES && records.hasKey(record, key)
-                ? Optional.of(records.value(record))
-                : Optional.empty();
-    }
-
-    /// The newest record of a place that a version covers, or 0.
-    private int asOf(int place, long version) {
-        while (true) {
-            var reuses = retired.reuses();
-            var record = trace(places.find(place), version, reuses);
-            VarHandle.acquireFence();
-            if (reuses == retired.reuses()) {
-                Invariant.check(record != LOST, "a record of version %s was freed", version);
-                return record;
-            }
-        }
-    }
-
-    /// @return [#LOST] if the search passed through memory that was reused in the meantime
-    private int trace(int newest, long version, long reuses) {
-        for (var record = newest; record != 0; record = records.previous(record)) {
-            if (!records.blocks.has(record) || reuses != retired.reuses()) {
-                return LOST;
-            }
-            if (records.version(record) <= version) {
-                return record;
-            }
-        }
-        return 0;
-    }
-
-    private Optional<V> read(int record, Bytes key) {
-        return switch (record == 0 ? Records.GONE : records.form(record)) {
-            case Records.BYTES ->
-                    records.hasKey(record, key) ? Optional.of(decode(record)) : Optional.empty();
-            case Records.BOXED ->
-                    records.hasKey(record, key) ? Optional.of(boxed(record)) : Optional.empty();
-            case Records.SEVERAL -> several(record).find(key);
-            default -> Optional.empty();
-        };
-    }
-
-    private V decode(int record) {
-        return form.read(new CausalReader(records.value(record), replicas), records.mark(record));
-    }
-
-    @SuppressWarnings("unchecked") // only values are boxed alone
-    private V boxed(int record) {
-        return (V) records.boxes.get(records.number(record));
-    }
-
-    @SuppressWarnings("unchecked") // only maps are boxed for several keys
-    private PersistentMap<Bytes, V> several(int record) {
-        return (PersistentMap<Bytes, V>) records.boxes.get(records.number(record));
-    }
-
-    /// The entries of one place.
-    private PersistentMap<Bytes, V> all(int record) {
-        return switch (record == 0 ? Records.GONE : records.form(record)) {
-            case Records.BYTES ->
-                    PersistentMap.<Bytes, V>empty().with(records.key(record), decode(record));
-            case Records.BOXED ->
-                    PersistentMap.<Bytes, V>empty().with(records.key(record), boxed(record));
-            case Records.SEVERAL -> several(record);
-            default -> PersistentMap.empty();
-        };
-    }
-
-    long walk(long version, long from, int count, BiConsumer<? super Bytes, ? super V> action) {
-        PersistentMap.checkWalk(count);
-        if (!PersistentMap.isPlace(from)) {
-            return PersistentMap.START;
-        }
-        var walk = new Walk(version, count, action);
-        places.walk((int) from, walk);
-        return walk.next;
-    }
-
-    /// See [KeyMap#forEachUnmarked].
-    void forEachUnmarked(long version, BiConsumer<? super Bytes, ? super V> action) {
-        places.walk(
-                0,
-                place -> {
-                    var record = asOf(place, version);
-                    if (count(record) > 0 && records.mark(record) == 0) {
-                        show(record, action);
-                    }
-                    return true;
-                });
-    }
-
-    private void show(int record, BiConsumer<? super Bytes, ? super V> action) {
-        switch (records.form(record)) {
-            case Records.BYTES -> action.accept(records.key(record), decode(record));
-            case Records.BOXED -> action.accept(records.key(record), boxed(record));
-            default -> several(record).forEach(action);
-        }
-    }
-
-    private final class Walk implements Places.Visitor {
-
-        private final long version;
-        private final BiConsumer<? super Bytes, ? super V> action;
-        private int left;
-        private long next = PersistentMap.START;
-
-        Walk(long version, int count, BiConsumer<? super Bytes, ? super V> action) {
-            this.version = version;
-            this.left = count;
-            this.action = action;
-        }
-
-        @Override
-        public boolean visit(int place) {
-            var record = asOf(place, version);
-            var count = count(record);
-            if (count == 0) {
-                return true;
-            }
-            if (left <= 0) {
-                next = Integer.toUnsignedLong(place);
-                return false;
-            }
-            left -= count;
-            show(record, action);
-            return true;
-        }
-    }
-
-    /// See [KeyMap#send].
-    long send(long version, long from, KeyMap.Sink<V> sink) {
-        var sending = new Sending(version, sink);
-        places.walk((int) from, sending);
-        fetched = sending.loaded;
-        return sending.next;
-    }
-
-    private final class Sending implements Places.Visitor {
-
-        private final long version;
-        private final KeyMap.Sink<V> sink;
-        private long next = PersistentMap.START;
-        private long loaded;
-
-        Sending(long version, KeyMap.Sink<V> sink) {
-            this.version = version;
-            this.sink = sink;
-        }
-
-        @Override
-        public void expect(int record) {
-            loaded += records.blocks.has(record) ? records.load(record) : 0;
-        }
-
-        @Override
-        public boolean visit(int place) {
-            var record = asOf(place, version);
-            if (count(record) > 0) {
-                if (sink.isFull()) {
-                    next = Integer.toUnsignedLong(place);
-                    return false;
-                }
-                send(record, sink);
-            }
-            return true;
-        }
-    }
-
-    private void send(int record, KeyMap.Sink<V> sink) {
-        switch (records.form(record)) {
-            case Records.BYTES ->
-                    sink.accept(
-                            records.key(record), new CausalReader(records.value(record), replicas));
-            case Records.BOXED -> sink.accept(records.key(record), boxed(record));
-            default -> several(record).forEach(sink::accept);
-        }
-    }
-
-    // --- the writer
 
     @Override
     public Optional<V> find(Bytes key) {
         if (key != latestKey) {
-            latest = read(locate(key), key);
+            latest = reader.read(locate(key), key);
             latestKey = key;
         }
         return latest;
@@ -313,6 +133,7 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
         if (key != located) {
             place = Places.place(key);
             newest = places.locate(place);
+            newestMark = UNKNOWN;
             located = key;
         }
         return newest;
@@ -320,29 +141,15 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
 
     @Override
     public void fetch(List<Bytes> keys) {
-        fetched += load(keys);
-        for (var i = 0; i < keys.size(); i++) { // where their next records will be written
-            var block = records.blocks.upcoming(i);
-            fetched += block == 0 ? 0 : records.load(block);
+        if (weight < CACHED) {
+            return;
         }
-    }
-
-    /// Reads slots and then records without waiting for each, so that the processor loads many of
-    /// them at the same time. For any thread.
-    long load(List<Bytes> keys) {
-        var found = new int[keys.size()];
-        var sum = 0L;
-        for (var i = 0; i < found.length; i++) {
-            found[i] = Places.place(keys.get(i));
-            sum += places.load(found[i]);
+        fetched += reader.load(keys);
+        var next = new int[keys.size()]; // where their next records will be written
+        for (var i = 0; i < next.length; i++) {
+            next[i] = records.blocks.upcoming(i);
         }
-        for (var i = 0; i < found.length; i++) {
-            found[i] = places.find(found[i]);
-        }
-        for (var record : found) {
-            sum += records.blocks.has(record) ? records.load(record) : 0;
-        }
-        return sum;
+        fetched += records.load(next);
     }
 
     @Override
@@ -350,7 +157,7 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
         if (isAlone(locate(key), key)) {
             putAlone(key, value);
         } else {
-            putAll(all(newest).with(key, value));
+            putAll(reader.all(newest).with(key, value));
         }
         latestKey = key;
         latest = Optional.of(value);
@@ -371,6 +178,7 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
     private void putAlone(Bytes key, V value) {
         this.value.clear();
         if (!form.write(value, this.value) || !records.fits(key.length(), this.value.length())) {
+            reader.noteUnmarked();
             var box = records.boxes.add(value);
             replace(records.create(version, Records.BOXED, newest, key, box));
             changes++;
@@ -381,23 +189,53 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
 
     /// Stores [#value] in a record of this key.
     private void writeBytes(Bytes key, int mark) {
-        if (newest == 0
-                || records.version(newest) != version
-                || records.form(newest) != Records.BYTES
-                || !records.overwrite(newest, mark, value)) {
-            replace(records.create(version, newest, key, mark, value));
+        if (mark == 0) {
+            reader.noteUnmarked();
         }
+        if (newest != 0 && records.form(newest) != Records.BYTES) {
+            replace(records.create(version, newest, key, mark, value));
+        } else {
+            replaceBytes(key, mark);
+        }
+        newestMark = mark;
         changes++;
+    }
+
+    /// A faster [#replace] for bytes that follow bytes or nothing, as in nearly all updates. It
+    /// does not read the new record, whose memory may still be on its way to the processor.
+    private void replaceBytes(Bytes key, int mark) {
+        var from = newest == 0 ? 0 : records.version(newest);
+        if (from == version && records.overwrite(newest, mark, value)) {
+            return;
+        }
+        var record = records.create(version, newest, key, mark, value);
+        weight += Blocks.bytes(Records.kind(key.length(), value.length()));
+        if (newest == 0) {
+            weight += SLOT;
+            size++;
+        } else {
+            var kind = records.kind(newest);
+            weight -= Blocks.bytes(kind);
+            retired.addBytes(newest, kind, from, record, version);
+        }
+        link(record);
     }
 
     @Override
     public int mark(Bytes key) {
-        if (locate(key) == 0 || records.form(newest) == Records.GONE) {
+        locate(key);
+        if (newestMark == UNKNOWN) {
+            newestMark = readMark(key);
+        }
+        return newestMark;
+    }
+
+    private int readMark(Bytes key) {
+        var form = newest == 0 ? Records.GONE : records.form(newest);
+        if (form == Records.GONE) {
             return key.length() <= Records.LONGEST_KEY ? NO_VALUE : 0;
         }
-        return records.form(newest) == Records.BYTES && records.hasKey(newest, key)
-                ? records.mark(newest)
-                : 0;
+        return form == Records.BYTES && records.hasKey(newest, key) ? records.mark(newest) : 0;
     }
 
     @Override
@@ -406,14 +244,18 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
     }
 
     @Override
-    public void write(Bytes key, int mark, Consumer<CausalWriter> value) {
+    public CausalWriter newValue() {
+        value.clear();
+        return value;
+    }
+
+    @Override
+    public void write(Bytes key, int mark) {
         locate(key);
-        this.value.clear();
-        value.accept(this.value);
-        if (records.fits(key.length(), this.value.length())) {
+        if (records.fits(key.length(), value.length())) {
             writeBytes(key, mark);
         } else {
-            putAlone(key, form.read(new CausalReader(this.value.toBytes(), replicas)));
+            putAlone(key, form.read(new CausalReader(value.toBytes(), replicas)));
         }
         latestKey = NO_KEY;
     }
@@ -424,6 +266,7 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
         } else if (all.size() == 1 && all.at(0).getKey().length() <= Records.LONGEST_KEY) {
             putAlone(all.at(0).getKey(), all.at(0).getValue());
         } else {
+            reader.noteUnmarked();
             var box = records.boxes.add(all);
             replace(records.create(version, Records.SEVERAL, newest, Bytes.EMPTY, box));
             changes++;
@@ -437,11 +280,11 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
 
     @Override
     public void remove(Bytes key) {
-        if (read(locate(key), key).isPresent()) {
+        if (reader.read(locate(key), key).isPresent()) {
             if (isAlone(newest, key)) {
                 end();
             } else {
-                putAll(all(newest).without(key));
+                putAll(reader.all(newest).without(key));
             }
         }
         latestKey = key;
@@ -451,24 +294,21 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
     /// Replaces the newest record of the located place.
     private void replace(int record) {
         weight += weight(record) - weight(newest);
-        size += count(record) - count(newest);
+        size += reader.count(record) - reader.count(newest);
+        if (newest != 0) {
+            retired.add(newest, record, version);
+        }
+        link(record);
+    }
+
+    /// Makes a record the newest one of the located place.
+    private void link(int record) {
         places.set(place, record);
         if (marked.isPresent()) {
             undone.add((long) place << 32 | Integer.toUnsignedLong(newest));
         }
-        if (newest != 0) {
-            retired.add(newest, record, version);
-        }
         newest = record;
-    }
-
-    /// Number of keys in a record.
-    private int count(int record) {
-        return switch (record == 0 ? Records.GONE : records.form(record)) {
-            case Records.GONE -> 0;
-            case Records.SEVERAL -> several(record).size();
-            default -> 1;
-        };
+        newestMark = UNKNOWN;
     }
 
     private long weight(int record) {
@@ -476,8 +316,8 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
         return switch (record == 0 ? Records.GONE : records.form(record)) {
             case Records.GONE -> 0;
             case Records.BYTES -> own;
-            case Records.BOXED -> own + boxed(record).weight();
-            default -> own + several(record).weight();
+            case Records.BOXED -> own + reader.boxed(record).weight();
+            default -> own + reader.several(record).weight();
         };
     }
 

@@ -30,7 +30,7 @@ final class TableView<V extends Weighed> implements KeyMap<V> {
     @Override
     public Optional<V> find(Bytes key) {
         try {
-            return table.find(key, version);
+            return table.reader().find(key, version);
         } finally {
             Reference.reachabilityFence(this);
         }
@@ -39,7 +39,7 @@ final class TableView<V extends Weighed> implements KeyMap<V> {
     @Override
     public Optional<Bytes> bytes(Bytes key) {
         try {
-            return table.bytes(key, version);
+            return table.reader().bytes(key, version);
         } finally {
             Reference.reachabilityFence(this);
         }
@@ -47,7 +47,7 @@ final class TableView<V extends Weighed> implements KeyMap<V> {
 
     @Override
     public long fetch(List<Bytes> keys) {
-        return table.load(keys);
+        return table.reader().load(keys);
     }
 
     @Override
@@ -63,7 +63,7 @@ final class TableView<V extends Weighed> implements KeyMap<V> {
     @Override
     public long walk(long place, int count, BiConsumer<? super Bytes, ? super V> action) {
         try {
-            return table.walk(version, place, count, action);
+            return table.reader().walk(version, place, count, action);
         } finally {
             Reference.reachabilityFence(this);
         }
@@ -72,7 +72,7 @@ final class TableView<V extends Weighed> implements KeyMap<V> {
     @Override
     public void forEachUnmarked(BiConsumer<? super Bytes, ? super V> action) {
         try {
-            table.forEachUnmarked(version, action);
+            table.reader().forEachUnmarked(version, action);
         } finally {
             Reference.reachabilityFence(this);
         }
@@ -81,7 +81,7 @@ final class TableView<V extends Weighed> implements KeyMap<V> {
     @Override
     public long send(long place, Sink<V> sink) {
         try {
-            return table.send(version, place, sink);
+            return table.reader().send(version, place, sink);
         } finally {
             Reference.reachabilityFence(this);
         }

@@ -6,7 +6,7 @@ import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Key;
 import io.minidote.transaction.Announcement;
 import io.minidote.transaction.Transaction;
-import java.util.LinkedHashSet;
+import java.util.ArrayList;
 import java.util.List;
 
 /// A change that is reported to watches.
@@ -15,6 +15,8 @@ sealed interface WatchStep {
     /// A transaction, with the objects it changed.
     ///
     /// @param before the counter of its origin's event before it
+    /// @param objects may contain an object several times: finding that out would slow down each
+    ///   update
     /// @param alike the objects that look unchanged to clients
     record Delivered(Dot last, long before, List<Key<?, ?, ?>> objects, List<Key<?, ?, ?>> alike)
             implements WatchStep {
@@ -29,9 +31,17 @@ sealed interface WatchStep {
             if (effects.size() == 1) {
                 return List.of(effects.getFirst().key());
             }
-            var objects = new LinkedHashSet<Key<?, ?, ?>>();
-            effects.forEach(effect -> objects.add(effect.key()));
-            return List.copyOf(objects);
+            var objects = new ArrayList<Key<?, ?, ?>>(effects.size());
+            for (var effect : effects) {
+                if (objects.isEmpty() || !isSame(objects.getLast(), effect.key())) {
+                    objects.add(effect.key());
+                }
+            }
+            return objects;
+        }
+
+        private static boolean isSame(Key<?, ?, ?> one, Key<?, ?, ?> other) {
+            return one.key().equals(other.key()) && one.equals(other);
         }
     }
 

@@ -37,6 +37,7 @@ public final class Watches {
         List<Key<?, ?, ?>> among(List<Key<?, ?, ?>> objects) {
             return objects.stream()
                     .filter(object -> what.stream().anyMatch(each -> each.has(object)))
+                    .distinct()
                     .toList();
         }
     }

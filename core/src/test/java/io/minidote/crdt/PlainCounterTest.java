@@ -7,9 +7,9 @@ import io.minidote.clock.CausalWriter;
 import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
+import io.minidote.clock.ReplicaNumbers;
 import io.minidote.clock.VectorClock;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,6 +17,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// A plain counter has the value and the bytes of the string that it stands for.
 class PlainCounterTest {
+
+    private final ReplicaNumbers numbers = new ReplicaNumbers();
 
     private static Dot dot(int replica, int counter) {
         return new Dot(new ReplicaId("r" + replica, 1), counter);
@@ -29,16 +31,20 @@ class PlainCounterTest {
                 new Stamp(dot, dot, VectorClock.EMPTY, HybridTime.ZERO));
     }
 
-    private static CausalWriter written(StringValue string) {
-        var out = new CausalWriter();
+    private CausalWriter written(StringValue string) {
+        var out = new CausalWriter(numbers);
         StringValue.TYPE.writeState(string, out);
         return out;
     }
 
-    private static CausalWriter written(PlainCounter counter) {
-        var out = new CausalWriter();
+    private CausalWriter written(PlainCounter counter) {
+        var out = new CausalWriter(numbers);
         counter.write(out);
         return out;
+    }
+
+    private Optional<PlainCounter> plus(PlainCounter counter, long n, Dot dot) {
+        return PlainCounter.plus(new CausalReader(written(counter).toBytes(), numbers), n, dot);
     }
 
     @ParameterizedTest
@@ -53,15 +59,14 @@ class PlainCounterTest {
             string = increment(string, n, dot);
             counter =
                     counter.isPresent()
-                            ? counter.get().plus(n, dot)
+                            ? plus(counter.get(), n, dot)
                             : Optional.of(PlainCounter.begin(n, dot));
             assertThat(string.isPlainCounter()).isTrue();
-            assertThat(counter.orElseThrow().sum()).isEqualTo(string.integer());
-            assertThat(counter.orElseThrow().isNewTo(dot.replica()))
+            assertThat(counter.orElseThrow().sum()).isEqualTo(string.integer().orElseThrow());
+            assertThat(counter.orElseThrow().begins())
                     .isEqualTo(firstOf(string, dot.replica()) == i);
             var bytes = written(string).toBytes();
             assertThat(written(counter.orElseThrow()).toBytes()).isEqualTo(bytes);
-            assertThat(PlainCounter.read(new CausalReader(bytes))).isEqualTo(counter.get());
         }
     }
 
@@ -79,12 +84,12 @@ class PlainCounterTest {
             var counter = PlainCounter.begin(1, dot(10, 1));
             var string = increment(StringValue.EMPTY, 1, dot(10, 1));
             for (var i = 1; i < 16; i++) {
-                counter = counter.plus(1, dot(10 + i, i)).orElseThrow();
+                counter = plus(counter, 1, dot(10 + i, i)).orElseThrow();
                 string = increment(string, 1, dot(10 + i, i));
             }
             assertThat(string.isPlainCounter()).isTrue();
-            assertThat(counter.plus(1, dot(25, 99))).isPresent();
-            assertThat(counter.plus(1, dot(last, 1))).isEmpty();
+            assertThat(plus(counter, 1, dot(25, 99))).isPresent();
+            assertThat(plus(counter, 1, dot(last, 1))).isEmpty();
             assertThat(increment(string, 1, dot(last, 1)).isPlainCounter()).isFalse();
         }
     }
@@ -92,9 +97,8 @@ class PlainCounterTest {
     @Test
     void sumsBeyond64BitsNeedTheString() {
         var counter = PlainCounter.begin(Long.MAX_VALUE, dot(1, 1));
-        assertThat(counter.plus(1, dot(1, 2))).isEmpty();
-        assertThat(counter.plus(1, dot(2, 1)).orElseThrow().sum()).isEmpty();
-        assertThat(counter.plus(-1, dot(2, 1)).orElseThrow().sum())
-                .isEqualTo(OptionalLong.of(Long.MAX_VALUE - 1));
+        assertThat(plus(counter, 1, dot(1, 2))).isEmpty();
+        assertThat(plus(counter, 1, dot(2, 1))).isEmpty();
+        assertThat(plus(counter, -1, dot(2, 1)).orElseThrow().sum()).isEqualTo(Long.MAX_VALUE - 1);
     }
 }

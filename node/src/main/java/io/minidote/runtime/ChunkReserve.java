@@ -2,7 +2,7 @@ package io.minidote.runtime;
 
 import io.minidote.store.Chunks;
 import io.minidote.store.Layout;
-import java.lang.foreign.MemorySegment;
+import java.nio.ByteBuffer;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -26,7 +26,7 @@ final class ChunkReserve implements Chunks {
     /// small.
     private static final int TAKEN_FOR_ONE = 8;
 
-    private final BlockingQueue<MemorySegment> ready = new ArrayBlockingQueue<>(MOST);
+    private final BlockingQueue<ByteBuffer> ready = new ArrayBlockingQueue<>(MOST);
     private final AtomicBoolean isFilling = new AtomicBoolean();
 
     private final ThreadPoolExecutor filler =
@@ -45,13 +45,14 @@ final class ChunkReserve implements Chunks {
     }
 
     @Override
-    public MemorySegment take(int bytes) {
+    public ByteBuffer take(int bytes) {
         if (bytes != SIZE) {
             return Chunks.OUTSIDE.take(bytes);
         }
         var next = ready.poll();
         taken.incrementAndGet();
-        if (ready.size() < wanted() && isFilling.compareAndSet(false, true)) {
+        // Waking the thread takes about as long as filling a chunk, so it fills several.
+        if (2 * ready.size() < wanted() && isFilling.compareAndSet(false, true)) {
             filler.execute(this::fill);
         }
         return next == null ? Chunks.OUTSIDE.take(bytes) : next;

@@ -3,8 +3,7 @@ package io.minidote.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.store.Layout;
-import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import org.junit.jupiter.api.Test;
 
@@ -15,21 +14,21 @@ class ChunkReserveTest {
     @Test
     void eachChunkIsEmptyAndGivenOutOnce() {
         var reserve = new ChunkReserve();
-        var taken = new ArrayList<MemorySegment>();
+        var taken = new ArrayList<ByteBuffer>();
         for (var i = 1; i <= CHUNKS; i++) {
             var chunk = reserve.take(Layout.OUTSIDE.chunkBytes());
-            assertThat(chunk.byteSize()).isEqualTo(Layout.OUTSIDE.chunkBytes());
-            assertThat(chunk.get(ValueLayout.JAVA_LONG, 0)).isZero();
-            chunk.set(ValueLayout.JAVA_LONG, 0, i);
+            assertThat(chunk.capacity()).isEqualTo(Layout.OUTSIDE.chunkBytes());
+            assertThat(chunk.getLong(0)).isZero();
+            chunk.putLong(0, i);
             taken.add(chunk);
         }
         for (var i = 1; i <= CHUNKS; i++) {
-            assertThat(taken.get(i - 1).get(ValueLayout.JAVA_LONG, 0)).isEqualTo(i);
+            assertThat(taken.get(i - 1).getLong(0)).isEqualTo(i);
         }
     }
 
     @Test
     void otherSizesAreNotInReserve() {
-        assertThat(new ChunkReserve().take(1 << 14).byteSize()).isEqualTo(1 << 14);
+        assertThat(new ChunkReserve().take(1 << 14).capacity()).isEqualTo(1 << 14);
     }
 }

@@ -7,7 +7,9 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.Key;
+import io.minidote.crdt.PlainEntry;
 import io.minidote.crdt.Prepared;
+import io.minidote.crdt.Sequence;
 import io.minidote.crdt.StringValue;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.replica.Intent;
@@ -16,6 +18,7 @@ import io.minidote.replica.Writing;
 import io.minidote.state.Bucket;
 import io.minidote.transaction.Announcement;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.SortedSet;
 
@@ -129,5 +132,22 @@ public final class Attempt implements Writing {
             changes++;
         }
         return prepared;
+    }
+
+    @Override
+    public <S extends Crdt<S, O, E>, O, E> OptionalInt put(
+            Key<S, O, E> key, PlainEntry<S, O, E> entry) {
+        var added = writing.put(key, entry);
+        changes += added.isPresent() ? 1 : 0;
+        return added;
+    }
+
+    @Override
+    public OptionalInt push(
+            Key<Sequence, Sequence.Operation, Sequence.Effect> key,
+            Sequence.Operation.Insert insert) {
+        var length = writing.push(key, insert);
+        changes += length.isPresent() ? 1 : 0;
+        return length;
     }
 }

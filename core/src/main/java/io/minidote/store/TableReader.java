@@ -1,0 +1,267 @@
+package io.minidote.store;
+
+import io.minidote.base.Bytes;
+import io.minidote.base.Invariant;
+import io.minidote.base.PersistentMap;
+import io.minidote.base.Weighed;
+import io.minidote.clock.CausalReader;
+import io.minidote.clock.ReplicaNumbers;
+import java.lang.invoke.VarHandle;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+
+/// Reads the records of a [Table] as of a version, on any thread and without a lock.
+final class TableReader<V extends Weighed> {
+
+    /// Not a record: the result if a reader has met reused memory.
+    private static final int LOST = -1;
+
+    private final Form<V> form;
+    private final ReplicaNumbers replicas;
+    private final Records records;
+    private final Places places;
+    private final Retired retired;
+
+    /// Whether a value without a mark was ever put. A start need not search other tables for them.
+    private volatile boolean hadUnmarked;
+
+    /// Never used: without it the compiler would remove the loads in [#send].
+    @SuppressWarnings("UnusedVariable")
+    private long fetched;
+
+    TableReader(
+            Form<V> form,
+            ReplicaNumbers replicas,
+            Records records,
+            Places places,
+            Retired retired) {
+        this.form = form;
+        this.replicas = replicas;
+        this.records = records;
+        this.places = places;
+        this.retired = retired;
+    }
+
+    Optional<V> find(Bytes key, long version) {
+        return read(asOf(Places.place(key), version), key);
+    }
+
+    /// See [KeyMap#bytes].
+    Optional<Bytes> bytes(Bytes key, long version) {
+        var record = asOf(Places.place(key), version);
+        return record != 0 && records.form(record) == Records.BYTES && records.hasKey(record, key)
+                ? Optional.of(records.value(record))
+                : Optional.empty();
+    }
+
+    /// The newest record of a place that a version covers, or 0.
+    private int asOf(int place, long version) {
+        while (true) {
+            var reuses = retired.reuses();
+            var record = trace(places.find(place), version, reuses);
+            VarHandle.acquireFence();
+            if (reuses == retired.reuses()) {
+                Invariant.check(record != LOST, "a record of version %s was freed", version);
+                return record;
+            }
+        }
+    }
+
+    /// @return [#LOST] if the search passed through memory that was reused in the meantime
+    private int trace(int newest, long version, long reuses) {
+        for (var record = newest; record != 0; record = records.previous(record)) {
+            if (!records.blocks.has(record) || reuses != retired.reuses()) {
+                return LOST;
+            }
+            if (records.version(record) <= version) {
+                return record;
+            }
+        }
+        return 0;
+    }
+
+    Optional<V> read(int record, Bytes key) {
+        return switch (record == 0 ? Records.GONE : records.form(record)) {
+            case Records.BYTES ->
+                    records.hasKey(record, key) ? Optional.of(decode(record)) : Optional.empty();
+            case Records.BOXED ->
+                    records.hasKey(record, key) ? Optional.of(boxed(record)) : Optional.empty();
+            case Records.SEVERAL -> several(record).find(key);
+            default -> Optional.empty();
+        };
+    }
+
+    private V decode(int record) {
+        return form.read(new CausalReader(records.value(record), replicas), records.mark(record));
+    }
+
+    @SuppressWarnings("unchecked") // only values are boxed alone
+    V boxed(int record) {
+        return (V) records.boxes.get(records.number(record));
+    }
+
+    @SuppressWarnings("unchecked") // only maps are boxed for several keys
+    PersistentMap<Bytes, V> several(int record) {
+        return (PersistentMap<Bytes, V>) records.boxes.get(records.number(record));
+    }
+
+    /// The entries of one place.
+    PersistentMap<Bytes, V> all(int record) {
+        return switch (record == 0 ? Records.GONE : records.form(record)) {
+            case Records.BYTES ->
+                    PersistentMap.<Bytes, V>empty().with(records.key(record), decode(record));
+            case Records.BOXED ->
+                    PersistentMap.<Bytes, V>empty().with(records.key(record), boxed(record));
+            case Records.SEVERAL -> several(record);
+            default -> PersistentMap.empty();
+        };
+    }
+
+    long walk(long version, long from, int count, BiConsumer<? super Bytes, ? super V> action) {
+        PersistentMap.checkWalk(count);
+        if (!PersistentMap.isPlace(from)) {
+            return PersistentMap.START;
+        }
+        var walk = new Walk(version, count, action);
+        places.walk((int) from, walk);
+        return walk.next;
+    }
+
+    /// See [KeyMap#forEachUnmarked].
+    void forEachUnmarked(long version, BiConsumer<? super Bytes, ? super V> action) {
+        if (!hadUnmarked) {
+            return;
+        }
+        places.walk(
+                0,
+                place -> {
+                    var record = asOf(place, version);
+                    if (count(record) > 0 && records.mark(record) == 0) {
+                        show(record, action);
+                    }
+                    return true;
+                });
+    }
+
+    private void show(int record, BiConsumer<? super Bytes, ? super V> action) {
+        switch (records.form(record)) {
+            case Records.BYTES -> action.accept(records.key(record), decode(record));
+            case Records.BOXED -> action.accept(records.key(record), boxed(record));
+            default -> several(record).forEach(action);
+        }
+    }
+
+    private final class Walk implements Places.Visitor {
+
+        private final long version;
+        private final BiConsumer<? super Bytes, ? super V> action;
+        private int left;
+        private long next = PersistentMap.START;
+
+        Walk(long version, int count, BiConsumer<? super Bytes, ? super V> action) {
+            this.version = version;
+            this.left = count;
+            this.action = action;
+        }
+
+        @Override
+        public boolean visit(int place) {
+            var record = asOf(place, version);
+            var count = count(record);
+            if (count == 0) {
+                return true;
+            }
+            if (left <= 0) {
+                next = Integer.toUnsignedLong(place);
+                return false;
+            }
+            left -= count;
+            show(record, action);
+            return true;
+        }
+    }
+
+    /// See [KeyMap#send].
+    long send(long version, long from, KeyMap.Sink<V> sink) {
+        var sending = new Sending(version, sink);
+        places.walk((int) from, sending);
+        fetched = sending.loaded;
+        return sending.next;
+    }
+
+    private final class Sending implements Places.Visitor {
+
+        private final long version;
+        private final KeyMap.Sink<V> sink;
+        private long next = PersistentMap.START;
+        private long loaded;
+
+        Sending(long version, KeyMap.Sink<V> sink) {
+            this.version = version;
+            this.sink = sink;
+        }
+
+        @Override
+        public void expect(int[] next) {
+            loaded += records.load(next);
+        }
+
+        @Override
+        public boolean visit(int place) {
+            var record = asOf(place, version);
+            if (count(record) > 0) {
+                if (sink.isFull()) {
+                    next = Integer.toUnsignedLong(place);
+                    return false;
+                }
+                send(record, sink);
+            }
+            return true;
+        }
+    }
+
+    private void send(int record, KeyMap.Sink<V> sink) {
+        switch (records.form(record)) {
+            case Records.BYTES ->
+                    sink.accept(
+                            records.key(record),
+                            new CausalReader(records.value(record), replicas),
+                            records.mark(record));
+            case Records.BOXED -> sink.accept(records.key(record), boxed(record));
+            default -> several(record).forEach(sink::accept);
+        }
+    }
+
+    /// Reads slots and then records without waiting for each, so that the processor loads many of
+    /// them at the same time. For any thread.
+    long load(List<Bytes> keys) {
+        var found = new int[keys.size()];
+        var sum = 0L;
+        for (var i = 0; i < found.length; i++) {
+            found[i] = Places.place(keys.get(i));
+        }
+        for (var place : found) {
+            sum += places.load(place);
+        }
+        for (var i = 0; i < found.length; i++) {
+            found[i] = places.find(found[i]);
+        }
+        return sum + records.load(found);
+    }
+
+    /// Number of keys in a record.
+    int count(int record) {
+        return switch (record == 0 ? Records.GONE : records.form(record)) {
+            case Records.GONE -> 0;
+            case Records.SEVERAL -> several(record).size();
+            default -> 1;
+        };
+    }
+
+    void noteUnmarked() {
+        if (!hadUnmarked) {
+            hadUnmarked = true;
+        }
+    }
+}
