@@ -32,7 +32,7 @@ public sealed interface Target {
 
         @Override
         public String text() {
-            return String.format(Locale.ROOT, "≥ %.1f×", bound);
+            return "≥ " + bound + "×";
         }
     }
 
@@ -44,7 +44,7 @@ public sealed interface Target {
 
         @Override
         public String text() {
-            return String.format(Locale.ROOT, "≤ %.1f×", bound);
+            return "≤ " + bound + "×";
         }
     }
 
