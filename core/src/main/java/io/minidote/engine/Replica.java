@@ -43,7 +43,7 @@ public final class Replica {
     private static final int MOST_STRANGERS = 64;
 
     /// Up to this number of inputs nothing is gained by fetching their keys together.
-    private static final int FEW = 8;
+    private static final int FEW = 2;
 
     /// Inputs whose keys are fetched together. More of them would leave the processor's cache
     /// before their turn.

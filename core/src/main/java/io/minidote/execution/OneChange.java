@@ -81,7 +81,7 @@ public final class OneChange implements Writing, TransactionDraft {
     private Optional<Change<?, ?, ?>> change = Optional.empty();
 
     /// The change if it has a short form; [#change] is made from it only when it is needed.
-    private Optional<PlainChange<?, ?, ?>> brief = Optional.empty();
+    private Optional<PlainChange<?, ?, ?>> plain = Optional.empty();
 
     /// Present once it has taken over.
     private Optional<TransactionBuilder> builder = Optional.empty();
@@ -111,8 +111,8 @@ public final class OneChange implements Writing, TransactionDraft {
     }
 
     private Optional<Change<?, ?, ?>> change() {
-        if (change.isEmpty() && brief.isPresent()) {
-            change = Optional.of(whole(brief.get()));
+        if (change.isEmpty() && plain.isPresent()) {
+            change = Optional.of(whole(plain.get()));
         }
         return change;
     }
@@ -124,7 +124,7 @@ public final class OneChange implements Writing, TransactionDraft {
     }
 
     private boolean hasChanged() {
-        return change.isPresent() || brief.isPresent();
+        return change.isPresent() || plain.isPresent();
     }
 
     @Override
@@ -177,14 +177,14 @@ public final class OneChange implements Writing, TransactionDraft {
     @Override
     public OptionalLong increment(
             Key<StringValue, StringValue.Operation, StringValue.Effect> key, long n) {
-        if (!mayBeBrief(key)) {
+        if (!mayBePlain(key)) {
             return OptionalLong.empty();
         }
         var after = state.plain().increment(key, n, stamp.dot());
         if (after.isEmpty()) {
             return OptionalLong.empty();
         }
-        brief = Optional.of(new PlainChange.Increment(key, n, after.get()));
+        plain = Optional.of(new PlainChange.Increment(key, n, after.get()));
         return OptionalLong.of(after.get().sum());
     }
 
@@ -192,11 +192,11 @@ public final class OneChange implements Writing, TransactionDraft {
     public <S extends Crdt<S, O, E>, O, E> OptionalInt put(
             Key<S, O, E> key, PlainEntry<S, O, E> entry) {
         var splice =
-                mayBeBrief(key) ? state.plain().find(key, entry) : Optional.<EntrySplice>empty();
+                mayBePlain(key) ? state.plain().find(key, entry) : Optional.<EntrySplice>empty();
         if (splice.isEmpty()) {
             return OptionalInt.empty();
         }
-        brief = Optional.of(new PlainChange.Put<>(key, entry, splice.get()));
+        plain = Optional.of(new PlainChange.Put<>(key, entry, splice.get()));
         return OptionalInt.of(splice.get().isNew() ? 1 : 0);
     }
 
@@ -205,17 +205,17 @@ public final class OneChange implements Writing, TransactionDraft {
             Key<Sequence, Sequence.Operation, Sequence.Effect> key,
             Sequence.Operation.Insert insert) {
         var splice =
-                mayBeBrief(key)
+                mayBePlain(key)
                         ? state.plain().find(key, insert, stamp.dot())
                         : Optional.<PushSplice>empty();
         if (splice.isEmpty()) {
             return OptionalInt.empty();
         }
-        brief = Optional.of(new PlainChange.Push(key, insert, splice.get()));
+        plain = Optional.of(new PlainChange.Push(key, insert, splice.get()));
         return OptionalInt.of(splice.get().size());
     }
 
-    private boolean mayBeBrief(Key<?, ?, ?> key) {
+    private boolean mayBePlain(Key<?, ?, ?> key) {
         return builder.isEmpty()
                 && !hasChanged()
                 && state.expiryIndex().isLasting(key.bucket(), key.key());
@@ -225,7 +225,7 @@ public final class OneChange implements Writing, TransactionDraft {
     private <S extends Crdt<S, O, E>, O, E> Prepared<E> assign(
             Key<S, O, E> key, StringValue.Operation.Assign operation) {
         var effect = new StringValue.Effect.Assign(operation.bytes(), List.of());
-        brief =
+        plain =
                 Optional.of(
                         new PlainChange.Assignment(
                                 (Key<StringValue, StringValue.Operation, StringValue.Effect>)
@@ -325,8 +325,8 @@ public final class OneChange implements Writing, TransactionDraft {
         if (builder.isPresent()) {
             return builder.get().end();
         }
-        if (brief.isPresent()) {
-            return List.of(brief.get().at(offset()));
+        if (plain.isPresent()) {
+            return List.of(plain.get().at(offset()));
         }
         return change.isPresent() ? List.of(effect(change.get())) : List.of();
     }
@@ -337,8 +337,8 @@ public final class OneChange implements Writing, TransactionDraft {
 
     /// Whether the change is known to add an entry, so that the value of its object changes.
     public boolean addsEntry() {
-        return brief.isPresent()
-                && brief.get() instanceof PlainChange.Put<?, ?, ?> put
+        return plain.isPresent()
+                && plain.get() instanceof PlainChange.Put<?, ?, ?> put
                 && put.splice().isNew();
     }
 
@@ -357,7 +357,7 @@ public final class OneChange implements Writing, TransactionDraft {
 
     /// An upper bound of [#growth] that does not read the state before the change.
     public long growthAtMost() {
-        return builder.isEmpty() && brief.isPresent() ? brief.get().weight() : growth();
+        return builder.isEmpty() && plain.isPresent() ? plain.get().weight() : growth();
     }
 
     @Override
@@ -379,8 +379,8 @@ public final class OneChange implements Writing, TransactionDraft {
 
     /// Applies the change as a part of a shared transaction, which is still open.
     public void install() {
-        if (brief.isPresent()) {
-            brief.get().install(state, stamp);
+        if (plain.isPresent()) {
+            plain.get().install(state, stamp);
         } else if (change.isPresent()) {
             change.get().install(state);
         }

@@ -30,6 +30,8 @@ final class Retired {
 
     private static final int KEPT_PARTS = PARTS + 2;
 
+    private static final int MANY_UNLINKINGS = 1 << 18;
+
     private final Records records;
     private final Places places;
     private final Views views;
@@ -47,6 +49,12 @@ final class Retired {
 
     /// The records that were removed from their chains since the last collection.
     private final LongQueue unlinked = new LongQueue();
+
+    /// Number of records that were removed from their chains since no view was pinned.
+    private long unlinkings;
+
+    /// The number of them at which [#suspectsPins] is true next.
+    private long suspicious = MANY_UNLINKINGS;
 
     private volatile long reuses;
 
@@ -96,6 +104,23 @@ final class Retired {
     /// have lived so long that only a collection of the whole heap detects it.
     long keptBytes() {
         return keptBytes;
+    }
+
+    /// Whether pinned views have cost so much time that a collection should find out if they are
+    /// gone. The last view of an idle node has lived long, and would stay pinned under any later
+    /// load.
+    ///
+    /// It is true ever more rarely while views stay pinned.
+    boolean suspectsPins() {
+        if (views.pinnedCount() == 0) {
+            unlinkings = 0;
+            suspicious = MANY_UNLINKINGS;
+        }
+        if (unlinkings < suspicious) {
+            return false;
+        }
+        suspicious *= 2;
+        return true;
     }
 
     int added() {
@@ -177,6 +202,7 @@ final class Retired {
             if (successor != 0 && records.previous(successor) == record) {
                 records.setPrevious(successor, records.previous(record));
             }
+            unlinkings++;
             unlinked.add(names);
             unlinked.add(facts);
             if ((facts & ENDED) != 0) {

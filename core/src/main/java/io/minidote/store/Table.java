@@ -27,7 +27,8 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
     /// Represents the absence of a key; compared by identity.
     private static final Bytes NO_KEY = Bytes.of("none");
 
-    /// A table of less weight stays in the processor's cache while it is used.
+    /// A table with no more memory stays in the processor's cache while it is used. Replaced
+    /// records count: a thousand busy keys move through megabytes.
     private static final long CACHED = 256 << 10;
 
     /// Not a mark.
@@ -141,7 +142,7 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
 
     @Override
     public void fetch(List<Bytes> keys) {
-        if (weight < CACHED) {
+        if (records.blocks.taken() <= CACHED) {
             return;
         }
         fetched += reader.load(keys);
@@ -178,7 +179,7 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
     private void putAlone(Bytes key, V value) {
         this.value.clear();
         if (!form.write(value, this.value) || !records.fits(key.length(), this.value.length())) {
-            reader.noteUnmarked();
+            reader.noteUnmarked(place);
             var box = records.boxes.add(value);
             replace(records.create(version, Records.BOXED, newest, key, box));
             changes++;
@@ -190,7 +191,7 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
     /// Stores [#value] in a record of this key.
     private void writeBytes(Bytes key, int mark) {
         if (mark == 0) {
-            reader.noteUnmarked();
+            reader.noteUnmarked(place);
         }
         if (newest != 0 && records.form(newest) != Records.BYTES) {
             replace(records.create(version, newest, key, mark, value));
@@ -266,7 +267,7 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
         } else if (all.size() == 1 && all.at(0).getKey().length() <= Records.LONGEST_KEY) {
             putAlone(all.at(0).getKey(), all.at(0).getValue());
         } else {
-            reader.noteUnmarked();
+            reader.noteUnmarked(place);
             var box = records.boxes.add(all);
             replace(records.create(version, Records.SEVERAL, newest, Bytes.EMPTY, box));
             changes++;
@@ -339,7 +340,7 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
             version++;
             if (marked.isEmpty()) {
                 retired.reclaim(2 * changes + 64, version);
-                if (retired.keptBytes() > MUCH + weight / 4) {
+                if (retired.keptBytes() > MUCH + weight / 4 || retired.suspectsPins()) {
                     layout.wantsCollection().run();
                 }
             }

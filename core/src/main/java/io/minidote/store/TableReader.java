@@ -23,8 +23,7 @@ final class TableReader<V extends Weighed> {
     private final Places places;
     private final Retired retired;
 
-    /// Whether a value without a mark was ever put. A start need not search other tables for them.
-    private volatile boolean hadUnmarked;
+    private final UnmarkedPlaces unmarked = new UnmarkedPlaces();
 
     /// Never used: without it the compiler would remove the loads in [#send].
     @SuppressWarnings("UnusedVariable")
@@ -130,18 +129,22 @@ final class TableReader<V extends Weighed> {
 
     /// See [KeyMap#forEachUnmarked].
     void forEachUnmarked(long version, BiConsumer<? super Bytes, ? super V> action) {
-        if (!hadUnmarked) {
-            return;
-        }
-        places.walk(
-                0,
+        Places.Visitor visitor =
                 place -> {
                     var record = asOf(place, version);
                     if (count(record) > 0 && records.mark(record) == 0) {
                         show(record, action);
                     }
                     return true;
-                });
+                };
+        var few = unmarked.all();
+        if (few.isEmpty()) {
+            places.walk(0, visitor);
+            return;
+        }
+        for (var place : few.get()) {
+            visitor.visit((int) place);
+        }
     }
 
     private void show(int record, BiConsumer<? super Bytes, ? super V> action) {
@@ -259,9 +262,7 @@ final class TableReader<V extends Weighed> {
         };
     }
 
-    void noteUnmarked() {
-        if (!hadUnmarked) {
-            hadUnmarked = true;
-        }
+    void noteUnmarked(int place) {
+        unmarked.add(place);
     }
 }

@@ -81,6 +81,9 @@ abstract class KeyMapContract {
             var told = new HashMap<Bytes, Bytes>();
             map.forEach((key, value) -> assertThat(told.put(key, value)).isNull());
             assertThat(told).isEqualTo(plain);
+            var unmarked = new HashMap<Bytes, Bytes>(); // this form marks no value
+            map.forEachUnmarked((key, value) -> assertThat(unmarked.put(key, value)).isNull());
+            assertThat(unmarked).isEqualTo(plain);
             var model = PersistentMap.<Bytes, Bytes>empty().builder();
             plain.forEach(model::put);
             var from = Integer.toUnsignedLong(random.nextInt());

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.minidote.base.Bytes;
 import java.lang.ref.Reference;
 import java.lang.ref.WeakReference;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -229,5 +231,37 @@ class TableTest extends KeyMapContract {
         } catch (RuntimeException broken) {
             wrong.set(broken.toString());
         }
+    }
+
+    @Test
+    void unmarkedValuesAreFoundHoweverManyThereAre() {
+        for (var count : List.of(9, UnmarkedPlaces.MOST - 1, UnmarkedPlaces.MOST + 1)) {
+            var table = table(Layout.TINY);
+            for (var i = 0; i < count; i++) {
+                table.put(Bytes.of(i), Bytes.of(i % 2 == 0 ? "object" : "bytes"));
+            }
+            var view = table.build();
+            var all = new ArrayList<Bytes>();
+            var unmarked = new ArrayList<Bytes>();
+            view.forEach((key, _) -> all.add(key));
+            view.forEachUnmarked((key, _) -> unmarked.add(key));
+            assertThat(unmarked).hasSize(count).isEqualTo(all);
+        }
+    }
+
+    @Test
+    void collectionsAreRequestedEverMoreRarelyWhileAViewStaysPinned() {
+        var requests = new AtomicInteger();
+        var table = table(Layout.TINY.telling(requests::incrementAndGet));
+        var pinned = table.build();
+        for (var batch = 0; batch < 9_000; batch++) {
+            for (var i = 0; i < 100; i++) {
+                table.put(Bytes.of(i), Bytes.EMPTY);
+            }
+            table.build();
+            table.views().keepOnly(pinned.version());
+        }
+        assertThat(requests).as("after a quarter and after half a million").hasValue(2);
+        assertThat(pinned.find(Bytes.of(1))).isEmpty();
     }
 }
