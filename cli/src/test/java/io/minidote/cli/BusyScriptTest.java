@@ -11,6 +11,7 @@ import io.minidote.local.LocalCluster;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -32,6 +33,9 @@ class BusyScriptTest {
             cluster.awaitServing();
             var endless = client.connect().async();
             var other = client.connect().sync();
+            var pipeline = client.connect();
+            pipeline.setAutoFlushCommands(false);
+            var batch = Stream.of("a", "b", "c").map(pipeline.async()::incr).toList();
             other.configSet("lua-time-limit", "100");
 
             var answer =
@@ -39,8 +43,12 @@ class BusyScriptTest {
                             "redis.call('SET', 'k', 1) while true do end", ScriptOutputType.VALUE);
             // The script has begun, but does not count as busy yet.
             Thread.sleep(50);
+            pipeline.flushCommands();
             assertThatThrownBy(() -> other.set("other", "1")).hasMessageStartingWith("BUSY ");
             assertThat(other.get("k")).isNull();
+            for (var reply : batch) {
+                assertThatThrownBy(reply::get).cause().hasMessageStartingWith("BUSY ");
+            }
             assertThat(other.scriptKill()).isEqualTo("OK");
 
             assertThatThrownBy(answer::get)
@@ -49,6 +57,7 @@ class BusyScriptTest {
                     .isInstanceOf(RedisCommandExecutionException.class)
                     .hasMessageContaining("Script killed by user");
             assertThat(other.set("other", "1")).isEqualTo("OK");
+            assertThat(other.exists("a", "b", "c")).isZero();
             assertThat(other.get("k")).isNull();
         }
     }

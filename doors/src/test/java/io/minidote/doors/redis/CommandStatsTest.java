@@ -54,7 +54,8 @@ class CommandStatsTest {
             assertThat(me.ask("LATENCY", "HISTOGRAM", "get"))
                     .startsWith("[\"get\", [\"calls\", :3, \"histogram_usec\", [:");
             assertThat(me.ask("CONFIG", "RESETSTAT")).isEqualTo("+OK");
-            assertThat(me.ask("INFO", "commandstats")).doesNotContain("cmdstat_get");
+            assertThat(me.ask("INFO", "commandstats"))
+                    .doesNotContain("cmdstat_get", "cmdstat_incr");
             assertThat(me.ask("INFO", "errorstats")).doesNotContain("errorstat_ERR");
             assertThat(me.ask("INFO")).as("long, so only for who asks").doesNotContain("cmdstat_");
             assertThat(me.ask("INFO", "all")).contains("cmdstat_info:");

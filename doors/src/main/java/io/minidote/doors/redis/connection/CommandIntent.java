@@ -35,6 +35,10 @@ final class CommandIntent implements Intent {
 
     private volatile int state;
 
+    /// The first one of its batch, whose [#state] holds for all. Each atomic change makes the
+    /// writer wait until its records have reached memory.
+    private CommandIntent first = this;
+
     /// The one before it in a batch: it ends when this one begins. Reading the clock takes as long
     /// as a small part of an update.
     private Optional<CommandIntent> before = Optional.empty();
@@ -57,20 +61,17 @@ final class CommandIntent implements Intent {
 
     void follows(CommandIntent other) {
         before = Optional.of(other);
+        first = other.first;
     }
 
-    /// Prevents that it runs, unless it has begun. From any thread.
+    /// Prevents that it and its batch run, unless they have begun. From any thread.
     boolean giveUp() {
-        return STATE.compareAndSet(this, WAITS, IS_GIVEN_UP);
-    }
-
-    boolean isGivenUp() {
-        return state == IS_GIVEN_UP;
+        return STATE.compareAndSet(first, WAITS, IS_GIVEN_UP);
     }
 
     @Override
     public Outcome on(Writing writing) {
-        return STATE.compareAndSet(this, WAITS, HAS_BEGUN) || state == HAS_BEGUN
+        return first.state == HAS_BEGUN || STATE.compareAndSet(first, WAITS, HAS_BEGUN)
                 ? permitted(writing, this::carryOut)
                 : new Outcome.Refused("it was given up");
     }
@@ -103,7 +104,7 @@ final class CommandIntent implements Intent {
         connection
                 .door()
                 .commandStats()
-                .count(command, request, connection.clientInfo(), ended - began, answer);
+                .countUpdate(command, request, connection.clientInfo(), ended - began, answer);
         return outcome;
     }
 

@@ -26,16 +26,14 @@ final class UpdateBatch implements Pending, Consumer<Response> {
     private final Consumer<Response.UpdatedEach> onUpdated;
     private final Runnable wake;
 
-    private final List<CommandIntent> commands = new ArrayList<>();
     private final List<Intent> intents = new ArrayList<>();
+    private @Nullable CommandIntent last;
     private long bytes;
 
     private volatile @Nullable Response response;
 
-    /// The reply to updates that were given up.
+    /// The reply to each update, if they were given up.
     private @Nullable Answer refusal;
-
-    private boolean areGivenUp;
 
     /// How many are answered.
     private int answered;
@@ -55,10 +53,10 @@ final class UpdateBatch implements Pending, Consumer<Response> {
 
     /// @param command the innermost part of `intent`, which can be given up until it has begun
     void add(CommandIntent command, Intent intent) {
-        if (!commands.isEmpty()) {
-            command.follows(commands.getLast());
+        if (last != null) {
+            command.follows(last);
         }
-        commands.add(command);
+        last = command;
         intents.add(intent);
         bytes += intent.bytes();
     }
@@ -75,12 +73,8 @@ final class UpdateBatch implements Pending, Consumer<Response> {
 
     @Override
     public void giveUp(Answer why) {
-        if (refusal == null && response == null) {
+        if (response == null && last != null && last.giveUp()) {
             refusal = why;
-            areGivenUp = true;
-            for (var command : commands) {
-                areGivenUp &= command.giveUp();
-            }
         }
     }
 
@@ -91,7 +85,7 @@ final class UpdateBatch implements Pending, Consumer<Response> {
 
     @Override
     public boolean ready() {
-        return response != null || areGivenUp;
+        return response != null || refusal != null;
     }
 
     @Override
@@ -100,7 +94,7 @@ final class UpdateBatch implements Pending, Consumer<Response> {
             onUpdated.accept(each);
         }
         var index = answered++;
-        if (refusal != null && commands.get(index).isGivenUp()) {
+        if (refusal != null) {
             return refusal;
         }
         return switch (response) {

@@ -30,6 +30,10 @@ public final class CommandStats {
         /// The number of calls in each bucket. Bucket `i` ends at `1 << i` microseconds.
         private final AtomicLongArray took = new AtomicLongArray(BUCKETS);
 
+        /// The same for calls that the writer ran, followed by their nanoseconds. There is one
+        /// writer at a time, so it needs no atomic additions.
+        private volatile AtomicLongArray ofWriter = new AtomicLongArray(BUCKETS + 1);
+
         private final LongAdder nanos = new LongAdder();
         private final LongAdder failed = new LongAdder();
         private final LongAdder rejected = new LongAdder();
@@ -47,33 +51,37 @@ public final class CommandStats {
         public long calls() {
             var calls = 0L;
             for (var i = 0; i < BUCKETS; i++) {
-                calls += took.get(i);
+                calls += took(i);
             }
             return calls;
         }
 
         public DoorStatistics.Calls counts() {
             return new DoorStatistics.Calls(
-                    IntStream.range(0, BUCKETS).mapToObj(took::get).toList(),
-                    nanos.sum() / 1e9,
+                    IntStream.range(0, BUCKETS).mapToObj(this::took).toList(),
+                    nanos() / 1e9,
                     failed.sum(),
                     rejected.sum());
         }
 
         public long took(int bucket) {
-            return took.get(bucket);
+            return took.get(bucket) + ofWriter.get(bucket);
+        }
+
+        private long nanos() {
+            return nanos.sum() + ofWriter.get(BUCKETS);
         }
 
         public long micros() {
-            return TimeUnit.NANOSECONDS.toMicros(nanos.sum());
+            return TimeUnit.NANOSECONDS.toMicros(nanos());
         }
 
         /// A time within which this share of the calls ended, in microseconds: a power of two.
         public long microsOf(double share) {
             var left = share * calls();
             var bucket = 0;
-            for (; bucket < BUCKETS - 1 && took.get(bucket) < left; bucket++) {
-                left -= took.get(bucket);
+            for (; bucket < BUCKETS - 1 && took(bucket) < left; bucket++) {
+                left -= took(bucket);
             }
             return 1L << bucket;
         }
@@ -92,6 +100,7 @@ public final class CommandStats {
             for (var i = 0; i < BUCKETS; i++) {
                 took.set(i, 0);
             }
+            ofWriter = new AtomicLongArray(BUCKETS + 1);
             nanos.reset();
             failed.reset();
             rejected.reset();
@@ -146,7 +155,12 @@ public final class CommandStats {
     public Answer done(
             Command command, Request request, ClientInfo asker, long began, Answer answer) {
         noteUse(command, request, asker, began);
-        count(command, request, asker, System.nanoTime() - began, answer);
+        var nanos = System.nanoTime() - began;
+        var micros = TimeUnit.NANOSECONDS.toMicros(nanos);
+        var here = of(command);
+        here.took.getAndIncrement(bucket(micros));
+        here.nanos.add(nanos);
+        note(here, command, request, asker, micros, answer);
         return answer;
     }
 
@@ -157,15 +171,27 @@ public final class CommandStats {
         }
     }
 
-    /// The same as [#done], without recording the use of the keys.
+    /// The same as [#done] for the writer only, without recording the use of the keys.
     ///
     /// @param nanos its duration
-    public void count(
+    public void countUpdate(
             Command command, Request request, ClientInfo asker, long nanos, Answer answer) {
         var here = of(command);
         var micros = TimeUnit.NANOSECONDS.toMicros(nanos);
-        here.took.getAndIncrement(bucket(micros));
-        here.nanos.add(nanos);
+        var counts = here.ofWriter;
+        var bucket = bucket(micros);
+        counts.setOpaque(bucket, counts.getPlain(bucket) + 1);
+        counts.setOpaque(BUCKETS, counts.getPlain(BUCKETS) + nanos);
+        note(here, command, request, asker, micros, answer);
+    }
+
+    private void note(
+            Of here,
+            Command command,
+            Request request,
+            ClientInfo asker,
+            long micros,
+            Answer answer) {
         if (answer instanceof Answer.Failure || answer instanceof Answer.ScriptFailure) {
             here.failed.increment();
         } else if (here.looksUp) {
