@@ -89,6 +89,11 @@ public final class CuttableLink implements Link {
     }
 
     @Override
+    public void pace(long pauseNanos) {
+        link.pace(pauseNanos);
+    }
+
+    @Override
     public boolean isNameInUse() {
         return link.isNameInUse();
     }

@@ -117,7 +117,7 @@ final class PeerReceiver implements Link.Receiver {
 
     @Override
     public void flush() {
-        node.loop().turnHere();
+        node.loop().turnForPeer();
     }
 
     private boolean isOfCluster(Envelope envelope) {

@@ -75,6 +75,7 @@ public final class Loop implements Runnable {
     private final StatusReader statusReader;
     private final PeerCapacities capacities;
     private final PeerSender sender;
+    private final Pacing pacing;
 
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
@@ -128,6 +129,7 @@ public final class Loop implements Runnable {
         statusReader = new StatusReader(clock, gateway, this::inspected);
         capacities = new PeerCapacities(link);
         sender = new PeerSender(link, clock);
+        pacing = new Pacing(System.nanoTime(), nanos -> link.ifPresent(here -> here.pace(nanos)));
     }
 
     // --- asked by any thread
@@ -218,7 +220,7 @@ public final class Loop implements Runnable {
     }
 
     private void awaitMail() throws InterruptedException {
-        resting = incarnation.replica().isIdle(REST);
+        resting = mayRest();
         var pause = resting ? REST : TICK;
         turnLock.unlock();
         try {
@@ -262,9 +264,21 @@ public final class Loop implements Runnable {
         mailbox.nudge();
     }
 
+    /// The same for messages of a peer, unless they can join the next turn of clients. If that does
+    /// not come, they wait for a [#TICK].
+    public void turnForPeer() {
+        if (!pacing.expectsClients(System.nanoTime())) {
+            turnHere();
+        }
+    }
+
+    private boolean mayRest() {
+        return !pacing.expectsClients(System.nanoTime()) && incarnation.replica().isIdle(REST);
+    }
+
     /// Another thread's turn may have begun something that takes time.
     private void endRest() {
-        if (resting && !incarnation.replica().isIdle(REST)) {
+        if (resting && !mayRest()) {
             resting = false;
             mailbox.nudge();
         }
@@ -304,6 +318,7 @@ public final class Loop implements Runnable {
     }
 
     private void turn(long room, List<Mailbox.Mail> mails) throws IOException {
+        var began = System.nanoTime();
         var now = clock.now();
         var inputs = new ArrayList<Input>(mails.size() + 4);
         inputs.add(new Input.Tick(now, Instant.now()));
@@ -329,6 +344,7 @@ public final class Loop implements Runnable {
         }
         perform(step(inputs));
         gateway.endTurn();
+        pacing.count(began, System.nanoTime(), mails);
         if (renewing.isPresent()) {
             renew();
         } else if (startingOver.isPresent()) {

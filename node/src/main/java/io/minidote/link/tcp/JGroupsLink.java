@@ -66,6 +66,7 @@ public final class JGroupsLink implements Link {
     private @Nullable Thread watching;
     private @Nullable Thread seeking;
     private @Nullable Thread renewing;
+    private volatile long pauseNanos;
 
     public JGroupsLink(LinkOptions options) {
         this(options, Lookup.SYSTEM);
@@ -111,7 +112,7 @@ public final class JGroupsLink implements Link {
     private void begin(Peer peer) {
         synchronized (speaking) {
             if (closed.getCount() > 0 && !speaking.containsKey(peer)) {
-                var outbound = new Outbound(self, peer, peers, lookup, refusals);
+                var outbound = new Outbound(self, peer, peers, lookup, refusals, () -> pauseNanos);
                 var name = "link-%s-to-%s".formatted(self.name(), peer.name);
                 speaking.put(
                         peer,
@@ -148,6 +149,11 @@ public final class JGroupsLink implements Link {
             return false;
         }
         return peer.sendQueue.offer(message);
+    }
+
+    @Override
+    public void pace(long pauseNanos) {
+        this.pauseNanos = pauseNanos;
     }
 
     @Override

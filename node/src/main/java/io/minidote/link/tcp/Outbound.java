@@ -7,6 +7,7 @@ import io.minidote.link.SendQueue;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,15 +39,25 @@ final class Outbound implements Runnable {
     private final Lookup lookup;
     private final Refusals refusals;
 
+    /// See [io.minidote.link.Link#pace].
+    private final LongSupplier pauseNanos;
+
     /// The connection in use, or the last one.
     private volatile @Nullable PeerClient line;
 
-    Outbound(LocalPeer self, Peer peer, Peers peers, Lookup lookup, Refusals refusals) {
+    Outbound(
+            LocalPeer self,
+            Peer peer,
+            Peers peers,
+            Lookup lookup,
+            Refusals refusals,
+            LongSupplier pauseNanos) {
         this.self = self;
         this.peer = peer;
         this.peers = peers;
         this.lookup = lookup;
         this.refusals = refusals;
+        this.pauseNanos = pauseNanos;
     }
 
     @Override
@@ -148,6 +159,15 @@ final class Outbound implements Runnable {
                 peer.lost.addAndGet(messages.size());
                 throw broken;
             }
+            gather();
+        }
+    }
+
+    /// Lets further messages gather, unless they would fill a frame already.
+    private void gather() throws InterruptedException {
+        var pause = pauseNanos.getAsLong();
+        if (pause > 0 && peer.sendQueue.bytes() < BATCH) {
+            peer.sendQueue.pause(pause);
         }
     }
 

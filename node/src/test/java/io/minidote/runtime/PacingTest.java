@@ -1,0 +1,81 @@
+package io.minidote.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.minidote.broadcast.Envelope;
+import io.minidote.broadcast.PeerMessage;
+import io.minidote.clock.ReplicaId;
+import io.minidote.replica.CallId;
+import io.minidote.replica.Input;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class PacingTest {
+    private static final long MILLI = 1_000_000;
+    private static final ReplicaId PEER = new ReplicaId("b", 1);
+    private static final Mailbox.Mail REQUEST =
+            new Mailbox.Mail.Request(new Input.Inspect(new CallId() {}), 1, true);
+    private static final PeerMessage UPDATES = new PeerMessage.Updates(PEER, List.of(), false);
+
+    private long now;
+    private long pause = -1;
+    private final Pacing pacing = new Pacing(0, nanos -> pause = nanos);
+
+    /// Takes turns for 200 ms, each with some requests and one message.
+    private void turns(long every, long duration, int requests, PeerMessage message) {
+        var mails = new ArrayList<>(Collections.nCopies(requests, REQUEST));
+        mails.add(
+                new Mailbox.Mail.Message(
+                        new Input.Received(new Envelope(PEER, 1, message)), 1, 0, false));
+        for (var until = now + 200 * MILLI; now < until; ) {
+            now += every;
+            pacing.count(now - duration, now, mails);
+        }
+    }
+
+    private void assertNothingWaits() {
+        assertThat(pause).isZero();
+        assertThat(pacing.expectsClients(now)).isFalse();
+    }
+
+    @Test
+    void busyReplicasSendEightTurnsTogether() {
+        turns(MILLI / 4, MILLI / 8, 10, UPDATES);
+        assertThat(pause).isEqualTo(2 * MILLI);
+        assertThat(pacing.expectsClients(now + MILLI)).isTrue();
+        assertThat(pacing.expectsClients(now + 2 * MILLI)).isFalse();
+    }
+
+    @Test
+    void thePauseHasALimitOnSlowDisks() {
+        turns(20 * MILLI, 20 * MILLI, 10, UPDATES);
+        assertThat(pause).isEqualTo(10 * MILLI);
+    }
+
+    @Test
+    void nothingWaitsWithTimeToSpare() {
+        turns(MILLI, MILLI / 5, 10, UPDATES);
+        assertNothingWaits();
+    }
+
+    @Test
+    void nothingWaitsWithFewClients() {
+        turns(MILLI, MILLI, 3, UPDATES);
+        assertNothingWaits();
+    }
+
+    @Test
+    void nothingWaitsIfPeersDoNotWrite() {
+        turns(MILLI, MILLI, 10, new PeerMessage.Pull(PEER, 1));
+        assertNothingWaits();
+    }
+
+    @Test
+    void nothingWaitsAfterTheClientsHaveStopped() {
+        turns(MILLI, MILLI, 10, UPDATES);
+        turns(MILLI, MILLI, 0, UPDATES);
+        assertNothingWaits();
+    }
+}
