@@ -20,6 +20,7 @@ module io.minidote.doors {
     exports io.minidote.doors.redis.protocol;
     exports io.minidote.doors.redis.statistics;
     exports io.minidote.doors.sockets to
+            io.minidote.cli,
             io.minidote.http;
     exports io.minidote.doors.users;
 }

@@ -6,6 +6,7 @@ import io.minidote.doors.redis.options.RedisDoorOptions;
 import io.minidote.doors.redis.options.ScriptOptions;
 import io.minidote.doors.redis.protocol.Limits;
 import io.minidote.doors.redis.statistics.DoorStatistics;
+import io.minidote.doors.sockets.Transport;
 import io.minidote.doors.users.Users;
 import io.minidote.http.HttpBackend;
 import io.minidote.http.HttpDoor;
@@ -74,6 +75,7 @@ final class Server implements AutoCloseable {
     ///
     /// @throws CommandFailed with the exit code for the reason
     static Server open(Configuration wanted) {
+        checkTransport();
         var heap = Runtime.getRuntime().maxMemory();
         var disk = FileDisk.size(wanted.get(Setting.DATA_DIR)).orElse(Long.MAX_VALUE);
         var configuration = wanted.within(heap).onDisk(disk).withClientLimits(heap);
@@ -120,6 +122,14 @@ final class Server implements AutoCloseable {
         @Override
         public Optional<Users> users() {
             return Optional.of(door.users());
+        }
+    }
+
+    private static void checkTransport() {
+        try {
+            var _ = Transport.best();
+        } catch (IllegalArgumentException wrong) {
+            throw new CommandFailed(ExitCode.USAGE, String.valueOf(wrong.getMessage()), wrong);
         }
     }
 
