@@ -13,7 +13,7 @@ module io.minidote.cli {
     requires io.minidote.http;
     requires io.minidote.sim;
     requires io.minidote.doors;
-    requires java.management;
+    requires jdk.management;
     requires org.slf4j;
     requires tools.jackson.core;
 

@@ -117,6 +117,7 @@ final class ServeCommand implements Callable<Integer> {
                 server.replica()
                         .ifPresent(replica -> out.println(ready(configuration, server, replica)));
                 out.flush();
+                IdleHeap.start();
                 server.awaitEnd();
             } finally {
                 remove(stop);

@@ -54,6 +54,10 @@ public final class NodeProcess {
                     "-XX:MinHeapFreeRatio=",
                     "-XX:MaxHeapFreeRatio=",
                     "-XX:TrimNativeHeapInterval=",
+                    "-XX:CompileCommandFile=",
+                    "-XX:InlineSmallCode=",
+                    "-XX:FreqInlineSize=",
+                    "-Dio.netty.",
                     "-Xlog:",
                     "--enable-native-access");
 

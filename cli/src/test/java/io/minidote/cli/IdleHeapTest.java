@@ -1,0 +1,57 @@
+package io.minidote.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.minidote.cli.IdleHeap.FreeShare;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class IdleHeapTest {
+    private static final FreeShare USUAL = new FreeShare(30, 50);
+
+    private static final class RecordingHeap implements IdleHeap.Heap {
+        final List<FreeShare> collections = new ArrayList<>();
+        FreeShare share = USUAL;
+
+        @Override
+        public void set(FreeShare share) {
+            this.share = share;
+        }
+
+        @Override
+        public void collect() {
+            collections.add(share);
+        }
+    }
+
+    private final RecordingHeap heap = new RecordingHeap();
+    private final IdleHeap idle = new IdleHeap(heap, USUAL);
+    private long allocated;
+
+    private void look(int times, long bytes) {
+        for (var i = 0; i < times; i++) {
+            allocated += bytes;
+            idle.look(allocated);
+        }
+    }
+
+    @Test
+    void shortPausesChangeNothing() {
+        for (var i = 0; i < 3; i++) {
+            look(IdleHeap.QUIET_LOOKS - 1, 0);
+            look(1, IdleHeap.QUIET_BYTES);
+        }
+        assertThat(heap.collections).isEmpty();
+    }
+
+    @Test
+    void theHeapShrinksOnceAndGrowsAgainUnderLoad() {
+        look(100, IdleHeap.QUIET_BYTES - 1);
+        assertThat(heap.collections).containsExactly(FreeShare.IDLE);
+
+        look(100, IdleHeap.QUIET_BYTES);
+        assertThat(heap.collections).containsExactly(FreeShare.IDLE, new FreeShare(50, 50));
+        assertThat(heap.share).isEqualTo(USUAL);
+    }
+}
