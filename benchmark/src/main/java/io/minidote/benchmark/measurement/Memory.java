@@ -8,9 +8,12 @@ import io.minidote.benchmark.system.Fill;
 import io.minidote.benchmark.system.Host;
 import io.minidote.benchmark.system.Minidote;
 import io.minidote.benchmark.system.Redis;
+import io.minidote.benchmark.system.Started;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 
@@ -25,38 +28,51 @@ public record Memory() implements Measurement {
 
     @Override
     public List<Row> measure(Workbench bench) throws IOException, InterruptedException {
-        var rows = new ArrayList<Row>();
+        var quantities = new ArrayList<Quantity>();
         for (var fill : Fill.values()) {
             var work = fill.of(bench.scale().keys());
-            rows.addAll(
-                    bench.takeTurns(
-                            this,
-                            List.of(
-                                    quantity(work + ", live"),
-                                    new Quantity(work + ", resident at once", "MiB", Map.of()),
-                                    quantity(work + ", resident after a minute")),
-                            Duration.ZERO,
-                            bench.present(new Minidote(), Redis.ALWAYS),
-                            contender -> measure(bench, contender, fill)));
+            quantities.add(quantity(work + ", live"));
+            quantities.add(new Quantity(work + ", resident at once", "MiB", Map.of()));
+            quantities.add(quantity(work + ", resident after a minute"));
         }
-        return rows;
+        return bench.takeTurns(
+                this,
+                quantities,
+                Duration.ZERO,
+                bench.present(new Minidote(), Redis.ALWAYS),
+                contender -> measure(bench, contender));
     }
 
     private static Quantity quantity(String work) {
         return new Quantity(work, "MiB", Map.of(Redis.ALWAYS.name(), new Target.AtMost(2.0)));
     }
 
-    private static List<Double> measure(Workbench bench, Contender contender, Fill fill)
+    /// Each kind of data has a server of its own, and their minutes overlap.
+    private static List<Double> measure(Workbench bench, Contender contender)
             throws IOException, InterruptedException {
-        try (var group = Group.start(bench, List.of(contender), 1)) {
-            var system = group.systems().getFirst();
-            try (var connection = system.connect(0)) {
-                fill.into(connection, bench.scale().keys());
+        record Filled(Started system, double resident, Instant at) {}
+        try (var group =
+                Group.start(bench, Collections.nCopies(Fill.values().length, contender), 1)) {
+            var filled = new ArrayList<Filled>();
+            for (var fill : Fill.values()) {
+                var system = group.systems().get(filled.size());
+                try (var connection = system.connect(0)) {
+                    fill.into(connection, bench.scale().keys());
+                }
+                filled.add(new Filled(system, resident(system), Instant.now()));
             }
-            var atOnce = Host.residentMebibytes(system.pids().getFirst());
-            Thread.sleep(bench.scale().minute());
-            var idle = Host.residentMebibytes(system.pids().getFirst());
-            return List.of(system.liveMebibytes(), atOnce, idle);
+            var numbers = new ArrayList<Double>();
+            for (var each : filled) {
+                Thread.sleep(
+                        Duration.between(Instant.now(), each.at().plus(bench.scale().minute())));
+                var idle = resident(each.system());
+                numbers.addAll(List.of(each.system().liveMebibytes(), each.resident(), idle));
+            }
+            return numbers;
         }
+    }
+
+    private static double resident(Started system) throws IOException {
+        return Host.residentMebibytes(system.pids().getFirst());
     }
 }
