@@ -51,6 +51,8 @@
         <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
         <maven.compiler.release>25</maven.compiler.release>
         <minidote.jar>${project.build.directory}/${project.build.finalName}.jar</minidote.jar>
+        <!-- Most tests end before the second stage of their JVM pays. For long runs: -Dtest.compiler= -->
+        <test.compiler>-XX:TieredStopAtLevel=1</test.compiler>
 
         <jgroups.version>5.5.7.Final</jgroups.version>
         <netty.version>4.2.18.Final</netty.version>
@@ -416,7 +418,7 @@
                         <forkCount>2</forkCount>
                         <!-- Lincheck rewrites the classes under test by an agent it loads itself, and looks
                              into what they hold, such as comparators. -->
-                        <argLine>--enable-native-access=ALL-UNNAMED -XX:+EnableDynamicAgentLoading --add-opens java.base/java.util=ALL-UNNAMED</argLine>
+                        <argLine>${test.compiler} --enable-native-access=ALL-UNNAMED -XX:+EnableDynamicAgentLoading --add-opens java.base/java.util=ALL-UNNAMED</argLine>
                     </configuration>
                 </plugin>
                 <plugin>
