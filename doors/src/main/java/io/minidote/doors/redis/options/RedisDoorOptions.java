@@ -94,12 +94,15 @@ public record RedisDoorOptions(
         }
     }
 
+    /// Each event loop has buffers of its own, and all of them feed one writer.
+    private static final int MOST_THREADS = 8;
+
     /// On loopback, at this port.
     public static RedisDoorOptions at(int port) {
         return new RedisDoorOptions(
                 "127.0.0.1",
                 port,
-                Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, 2),
+                Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, MOST_THREADS),
                 DATABASES,
                 Duration.ofSeconds(5),
                 TAKE_TIMEOUT,
