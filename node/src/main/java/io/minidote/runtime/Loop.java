@@ -40,7 +40,7 @@ public final class Loop implements Runnable {
 
     private static final Logger LOG = LoggerFactory.getLogger("io.minidote.node.Node");
     private static final int MOST_INPUTS = 512;
-    private static final long MOST_MESSAGE_BYTES = 4 << 20;
+
     private static final Duration TICK = Duration.ofMillis(20);
 
     /// The same while nothing is due in the replica.
@@ -76,6 +76,7 @@ public final class Loop implements Runnable {
     private final PeerCapacities capacities;
     private final PeerSender sender;
     private final Pacing pacing;
+    private final MessageQuota quota = new MessageQuota();
 
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
@@ -314,7 +315,7 @@ public final class Loop implements Runnable {
             throw new IOException("a part of the node failed", failure.get());
         }
         var room = writer.room();
-        turn(room, mailbox.take(MOST_INPUTS, Math.min(room / 4, MOST_MESSAGE_BYTES)));
+        turn(room, mailbox.take(MOST_INPUTS, Math.min(room / 4, quota.bytes())));
     }
 
     private void turn(long room, List<Mailbox.Mail> mails) throws IOException {
@@ -342,7 +343,9 @@ public final class Loop implements Runnable {
         if (archive.due(writer.appendedBytes(), now)) {
             inputs.add(new Input.Capture());
         }
-        perform(step(inputs));
+        var actions = step(inputs);
+        quota.stepped(mails, System.nanoTime() - began);
+        perform(actions);
         gateway.endTurn();
         pacing.count(began, System.nanoTime(), mails);
         if (renewing.isPresent()) {

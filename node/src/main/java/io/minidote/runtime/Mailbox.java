@@ -64,6 +64,9 @@ public final class Mailbox {
     /// The same in bytes of messages.
     private static final int FEW_BYTES = 16 << 10;
 
+    /// About the bytes that a frame takes in a message beside its own.
+    private static final int FRAME_OVERHEAD = 8;
+
     private final int mostRequests;
     private final long mostBytes;
     private final ConsumerLock lock = new ConsumerLock();
@@ -86,6 +89,10 @@ public final class Mailbox {
     private int patient;
 
     private long bytes;
+
+    /// Whether requests passed messages in the latest [#take].
+    private boolean overtook;
+
     private long dropped;
 
     private boolean closed;
@@ -178,7 +185,39 @@ public final class Mailbox {
     ///
     /// The consumer is not woken, as for requests.
     public void offer(Input.Received message, int length) {
-        offer(message, length, message.envelope().message() instanceof PeerMessage.TimeOfDay);
+        var content = message.envelope().message();
+        if (length > MessageQuota.LEAST
+                && content instanceof PeerMessage.Updates updates
+                && updates.frames().size() > 1) {
+            offerInParts(message.envelope(), updates);
+        } else {
+            offer(message, length, content instanceof PeerMessage.TimeOfDay);
+        }
+    }
+
+    /// Divides a large message as its sender could have done, so that a turn need not take all of
+    /// it.
+    private void offerInParts(Envelope envelope, PeerMessage.Updates updates) {
+        var frames = updates.frames();
+        var from = 0;
+        var length = 0;
+        for (var to = 1; to <= frames.size(); to++) {
+            length += frames.get(to - 1).bytes().length() + FRAME_OVERHEAD;
+            var isLast = to == frames.size();
+            if (isLast || length >= MessageQuota.LEAST) {
+                var part =
+                        new PeerMessage.Updates(
+                                updates.origin(),
+                                List.copyOf(frames.subList(from, to)),
+                                isLast && updates.end());
+                offer(
+                        new Input.Received(new Envelope(envelope.from(), envelope.cluster(), part)),
+                        length,
+                        false);
+                from = to;
+                length = 0;
+            }
+        }
     }
 
     /// The same for a message that has come before: all it shows is that the peer is there.
@@ -245,19 +284,27 @@ public final class Mailbox {
     ///
     /// Under load one sync of the log is for all that is taken, so many brief requests are.
     ///
+    /// Requests pass the messages beyond `mostBytes`: clients must not wait until this replica has
+    /// caught up. They do so every second time only, so that peers have turns of their own.
+    ///
     /// @param most how many at most, of brief requests eight times as many
     /// @param mostBytes how many bytes of messages at most, unless one is larger
     List<Mail> take(int most, long mostBytes) {
         lock.lock();
         try {
             var taken = new ArrayList<Mail>(Math.min(most, mails.size()));
+            var passed = new ArrayList<Mail>(0);
             var takenBytes = 0L;
             var left = (long) most * BRIEF_FOR_ONE;
             while (left > 0 && !mails.isEmpty()) {
                 if (mails.getFirst()
                         instanceof Mail.Message(var input, var length, _, var canWait)) {
-                    if (takenBytes > 0 && takenBytes + length > mostBytes) {
-                        break;
+                    if (!passed.isEmpty() || takenBytes > 0 && takenBytes + length > mostBytes) {
+                        if (overtook || mailed == 0) {
+                            break;
+                        }
+                        passed.add(mails.removeFirst());
+                        continue;
                     }
                     takenBytes += length;
                     messages--;
@@ -273,10 +320,17 @@ public final class Mailbox {
                     mailed--;
                     lasting -= isBrief ? 0 : 1;
                     left -= isBrief ? count : BRIEF_FOR_ONE;
+                } else if (!passed.isEmpty() && isAboutConnection(mails.getFirst())) {
+                    passed.add(mails.removeFirst());
+                    continue;
                 } else {
                     left -= BRIEF_FOR_ONE;
                 }
                 taken.add(mails.removeFirst());
+            }
+            overtook = !passed.isEmpty();
+            while (!passed.isEmpty()) {
+                mails.addFirst(passed.removeLast());
             }
             if (taken.size() > MANY) {
                 mails = new ArrayDeque<>(mails);
@@ -288,6 +342,12 @@ public final class Mailbox {
         } finally {
             lock.unlock();
         }
+    }
+
+    /// Such an event keeps its place among the messages.
+    private static boolean isAboutConnection(Mail mail) {
+        return mail instanceof Mail.Event(_, var input)
+                && (input instanceof Input.Connected || input instanceof Input.Disconnected);
     }
 
     /// Takes everything if [#hasOnlyFewAndBrief] still holds, else nothing.

@@ -2,8 +2,11 @@ package io.minidote.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.minidote.base.Bytes;
 import io.minidote.broadcast.Envelope;
+import io.minidote.broadcast.Frame;
 import io.minidote.broadcast.PeerMessage;
+import io.minidote.clock.Dot;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.replica.CallId;
@@ -11,7 +14,10 @@ import io.minidote.replica.Input;
 import io.minidote.replica.Intent;
 import io.minidote.replica.Writing;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class MailboxTest {
@@ -116,6 +122,61 @@ class MailboxTest {
             mailbox.offer(update(false));
         }
         assertThat(mailbox.take(10, 0)).hasSize(10);
+    }
+
+    /// Updates at a node that had just started waited for eleven seconds, while it caught up.
+    @Test
+    void requestsPassABacklogOfMessagesInEverySecondTurn() {
+        for (var name : List.of("a", "b", "c", "d")) {
+            mailbox.offer(from(name), KIB);
+        }
+        mailbox.put(1, new Input.Disconnected("d"));
+        mailbox.offer(from("e"), 1);
+        mailbox.put(1, new Input.Notify(true));
+        mailbox.offer(update(true));
+        assertThat(turn()).containsExactly("a", "Notify", "request");
+
+        mailbox.offer(update(true));
+        assertThat(turn()).containsExactly("b");
+        assertThat(turn()).containsExactly("c", "request");
+        assertThat(turn()).containsExactly("d", "Disconnected", "e");
+        assertThat(mailbox.bytes()).isZero();
+    }
+
+    private List<String> turn() {
+        return mailbox.take(100, KIB + 1).stream().map(MailboxTest::name).toList();
+    }
+
+    private static String name(Mailbox.Mail mail) {
+        return switch (mail) {
+            case Mailbox.Mail.Message message -> message.input().envelope().from().name();
+            case Mailbox.Mail.Request _ -> "request";
+            case Mailbox.Mail.Event(_, var input) -> input.getClass().getSimpleName();
+        };
+    }
+
+    @Test
+    void aLargeMessageIsTakenInParts() {
+        var origin = new ReplicaId("a", 1);
+        var frames =
+                IntStream.rangeClosed(1, 40)
+                        .mapToObj(
+                                i -> new Frame(new Dot(origin, i), 1, Bytes.owning(new byte[KIB])))
+                        .toList();
+        mailbox.offer(
+                new Input.Received(
+                        new Envelope(origin, 1, new PeerMessage.Updates(origin, frames, true))),
+                41 * KIB);
+
+        var parts = new ArrayList<PeerMessage>();
+        for (var mail : mailbox.drain()) {
+            parts.add(((Mailbox.Mail.Message) mail).input().envelope().message());
+        }
+        assertThat(parts)
+                .containsExactly(
+                        new PeerMessage.Updates(origin, frames.subList(0, 16), false),
+                        new PeerMessage.Updates(origin, frames.subList(16, 32), false),
+                        new PeerMessage.Updates(origin, frames.subList(32, 40), true));
     }
 
     private static Input.Update update(boolean isBrief) {
