@@ -51,8 +51,8 @@
         <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
         <maven.compiler.release>25</maven.compiler.release>
         <minidote.jar>${project.build.directory}/${project.build.finalName}.jar</minidote.jar>
-        <!-- Most tests end before the second stage of their JVM pays. For long runs: -Dtest.compiler= -->
-        <test.compiler>-XX:TieredStopAtLevel=1</test.compiler>
+        <!-- Most tests end before large units of compilation pay. For long runs: -Dtest.compiler= -->
+        <test.compiler>-XX:FreqInlineSize=60 -XX:InlineSmallCode=800 -XX:MaxInlineLevel=9</test.compiler>
 
         <jgroups.version>5.5.7.Final</jgroups.version>
         <netty.version>4.2.18.Final</netty.version>

@@ -12,11 +12,6 @@
     <name>Minidote core</name>
     <description>The database as a function of what happens to it.</description>
 
-    <properties>
-        <!-- Races between readers and the writer of a table show in optimised code. Small units compile sooner. -->
-        <test.compiler>-XX:FreqInlineSize=60 -XX:InlineSmallCode=800 -XX:MaxInlineLevel=9</test.compiler>
-    </properties>
-
     <build>
         <plugins>
             <plugin>

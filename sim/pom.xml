@@ -12,11 +12,6 @@
     <name>Minidote sim</name>
     <description>A cluster in one thread from one seed, and a checker for every promise.</description>
 
-    <properties>
-        <!-- Simulations run long enough for optimised code. Small units compile sooner. -->
-        <test.compiler>-XX:FreqInlineSize=60 -XX:InlineSmallCode=800 -XX:MaxInlineLevel=9</test.compiler>
-    </properties>
-
     <dependencies>
         <dependency>
             <groupId>io.minidote</groupId>
