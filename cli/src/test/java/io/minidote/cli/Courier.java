@@ -60,7 +60,9 @@ final class Courier implements AutoCloseable {
     void awaitMore(int more) {
         var enough = rounds.get() + more;
         await().atMost(SOON).until(() -> rounds.get() >= enough || running.isDone());
-        assertThat(running.isDone()).as("the exchange has broken").isFalse();
+        if (running.isDone()) {
+            throw new AssertionError("the exchange has broken", running.exceptionNow());
+        }
     }
 
     /// Ends it; fails if an exchange did.

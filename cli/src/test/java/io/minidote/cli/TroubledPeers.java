@@ -109,6 +109,7 @@ abstract class TroubledPeers {
             courier.awaitMore(20);
             courier.stop();
         }
+        awaitCatchUp();
         try (var back = Courier.between(one(), troubled())) {
             back.awaitMore(5);
             back.stop();
@@ -154,6 +155,17 @@ abstract class TroubledPeers {
             courier.stop();
             assertThat(load.stop()).containsOnly(0);
             cluster.nodes().forEach(load::demandWholeAt);
+        }
+    }
+
+    /// Both floods may take longer than a courier waits: nodes of tests encrypt without the
+    /// processor's instructions for it.
+    private void awaitCatchUp() throws IOException {
+        try (var ahead = one().connect().waiting(SOON);
+                var behind = troubled().connect().waiting(SOON)) {
+            assertThat(ahead.call("SET", "after the flood", "1").text()).isEqualTo("OK");
+            await().atMost(SOON.multipliedBy(2))
+                    .until(() -> behind.call("EXISTS", "after the flood").number() == 1);
         }
     }
 
