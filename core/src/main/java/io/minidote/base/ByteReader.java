@@ -13,10 +13,12 @@ public class ByteReader {
     private final Bytes bytes;
     private final byte[] array;
     private int position;
+    private int limit;
 
     public ByteReader(Bytes bytes) {
         this.bytes = bytes;
         array = bytes.array();
+        limit = array.length;
     }
 
     /// The bytes that it reads from.
@@ -24,12 +26,27 @@ public class ByteReader {
         return bytes;
     }
 
+    /// Continues with other bytes, which overwrite the beginning of [#all]. Only for a reader whose
+    /// bytes no other code keeps: it saves three objects for each value.
+    public void refill(ByteBuffer from, int offset, int length) {
+        from.get(offset, array, 0, length);
+        position = 0;
+        limit = length;
+    }
+
+    /// Writes the bytes from `from` up to `to` without a length.
+    public void copy(int from, int to, ByteWriter out) {
+        if (from < to) {
+            out.writeRaw(bytes, from, to);
+        }
+    }
+
     public int position() {
         return position;
     }
 
     public int remaining() {
-        return array.length - position;
+        return limit - position;
     }
 
     /// Returns to an earlier position.
@@ -63,7 +80,7 @@ public class ByteReader {
 
     public long readVarint() {
         var at = position;
-        if (at < array.length && array[at] >= 0) { // most numbers are counts and lengths
+        if (at < limit && array[at] >= 0) { // most numbers are counts and lengths
             position = at + 1;
             return array[at];
         }
@@ -74,7 +91,7 @@ public class ByteReader {
         var at = position;
         var value = 0L;
         for (var shift = 0; shift < 64; shift += 7) {
-            if (at >= array.length) {
+            if (at >= limit) {
                 throw malformed(at, "a byte", "0 bytes left");
             }
             var next = array[at++];
@@ -101,14 +118,14 @@ public class ByteReader {
         position = at;
     }
 
-    /// Reads a number from 0 to `limit`.
+    /// Reads a number from 0 to `most`.
     ///
     /// @param what the counted things, for the message
-    public long readVarint(long limit, String what) {
+    public long readVarint(long most, String what) {
         var start = position;
         var value = readVarint();
-        if (value < 0 || value > limit) {
-            throw tooLarge(start, what, limit, value);
+        if (value < 0 || value > most) {
+            throw tooLarge(start, what, most, value);
         }
         return value;
     }
@@ -117,16 +134,16 @@ public class ByteReader {
     /// number of remaining bytes.
     public int readCount(String what) {
         var start = position;
-        var limit = remaining();
+        var most = remaining();
         var count = readVarint();
-        if (count < 0 || count > limit) {
-            throw tooLarge(start, "a count of " + what, limit, count);
+        if (count < 0 || count > most) {
+            throw tooLarge(start, "a count of " + what, most, count);
         }
         return (int) count;
     }
 
-    private MalformedBytes tooLarge(int start, String what, long limit, long value) {
-        return malformed(start, what + " of at most " + limit, Long.toUnsignedString(value));
+    private MalformedBytes tooLarge(int start, String what, long most, long value) {
+        return malformed(start, what + " of at most " + most, Long.toUnsignedString(value));
     }
 
     public long readSigned() {

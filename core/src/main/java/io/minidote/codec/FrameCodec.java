@@ -1,5 +1,6 @@
 package io.minidote.codec;
 
+import io.minidote.transaction.EncodedEffects;
 import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
 import io.minidote.broadcast.Frame;
@@ -175,6 +176,19 @@ public final class FrameCodec {
                 });
     }
 
+    /// The effects of a [GrowingFrame].
+    public static List<Effect<?, ?, ?>> effects(Frame frame) {
+        return new EncodedEffects(
+                frame.dots(),
+                () ->
+                        switch (readAlone(frame)) {
+                            case Decoded.Value<Tagged<Transaction>>(var tagged) ->
+                                    tagged.payload().effects();
+                            case Decoded.Malformed<Tagged<Transaction>> malformed ->
+                                    throw new IllegalStateException("an own frame " + malformed);
+                        });
+    }
+
     static void checkFollows(CausalReader in, Frame frame, Head before, VectorClock after) {
         var origin = frame.first().replica();
         if (after.get(origin) != before.counter()
@@ -338,11 +352,14 @@ public final class FrameCodec {
 
     private static <S extends Crdt<S, O, E>, O, E> void writeEffect(
             Effect<S, O, E> effect, CausalWriter out) {
-        var key = effect.key();
+        writeKey(effect.key(), out);
+        effect.key().type().writeEffect(effect.effect(), out);
+    }
+
+    static void writeKey(Key<?, ?, ?> key, CausalWriter out) {
         out.writeVarint(DataTypes.number(key.type()));
         out.writeBytes(key.bucket());
         out.writeBytes(key.key());
-        key.type().writeEffect(effect.effect(), out);
     }
 
     private static <S extends Crdt<S, O, E>, O, E> Effect<S, O, E> readEffect(

@@ -1,5 +1,6 @@
 package io.minidote.codec;
 
+import io.minidote.crdt.Key;
 import io.minidote.broadcast.Frame;
 import io.minidote.broadcast.Head;
 import io.minidote.clock.CausalWriter;
@@ -48,6 +49,21 @@ public final class GrowingFrame {
         }
         count++;
         return true;
+    }
+
+    /// Adds the next change, for which the frame has room.
+    ///
+    /// @return the writer for the bytes of its effect
+    public CausalWriter add(Key<?, ?, ?> key) {
+        out.writeVarint(0); // it has the next dot
+        FrameCodec.writeKey(key, out);
+        count++;
+        return out;
+    }
+
+    /// The number of changes.
+    public int count() {
+        return count;
     }
 
     /// The length without the number of changes.

@@ -217,14 +217,14 @@ public final class SavedCodec {
 
         @Override
         public <S extends Crdt<S, O, E>, O, E> void accept(Key<S, O, E> key, S state) {
-            writeKey(key);
+            FrameCodec.writeKey(key, out);
             key.type().writeState(state, out);
         }
 
         @Override
         public <S extends Crdt<S, O, E>, O, E> void accept(
                 Key<S, O, E> key, CausalReader state, boolean isAll) {
-            writeKey(key);
+            FrameCodec.writeKey(key, out);
             if (isAll && out.numbers().includes(state.numbers())) {
                 var end = state.all().length();
                 out.writeRaw(state.all(), state.position(), end);
@@ -234,11 +234,6 @@ public final class SavedCodec {
             }
         }
 
-        private void writeKey(Key<?, ?, ?> key) {
-            out.writeVarint(DataTypes.number(key.type()));
-            out.writeBytes(key.bucket());
-            out.writeBytes(key.key());
-        }
     }
 
     private static void writeAnswer(

@@ -188,6 +188,13 @@ public final class AddWinsSet
         return size() > 0;
     }
 
+    /// Writes the effect that adds one element.
+    static void writeAdd(Bytes element, CausalWriter out) {
+        out.writeByte(Type.ADD);
+        out.writeVarint(1);
+        out.writeBytes(element);
+    }
+
     @Override
     public boolean equals(Object other) {
         return this == other

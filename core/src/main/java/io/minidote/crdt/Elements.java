@@ -208,6 +208,16 @@ public final class Elements implements Weighed {
         }
     }
 
+    /// Writes a single element as [#write] does.
+    static void writeOnly(Bytes element, CausalWriter out) {
+        if (element.length() > 0 && element.length() == lengthOfCharacter(element.at(0))) {
+            of(List.of(element)).write(out);
+        } else {
+            out.writeVarint(2);
+            out.writeBytes(element);
+        }
+    }
+
     /// Skips what [#read] would read.
     ///
     /// @return number of elements

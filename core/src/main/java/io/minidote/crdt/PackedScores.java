@@ -66,13 +66,14 @@ final class PackedScores {
     }
 
     private static void write(Adjusted.Assigned<Given> assigned, CausalWriter out) {
-        write(assigned.packed(), assigned.value(), out);
+        var score = (Score) assigned.value();
+        write(assigned.packed(), Double.doubleToLongBits(score.number()), out);
     }
 
     /// Writes the bytes behind the dot of a plain score.
-    static void write(long time, Given score, CausalWriter out) {
+    static void write(long time, long bits, CausalWriter out) {
         out.writeVarint(time);
-        ScoredSetType.writeGiven(out, score);
+        out.writeLong(bits);
         out.writeVarint(0); // the increases that the assignment has seen
         out.writeVarint(0); // other increases
     }

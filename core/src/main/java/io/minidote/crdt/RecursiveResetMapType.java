@@ -1,5 +1,6 @@
 package io.minidote.crdt;
 
+import io.minidote.base.Bytes;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
 import io.minidote.crdt.RecursiveResetMap.Effect;
@@ -76,6 +77,14 @@ final class RecursiveResetMapType implements DataType<RecursiveResetMap, Operati
                 }
             }
         }
+    }
+
+    /// Writes the effect that assigns a string which has no increments.
+    static void writeAssign(Bytes field, Bytes string, CausalWriter out) {
+        out.writeByte(UPDATE);
+        out.writeBytes(field);
+        out.writeVarint(PackedStrings.STRING);
+        StringValueType.writeAssign(string, out);
     }
 
     @Override

@@ -195,6 +195,15 @@ final class ScoredSetType implements DataType<ScoredSet, Operation, Effect> {
         }
     }
 
+    /// Writes the effect that sets the score of one member which has no increases.
+    static void writeAdd(Bytes member, long bits, CausalWriter out) {
+        out.writeByte(ADD);
+        out.writeVarint(1);
+        out.writeBytes(member);
+        out.writeLong(bits);
+        out.writeVarint(0);
+    }
+
     @Override
     public Effect readEffect(CausalReader in) {
         return switch (Codes.readKind(in, ADD_IF)) {

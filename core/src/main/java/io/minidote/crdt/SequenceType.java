@@ -1,5 +1,6 @@
 package io.minidote.crdt;
 
+import io.minidote.clock.ReplicaId;
 import io.minidote.base.Bytes;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
@@ -210,6 +211,21 @@ final class SequenceType implements DataType<Sequence, Operation, Effect> {
         }
     }
 
+    /// Writes the effect that inserts an element before stable ones.
+    static void writeInsertFirst(Bytes element, CausalWriter out) {
+        out.writeByte(INSERT_FIRST);
+        out.writeVarint(1); // the level
+        Elements.writeOnly(element, out);
+    }
+
+    /// The same behind the last one.
+    static void writeInsertBehind(Position last, Bytes element, CausalWriter out) {
+        out.writeByte(INSERT_RIGHT);
+        last.write(out);
+        out.writeVarint(1);
+        Elements.writeOnly(element, out);
+    }
+
     private static int kind(Hook hook, int first, int left, int right) {
         return hook.parent().isEmpty() ? first : hook.side() == Side.LEFT ? left : right;
     }
@@ -382,9 +398,10 @@ final class SequenceType implements DataType<Sequence, Operation, Effect> {
     }
 
     /// The same for a run of one element.
-    static void writeStable(CausalWriter out, Dot dot) {
+    static void writeStable(CausalWriter out, ReplicaId replica, long counter) {
         out.writeByte(PLAIN + TYPED);
-        out.writeDot(dot);
+        out.writeReplica(replica);
+        out.writeVarint(counter);
     }
 
     private static void writeValue(CausalWriter out, Run.Value value) {

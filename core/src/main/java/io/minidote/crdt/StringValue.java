@@ -301,12 +301,6 @@ public record StringValue(Adjusted<Bytes> adjusted, Edits edits)
         return new Stamp(only.dot(), only.dot(), VectorClock.EMPTY, only.value().time());
     }
 
-    /// The dot of a plain string's assignment.
-    public static Dot readPlainDot(CausalReader in) {
-        var _ = in.skip(1); // the number of assignments
-        return in.readDot();
-    }
-
     /// The [#weight] of a plain string.
     public static long plainWeight(Bytes bytes) {
         var dot = new Dot(new ReplicaId("any", 1), 1);

@@ -234,11 +234,7 @@ final class StringValueType implements DataType<StringValue, Operation, Effect> 
                 out.writeBytes(bytes);
                 OriginTotals.writeSeen(out, seen, Codes.Sum.MIXED);
             }
-            case Effect.Increment(var n, var begins) -> {
-                out.writeByte(INCREMENT);
-                out.writeBoolean(begins);
-                out.writeSigned(n);
-            }
+            case Effect.Increment(var n, var begins) -> writeIncrement(n, begins, out);
             case Effect.IncrementDecimal(var n, var begins) -> {
                 out.writeByte(INCREMENT_DECIMAL);
                 out.writeBoolean(begins);
@@ -255,6 +251,19 @@ final class StringValueType implements DataType<StringValue, Operation, Effect> 
                 OriginTotals.writeSeen(out, seen, Codes.Sum.MIXED);
             }
         }
+    }
+
+    /// Writes an assignment that has seen no increments.
+    static void writeAssign(Bytes bytes, CausalWriter out) {
+        out.writeByte(ASSIGN);
+        out.writeBytes(bytes);
+        out.writeVarint(0);
+    }
+
+    static void writeIncrement(long n, boolean begins, CausalWriter out) {
+        out.writeByte(INCREMENT);
+        out.writeBoolean(begins);
+        out.writeSigned(n);
     }
 
     @Override
@@ -359,12 +368,12 @@ final class StringValueType implements DataType<StringValue, Operation, Effect> 
         out.writeVarint(1);
         out.writeReplica(stamp.dot().replica());
         out.writeVarint(stamp.dot().counter());
-        writeAssigned(bytes, stamp, out);
+        writeAssigned(bytes, stamp.time().packed(), out);
     }
 
     /// Writes what follows the dot in a plain string.
-    static void writeAssigned(Bytes bytes, Stamp stamp, CausalWriter out) {
-        out.writeVarint(stamp.time().packed());
+    static void writeAssigned(Bytes bytes, long time, CausalWriter out) {
+        out.writeVarint(time);
         out.writeBytes(bytes);
         for (var i = 0; i < 3; i++) {
             out.writeVarint(0); // as skipsNothings reads them

@@ -50,10 +50,10 @@ final class RemoteApplier {
     void updates(ReplicaId from, PeerMessage.Updates updates) {
         var fresh = false;
         var arrivals = context.broadcast.read(updates.frames());
-        context.state.fetch(
-                arrivals.stream()
-                        .flatMap(arrival -> arrival.read().stream())
-                        .map(read -> read.tagged().payload()));
+        for (var arrival : arrivals) {
+            arrival.read().ifPresent(read -> context.state.expect(read.tagged().payload()));
+        }
+        context.state.fetch();
         for (var arrival : arrivals) {
             fresh |= receive(from, arrival);
         }

@@ -1,5 +1,6 @@
 package io.minidote.engine;
 
+import io.minidote.replica.Batch;
 import io.minidote.base.Decoded;
 import io.minidote.base.Invariant;
 import io.minidote.broadcast.Envelope;
@@ -17,12 +18,10 @@ import io.minidote.replica.Intent;
 import io.minidote.replica.Response;
 import io.minidote.replica.Settings;
 import io.minidote.replica.Status;
-import io.minidote.state.Location;
 import io.minidote.state.SavedState;
 import io.minidote.transaction.Transaction;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.SortedSet;
@@ -42,8 +41,9 @@ public final class Replica {
     /// Maximum replicas of other clusters that are remembered.
     private static final int MOST_STRANGERS = 64;
 
-    /// Up to this number of inputs nothing is gained by fetching their keys together.
-    private static final int FEW = 2;
+    /// The keys of a batch with up to this number of updates are fetched with those of other
+    /// inputs.
+    private static final int FEW = 4;
 
     /// Inputs whose keys are fetched together. More of them would leave the processor's cache
     /// before their turn.
@@ -113,7 +113,8 @@ public final class Replica {
 
     /// Applies frames that the caller has decoded.
     public void replay(List<Tagged<Transaction>> batch) {
-        context.state.fetch(batch.stream().map(Tagged::payload));
+        batch.forEach(tagged -> context.state.expect(tagged.payload()));
+        context.state.fetch();
         batch.forEach(this::replay);
         replayedBatches++;
         if (Integer.bitCount(replayedBatches) == 1) {
@@ -178,24 +179,33 @@ public final class Replica {
         return context.outbox.drain();
     }
 
-    /// Fetches the keys of updates that came one by one.
+    /// Fetches the keys of updates that came one by one, or nearly so.
     private void fetchEach(List<Input> inputs) {
-        var intents = new ArrayList<Intent>(inputs.size());
         for (var input : inputs) {
             if (input instanceof Input.Update update) {
-                intents.add(update.intent());
+                expect(update.intent());
+            } else if (input instanceof Input.Updates updates && updates.batch().size() <= FEW) {
+                expect(updates.batch());
             }
         }
-        fetch(intents);
+        context.state.fetch();
     }
 
-    private void fetch(List<Intent> intents) {
-        if (intents.size() > FEW) {
-            var keys = new ArrayList<Location>(intents.size());
-            for (var intent : intents) {
-                intent.firstKey().ifPresent(keys::add);
+    private void expect(Batch batch) {
+        for (var i = 0; i < batch.size(); i++) {
+            var plain = batch.plain(i);
+            if (plain.isPresent()) {
+                context.state.expect(plain.get().key().bucket(), plain.get().key().key());
+            } else {
+                expect(batch.intent(i));
             }
-            context.state.fetch(keys);
+        }
+    }
+
+    private void expect(Intent intent) {
+        var key = intent.firstKey();
+        if (key.isPresent()) {
+            context.state.expect(key.get().bucket(), key.get().key());
         }
     }
 
@@ -213,7 +223,7 @@ public final class Replica {
     private boolean mustAppendFirst(Input input) {
         return context.mustAppendFirst(
                 input instanceof Input.Updates updates
-                        ? updates.bytes() + (long) updates.intents().size() * MOST_AROUND
+                        ? updates.batch().bytes() + (long) updates.batch().size() * MOST_AROUND
                         : 0);
     }
 
@@ -233,7 +243,10 @@ public final class Replica {
             case Input.Tick tick -> tick(tick);
             case Input.Update update -> clientRequests.update(update);
             case Input.Updates updates -> {
-                fetch(updates.intents());
+                if (updates.batch().size() > FEW) {
+                    expect(updates.batch());
+                    context.state.fetch();
+                }
                 clientRequests.update(updates);
             }
             case Input.GiveUp(var id) -> clientRequests.giveUp(id);

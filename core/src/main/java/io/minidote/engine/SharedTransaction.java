@@ -1,5 +1,10 @@
 package io.minidote.engine;
 
+import io.minidote.replica.Batch;
+import io.minidote.execution.PlainUpdates;
+import io.minidote.crdt.PlainUpdate;
+import io.minidote.crdt.PlainEditor;
+import io.minidote.codec.FrameCodec;
 import io.minidote.base.LongSet;
 import io.minidote.base.PersistentMap;
 import io.minidote.clock.CausalWriter;
@@ -15,7 +20,6 @@ import io.minidote.execution.UnchangedObjects;
 import io.minidote.replica.CallId;
 import io.minidote.replica.Intent;
 import io.minidote.replica.Response;
-import io.minidote.transaction.Effect;
 import io.minidote.transaction.Transaction;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,6 +45,12 @@ final class SharedTransaction {
     /// From this length on it is committed: a large message would delay others to the same peer.
     private static final int ENOUGH_BYTES = 32 << 10;
 
+    /// It is also committed with this number of keys: [#keyHashes] then keeps its array.
+    private static final int ENOUGH_KEYS = 700;
+
+    /// Upper bound of the bytes that a plain update takes in a frame beside its own.
+    private static final int MOST_AROUND = 256;
+
     /// The transaction that updates can join now.
     ///
     /// @param time the time of its commit
@@ -55,34 +65,14 @@ final class SharedTransaction {
             HybridTime now,
             int most,
             GrowingFrame frame,
-            List<Effect<?, ?, ?>> effects,
+            PlainUpdates plain,
             List<Key<?, ?, ?>> objects,
             List<Key<?, ?, ?>> alike,
             List<Answer> answers) {
 
-        Open(
-                Dot first,
-                VectorClock seen,
-                HybridTime time,
-                HybridTime now,
-                int most,
-                GrowingFrame frame) {
-            this(
-                    first,
-                    seen,
-                    time,
-                    now,
-                    most,
-                    frame,
-                    new ArrayList<>(),
-                    new ArrayList<>(),
-                    new ArrayList<>(),
-                    new ArrayList<>());
-        }
-
         /// The stamp of the next change.
         Stamp stamp() {
-            return new Stamp(first.plus(effects.size()), first, seen, time);
+            return new Stamp(first.plus(frame.count()), first, seen, time);
         }
     }
 
@@ -109,10 +99,11 @@ final class SharedTransaction {
     /// Whether an update may share a transaction. It may not while something follows single
     /// transactions: watches, listeners to changed keys, and requests that wait for an object.
     boolean takes(Intent intent) {
-        return intent.isAboutOneKey()
-                && intent.request().isEmpty()
-                && context.blockedUpdates.size() == 0
-                && (open.isPresent() || mayOpen());
+        return intent.isAboutOneKey() && intent.request().isEmpty() && takesAny();
+    }
+
+    private boolean takesAny() {
+        return context.blockedUpdates.size() == 0 && (open.isPresent() || mayOpen());
     }
 
     /// Checked once per transaction: only inputs other than updates change the answer, and each of
@@ -131,7 +122,7 @@ final class SharedTransaction {
     /// @return what the update expects before it can be answered, if that is so
     Optional<Intent.Outcome.Expects> update(CallId id, Intent intent) {
         var keyHash = PersistentMap.place(intent.firstKey().orElseThrow().key());
-        if (!intent.onlyLooks() && keyHashes.contains(keyHash) || out.length() >= ENOUGH_BYTES) {
+        if (!intent.onlyLooks() && keyHashes.contains(keyHash) || isFull()) {
             end();
         }
         var at = open();
@@ -160,6 +151,64 @@ final class SharedTransaction {
         return Optional.empty();
     }
 
+    private boolean isFull() {
+        return out.length() >= ENOUGH_BYTES || keyHashes.size() >= ENOUGH_KEYS;
+    }
+
+    /// Applies the plain forms of a batch's updates, from `from` up to the first update that needs
+    /// its intent.
+    ///
+    /// @param results receives theirs
+    /// @return the index of that update, or the size of the batch
+    int updatePlain(Batch batch, int from, Object[] results) {
+        if (batch.plain(from).isEmpty() || !takesAny()) {
+            return from;
+        }
+        var at = open();
+        if (!batch.beginPlain(new OneChange(context.state, at.stamp(), at.now(), newBuilder))) {
+            return from;
+        }
+        var next = from;
+        while (next < results.length) {
+            var update = batch.plain(next);
+            if (update.isEmpty() || !apply(update.get(), results, next)) {
+                break;
+            }
+            next++;
+        }
+        batch.endPlain(from, next);
+        return next;
+    }
+
+    /// @return false if a check fails; the intent of the update then succeeds, or is refused with
+    ///   the reason
+    private boolean apply(PlainUpdate update, Object[] results, int index) {
+        var key = update.key();
+        var keyHash = PersistentMap.place(key.key());
+        if (keyHashes.contains(keyHash) || isFull()) {
+            end();
+        }
+        if (!takesAny()) {
+            return false;
+        }
+        var at = open();
+        var plain = at.plain();
+        var length = MOST_AROUND + key.bucket().length() + update.length();
+        if (out.length() + length > at.most()
+                || !plain.prepare(update, at.frame().count())
+                || !context.settings.memory().admits(context.state.weight(), plain.growthAtMost(update))) {
+            return false;
+        }
+        plain.writeEffect(update, at.frame().add(key));
+        if (plain.leavesAsItIs(update)) {
+            at.alike().add(key);
+        }
+        at.objects().add(key);
+        keyHashes.add(keyHash);
+        results[index] = plain.install(update);
+        return true;
+    }
+
     /// Answers updates that came together, after the commit of those that are in the open
     /// transaction.
     void answer(CallId id, List<Object> results) {
@@ -185,7 +234,20 @@ final class SharedTransaction {
             var before = context.broadcast.head(context.self);
             var frame = new GrowingFrame(first, seen, time, before, out);
             var most = Math.min(MOST_BYTES, writer.mostBytes());
-            open = Optional.of(new Open(first, seen, time, context.expiryTime(), most, frame));
+            var plain = new PlainUpdates(context.state, PlainEditor.ofNewest(first, time));
+            open =
+                    Optional.of(
+                            new Open(
+                                    first,
+                                    seen,
+                                    time,
+                                    context.expiryTime(),
+                                    most,
+                                    frame,
+                                    plain,
+                                    new ArrayList<>(),
+                                    new ArrayList<>(),
+                                    new ArrayList<>()));
             if (!context.hasOldView && context.state.isAlone()) {
                 context.state.settle(seen.with(context.self, Long.MAX_VALUE));
             }
@@ -212,10 +274,9 @@ final class SharedTransaction {
                     || !at.frame().add(effect, at.most())) {
                 return false;
             }
-            if (!change.addsEntry() && UnchangedObjects.leavesAsItIs(context.state, effect)) {
+            if (UnchangedObjects.leavesAsItIs(context.state, effect)) {
                 at.alike().add(effect.key());
             }
-            at.effects().add(effect);
             at.objects().add(effect.key());
         }
         change.install();
@@ -231,7 +292,7 @@ final class SharedTransaction {
         open = Optional.empty();
         keyHashes.clear();
         context.state.settle(VectorClock.EMPTY);
-        if (!at.effects().isEmpty()) {
+        if (at.frame().count() > 0) {
             commit(at);
             if (context.state.isAlone()) {
                 context.settledUpTo = context.delivered().get(context.self);
@@ -246,10 +307,11 @@ final class SharedTransaction {
     }
 
     private void commit(Open at) {
-        var changes = (Transaction) new Transaction.Changes(at.effects());
-        var dots = at.effects().size();
+        var frame = at.frame().end();
+        var changes = (Transaction) new Transaction.Changes(FrameCodec.effects(frame));
+        var dots = frame.dots();
         var tagged = context.broadcast.tag(context.self, dots, at.seen(), at.time(), changes);
-        var own = writer.own(tagged, at.frame().end());
+        var own = writer.own(tagged, frame);
         context.broadcast.deliver(tagged);
         context.state.remember(tagged);
         context.applied(tagged, own, at.objects(), at.alike());

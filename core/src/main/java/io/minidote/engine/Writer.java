@@ -131,13 +131,17 @@ final class Writer {
     }
 
     void update(Input.Updates updates) {
-        var intents = updates.intents();
-        var results = Arrays.asList(new Object[intents.size()]);
-        for (var i = 0; i < results.size(); i++) {
-            var part = new BatchPart(results, i);
-            update(part, intents.get(i)).ifPresent(what -> part.done(what.otherwise()));
+        var batch = updates.batch();
+        var results = new Object[batch.size()];
+        var list = Arrays.asList(results);
+        for (var i = 0; i < results.length; i++) {
+            i = shared.updatePlain(batch, i, results);
+            if (i < results.length) {
+                var part = new BatchPart(list, i);
+                update(part, batch.intent(i)).ifPresent(what -> part.done(what.otherwise()));
+            }
         }
-        shared.answer(updates.id(), results);
+        shared.answer(updates.id(), list);
     }
 
     /// Commits the open shared transaction, if there is one.

@@ -10,14 +10,10 @@ import io.minidote.crdt.BoundedCounter;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.Deletions;
-import io.minidote.crdt.EntrySplice;
 import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Key;
-import io.minidote.crdt.PlainEntry;
 import io.minidote.crdt.Prepared;
-import io.minidote.crdt.PushSplice;
 import io.minidote.crdt.RecursiveResetMap;
-import io.minidote.crdt.Sequence;
 import io.minidote.crdt.Stamp;
 import io.minidote.crdt.StringValue;
 import io.minidote.membership.Upgrade;
@@ -33,8 +29,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
-import java.util.OptionalLong;
 import java.util.SortedSet;
 import java.util.function.Supplier;
 
@@ -73,6 +67,11 @@ public final class OneChange implements Writing, TransactionDraft {
         }
     }
 
+    private record Assignment(
+            Key<StringValue, StringValue.Operation, StringValue.Effect> key,
+            StringValue.Operation.Assign operation,
+            StringValue.Effect.Assign effect) {}
+
     private final WorkingState state;
     private final Stamp stamp;
     private final HybridTime time;
@@ -80,8 +79,9 @@ public final class OneChange implements Writing, TransactionDraft {
 
     private Optional<Change<?, ?, ?>> change = Optional.empty();
 
-    /// The change if it has a short form; [#change] is made from it only when it is needed.
-    private Optional<PlainChange<?, ?, ?>> plain = Optional.empty();
+    /// The change if it assigns a plain string, which needs no object for the state before it.
+    /// [#change] is made from it only when it is needed.
+    private Optional<Assignment> plain = Optional.empty();
 
     /// Present once it has taken over.
     private Optional<TransactionBuilder> builder = Optional.empty();
@@ -117,7 +117,7 @@ public final class OneChange implements Writing, TransactionDraft {
         return change;
     }
 
-    private <S extends Crdt<S, O, E>, O, E> Change<S, O, E> whole(PlainChange<S, O, E> plain) {
+    private Change<?, ?, ?> whole(Assignment plain) {
         var before = state.get(plain.key());
         var after = state.after(before, plain.effect(), stamp);
         return new Change<>(plain.key(), plain.operation(), plain.effect(), before, after);
@@ -164,7 +164,7 @@ public final class OneChange implements Writing, TransactionDraft {
             return builder().update(key, operation);
         }
         if (operation instanceof StringValue.Operation.Assign assign
-                && state.plain().takesString(key, assign.bytes())) {
+                && state.builder().takesPlainString(key.bucket(), key.key(), assign.bytes())) {
             return assign(key, assign);
         }
         return switch (key.type().among(operation, state::remaining)) {
@@ -174,60 +174,13 @@ public final class OneChange implements Writing, TransactionDraft {
         };
     }
 
-    @Override
-    public OptionalLong increment(
-            Key<StringValue, StringValue.Operation, StringValue.Effect> key, long n) {
-        if (!mayBePlain(key)) {
-            return OptionalLong.empty();
-        }
-        var after = state.plain().increment(key, n, stamp.dot());
-        if (after.isEmpty()) {
-            return OptionalLong.empty();
-        }
-        plain = Optional.of(new PlainChange.Increment(key, n, after.get()));
-        return OptionalLong.of(after.get().sum());
-    }
-
-    @Override
-    public <S extends Crdt<S, O, E>, O, E> OptionalInt put(
-            Key<S, O, E> key, PlainEntry<S, O, E> entry) {
-        var splice =
-                mayBePlain(key) ? state.plain().find(key, entry) : Optional.<EntrySplice>empty();
-        if (splice.isEmpty()) {
-            return OptionalInt.empty();
-        }
-        plain = Optional.of(new PlainChange.Put<>(key, entry, splice.get()));
-        return OptionalInt.of(splice.get().isNew() ? 1 : 0);
-    }
-
-    @Override
-    public OptionalInt push(
-            Key<Sequence, Sequence.Operation, Sequence.Effect> key,
-            Sequence.Operation.Insert insert) {
-        var splice =
-                mayBePlain(key)
-                        ? state.plain().find(key, insert, stamp.dot())
-                        : Optional.<PushSplice>empty();
-        if (splice.isEmpty()) {
-            return OptionalInt.empty();
-        }
-        plain = Optional.of(new PlainChange.Push(key, insert, splice.get()));
-        return OptionalInt.of(splice.get().size());
-    }
-
-    private boolean mayBePlain(Key<?, ?, ?> key) {
-        return builder.isEmpty()
-                && !hasChanged()
-                && state.expiryIndex().isLasting(key.bucket(), key.key());
-    }
-
     @SuppressWarnings("unchecked") // only strings have this operation
     private <S extends Crdt<S, O, E>, O, E> Prepared<E> assign(
             Key<S, O, E> key, StringValue.Operation.Assign operation) {
         var effect = new StringValue.Effect.Assign(operation.bytes(), List.of());
         plain =
                 Optional.of(
-                        new PlainChange.Assignment(
+                        new Assignment(
                                 (Key<StringValue, StringValue.Operation, StringValue.Effect>)
                                         (Key<?, ?, ?>) key,
                                 operation,
@@ -326,20 +279,13 @@ public final class OneChange implements Writing, TransactionDraft {
             return builder.get().end();
         }
         if (plain.isPresent()) {
-            return List.of(plain.get().at(offset()));
+            return List.of(new Effect<>(offset(), plain.get().key(), plain.get().effect()));
         }
         return change.isPresent() ? List.of(effect(change.get())) : List.of();
     }
 
     private <S extends Crdt<S, O, E>, O, E> Effect<S, O, E> effect(Change<S, O, E> change) {
         return new Effect<>(offset(), change.key(), change.effect());
-    }
-
-    /// Whether the change is known to add an entry, so that the value of its object changes.
-    public boolean addsEntry() {
-        return plain.isPresent()
-                && plain.get() instanceof PlainChange.Put<?, ?, ?> put
-                && put.splice().isNew();
     }
 
     /// The place of the change in its transaction.
@@ -357,7 +303,7 @@ public final class OneChange implements Writing, TransactionDraft {
 
     /// An upper bound of [#growth] that does not read the state before the change.
     public long growthAtMost() {
-        return builder.isEmpty() && plain.isPresent() ? plain.get().weight() : growth();
+        return builder.isEmpty() && plain.isPresent() ? Objects.plainWeight(plain.get().key(), plain.get().effect().bytes()) : growth();
     }
 
     @Override
@@ -380,7 +326,9 @@ public final class OneChange implements Writing, TransactionDraft {
     /// Applies the change as a part of a shared transaction, which is still open.
     public void install() {
         if (plain.isPresent()) {
-            plain.get().install(state, stamp);
+            var key = plain.get().key();
+            var string = plain.get().effect().bytes();
+            state.noteName(key, state.builder().assign(key.bucket(), key.key(), string, stamp));
         } else if (change.isPresent()) {
             change.get().install(state);
         }

@@ -1,111 +1,83 @@
 package io.minidote.execution;
 
-import io.minidote.base.Bytes;
-import io.minidote.clock.Dot;
-import io.minidote.crdt.EntrySplice;
-import io.minidote.crdt.Key;
-import io.minidote.crdt.PlainCounter;
-import io.minidote.crdt.PlainEntry;
-import io.minidote.crdt.PushSplice;
-import io.minidote.crdt.Sequence;
-import io.minidote.crdt.Splice;
-import io.minidote.crdt.Stamp;
+import io.minidote.clock.CausalWriter;
+import io.minidote.crdt.PlainEditor;
+import io.minidote.crdt.PlainUpdate;
 import io.minidote.crdt.StringValue;
 import io.minidote.membership.Upgrade;
-import java.util.Optional;
+import io.minidote.transaction.Effect;
 
-/// Updates of the [WorkingState] that change the bytes of an object without decoding it: plain
-/// strings, plain counters and packed objects, at keys that do not expire.
+/// Applies the [PlainUpdate]s of one transaction to the [WorkingState].
 ///
-/// Such objects are in none of the indexes of the working state.
-final class PlainUpdates {
+/// It takes only keys that are empty, or have one plain or packed object and nothing else. Such a
+/// key has no time to live and no remembered deletion, so it is in none of the indexes of the
+/// working state.
+public final class PlainUpdates {
+
+    /// Upper bound of the weight of a new key, without the bytes of its update.
+    private static final long MOST_AROUND = 1 << 10;
 
     private final WorkingState state;
+    private final PlainEditor editor;
+    private final boolean isAlone;
 
-    PlainUpdates(WorkingState state) {
+    public PlainUpdates(WorkingState state, PlainEditor editor) {
         this.state = state;
+        this.editor = editor;
+        isAlone = state.isAlone();
     }
 
-    /// Whether [#assign] may set a string on the newest state: the state before it does not matter
-    /// then.
-    boolean takesString(Key<?, ?, ?> key, Bytes string) {
-        return state.builder().takesPlainString(key.bucket(), key.key(), string);
+    /// Prepares the state after an update. Nothing changes until [#install].
+    ///
+    /// @param offset of the update in its transaction
+    /// @return false if it needs the decoded object
+    public boolean prepare(PlainUpdate update, int offset) {
+        return (state.isSettled() || !update.kind().isPush())
+                && !Upgrade.isAnnouncement(update.key())
+                && state.builder().edit(update, offset, editor);
     }
 
-    void assign(Key<?, ?, ?> key, Bytes string, Stamp stamp) {
-        state.noteName(key, state.builder().assign(key.bucket(), key.key(), string, stamp));
+    /// Upper bound of the growth of memory by the prepared update. The block of a large record
+    /// grows by an eighth at a time.
+    public long growthAtMost(PlainUpdate update) {
+        return MOST_AROUND + update.length() + state.builder().edited().length() / 8;
     }
 
-    /// The counter after an increment, if it is plain. Nothing is changed.
-    Optional<PlainCounter> increment(Key<?, ?, ?> key, long n, Dot dot) {
-        return state.builder().increment(key.bucket(), key.key(), n, dot);
+    public void writeEffect(PlainUpdate update, CausalWriter out) {
+        editor.writeEffect(update, state.builder().edited(), out);
     }
 
-    /// The position of an entry, if the object is packed or empty. Nothing is changed.
-    Optional<EntrySplice> find(Key<?, ?, ?> key, PlainEntry<?, ?, ?> entry) {
-        if (key.type() != entry.type() || Upgrade.isAnnouncement(key)) {
-            return Optional.empty();
+    /// Whether the prepared update leaves the value of its object as it is.
+    public boolean leavesAsItIs(PlainUpdate update) {
+        return update.kind() == PlainUpdate.Kind.MEMBER && !editor.isNew();
+    }
+
+    /// Installs the prepared state.
+    ///
+    /// @return the result of the update
+    public long install(PlainUpdate update) {
+        var more = state.builder().putEdited(update);
+        if (!isAlone) {
+            state.noteName(update.key(), more);
+            if (update.kind() == PlainUpdate.Kind.FIELD && more == 0 && editor.isNew()) {
+                state.newNames().noteNewField(update.key(), update.name());
+            }
         }
-        if (state.builder().isVacant(key)) {
-            return EntrySplice.begin(entry);
-        }
-        var packed = state.builder().packed(key);
-        return packed.isPresent() ? EntrySplice.find(entry, packed.get()) : Optional.empty();
+        return editor.result();
     }
 
-    /// The same for an own insert into a list, if it is stable at once.
-    Optional<PushSplice> find(Key<?, ?, ?> key, Sequence.Operation.Insert insert, Dot dot) {
-        if (!state.isSettled() || Upgrade.isAnnouncement(key)) {
-            return Optional.empty();
-        }
-        if (state.builder().isVacant(key)) {
-            return PushSplice.begin(insert);
-        }
-        var packed = state.builder().packed(key);
-        return packed.isPresent() ? PushSplice.find(insert, dot, packed.get()) : Optional.empty();
-    }
-
-    void put(Key<?, ?, ?> key, PlainCounter counter) {
-        state.noteName(key, state.builder().put(key.bucket(), key.key(), counter));
-    }
-
-    void put(Key<?, ?, ?> key, Splice splice, Stamp stamp) {
-        if (splice instanceof EntrySplice at
-                && at.entry() instanceof PlainEntry.OfMap field
-                && at.isNew()
-                && at.size() > 0
-                && !state.isAlone()) {
-            state.newNames().noteNewField(key, field.name());
-        }
-        state.noteName(key, state.builder().put(key.bucket(), key.key(), splice, stamp));
-    }
-
-    /// Applies an effect of any replica, unless that needs the decoded object.
+    /// Applies an effect, unless that needs the decoded object.
     ///
     /// @return whether it was applied
-    boolean apply(Key<?, ?, ?> key, Object effect, Stamp stamp) {
-        if (!state.expiryIndex().isLasting(key.bucket(), key.key())) {
+    boolean apply(Effect<?, ?, ?> effect) {
+        var update = PlainUpdate.of(effect.key(), effect.effect());
+        if (update.isEmpty()
+                || !prepare(update.get(), effect.offset())
+                || effect.effect() instanceof StringValue.Effect.Increment(_, var begins)
+                        && begins != editor.isNew()) {
             return false;
         }
-        if (effect instanceof StringValue.Effect.Assign(var string, var increments)) {
-            if (increments.isEmpty()
-                    && state.builder().takesPlainString(key.bucket(), key.key(), string, stamp)) {
-                assign(key, string, stamp);
-                return true;
-            }
-        } else if (effect instanceof StringValue.Effect.Increment(var n, var begins)) {
-            var counter = increment(key, n, stamp.dot());
-            if (counter.isPresent() && counter.get().begins() == begins) {
-                put(key, counter.get());
-                return true;
-            }
-        } else {
-            var splice = PlainEntry.of(effect).flatMap(entry -> find(key, entry));
-            if (splice.isPresent() && splice.get().isNew()) { // an earlier entry may be concurrent
-                put(key, splice.get(), stamp);
-                return true;
-            }
-        }
-        return false;
+        var _ = install(update.get());
+        return true;
     }
 }

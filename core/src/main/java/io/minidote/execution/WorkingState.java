@@ -1,5 +1,6 @@
 package io.minidote.execution;
 
+import io.minidote.crdt.PlainEditor;
 import io.minidote.base.Bytes;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.Dot;
@@ -32,7 +33,6 @@ import io.minidote.state.View;
 import io.minidote.transaction.Effect;
 import io.minidote.transaction.RequestRecord;
 import io.minidote.transaction.Transaction;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -41,7 +41,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedSet;
-import java.util.stream.Stream;
 
 /// The working state: everything that this replica has applied, persisted or not. Only the thread
 /// that steps the replica uses it; clients read a [View] of it once that is on disk.
@@ -52,7 +51,6 @@ public final class WorkingState implements BaseState {
     private static final int TOGETHER = 64;
 
     private ObjectsBuilder objects;
-    private final PlainUpdates plain = new PlainUpdates(this);
     private final UnstableObjects unstable = new UnstableObjects();
     private final ExpiryIndex expiryIndex = new ExpiryIndex();
 
@@ -120,25 +118,21 @@ public final class WorkingState implements BaseState {
         return objects.oldBytes();
     }
 
-    /// Fetches keys from memory that are about to be used.
-    public void fetch(List<Location> keys) {
-        if (!keys.isEmpty()) {
-            objects.fetch(keys);
+    /// See [ObjectsBuilder#expect].
+    public void expect(Bytes bucket, Bytes key) {
+        objects.expect(bucket, key);
+    }
+
+    /// Announces the keys that a transaction changes.
+    public void expect(Transaction transaction) {
+        for (var effect : transaction.effects()) {
+            expect(effect.key().bucket(), effect.key().key());
         }
     }
 
-    /// Fetches the objects that transactions change from memory, all together: one after the other
-    /// takes longer.
-    public void fetch(Stream<Transaction> transactions) {
-        var keys = new ArrayList<Location>();
-        transactions.forEach(transaction -> {
-            for (var effect : transaction.effects()) {
-                keys.add(Location.of(effect.key()));
-            }
-        });
-        if (keys.size() > 1) {
-            fetch(keys);
-        }
+    /// See [ObjectsBuilder#fetch].
+    public void fetch() {
+        objects.fetch();
     }
 
     @Override
@@ -266,10 +260,6 @@ public final class WorkingState implements BaseState {
         return !settled.isEmpty();
     }
 
-    PlainUpdates plain() {
-        return plain;
-    }
-
     ObjectsBuilder builder() {
         return objects;
     }
@@ -369,8 +359,11 @@ public final class WorkingState implements BaseState {
     private void apply(List<Effect<?, ?, ?>> effects, Tagged<Transaction> tagged, HybridTime time) {
         var origin = tagged.first().replica();
         var first = new Dot(names.computeIfAbsent(origin, name -> name), tagged.first().counter());
+        var plain = new PlainUpdates(this, PlainEditor.of(first, tagged.seen(), time));
         for (var effect : effects) {
-            apply(effect, new Stamp(first.plus(effect.offset()), first, tagged.seen(), time));
+            if (!plain.apply(effect)) {
+                apply(effect, new Stamp(first.plus(effect.offset()), first, tagged.seen(), time));
+            }
         }
     }
 
@@ -379,9 +372,6 @@ public final class WorkingState implements BaseState {
             empty(Location.of(effect.key()), stamp.seen(), stamp.dot().replica(), stamp.time());
         } else if (isDeleted(effect.key(), stamp)) {
             skip(effect, stamp);
-            return;
-        }
-        if (plain.apply(effect.key(), effect.effect(), stamp)) {
             return;
         }
         var before = get(effect.key());
@@ -500,9 +490,8 @@ public final class WorkingState implements BaseState {
         var due = unstable.due(stable);
         for (var from = 0; from < due.size(); from += TOGETHER) {
             var some = due.subList(from, Math.min(from + TOGETHER, due.size()));
-            if (some.size() > 1) {
-                fetch(some.stream().map(Location::of).toList());
-            }
+            some.forEach(key -> expect(key.bucket(), key.key()));
+            fetch();
             some.forEach(key -> stabilize(key, stable));
         }
         newNames.endTransaction();

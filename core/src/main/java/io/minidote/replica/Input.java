@@ -51,13 +51,8 @@ public sealed interface Input {
     ///
     /// @param intents each is about one key, brief, and does not wait for objects
     /// @param bytes the sum of their [Intent#bytes]
-    record Updates(
-            CallId id, VectorClock atLeast, Instant deadline, List<Intent> intents, long bytes)
-            implements SessionRequest {
-        public Updates {
-            intents = List.copyOf(intents);
-        }
-    }
+    record Updates(CallId id, VectorClock atLeast, Instant deadline, Batch batch)
+            implements SessionRequest {}
 
     /// Ends the wait of an update, which is then answered at once: it waits for an object or for
     /// its clock. Has no effect if it is already answered.

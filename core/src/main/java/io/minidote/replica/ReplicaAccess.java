@@ -44,7 +44,7 @@ public interface ReplicaAccess {
 
     /// Queues updates that follow each other: see [Input.Updates]. Answers [Response.UpdatedEach].
     void updateEach(
-            VectorClock atLeast, Instant deadline, List<Intent> intents, Consumer<Response> answer);
+            VectorClock atLeast, Instant deadline, Batch batch, Consumer<Response> answer);
 
     /// Queues an update that may block until an object exists ([Intent.Outcome.Expects]).
     ///

@@ -7,15 +7,10 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.Key;
-import io.minidote.crdt.PlainEntry;
 import io.minidote.crdt.Prepared;
-import io.minidote.crdt.Sequence;
-import io.minidote.crdt.StringValue;
 import io.minidote.state.Bucket;
 import io.minidote.transaction.Announcement;
 import java.util.List;
-import java.util.OptionalInt;
-import java.util.OptionalLong;
 import java.util.SortedSet;
 
 /// A transaction in the making, as its intent sees it: the state it is made on, with what it has
@@ -50,34 +45,6 @@ public interface Writing {
     /// True once every member accepts the effects and states that this release added. Until then a
     /// transaction uses only those of the release before.
     boolean isUpgraded();
-
-    /// Adds to a number, if that needs neither the objects at the key nor any check: a short path
-    /// for the counters of this replica.
-    ///
-    /// @return the sum; empty if nothing has changed, and [#update] is necessary
-    default OptionalLong increment(
-            Key<StringValue, StringValue.Operation, StringValue.Effect> key, long n) {
-        return OptionalLong.empty();
-    }
-
-    /// Puts an entry, if the key has no other object and that needs no check: a short path for
-    /// small sets, maps and sorted sets.
-    ///
-    /// @return 1 if its name is new, otherwise 0; empty if nothing has changed, and [#update] is
-    ///   necessary
-    default <S extends Crdt<S, O, E>, O, E> OptionalInt put(
-            Key<S, O, E> key, PlainEntry<S, O, E> entry) {
-        return OptionalInt.empty();
-    }
-
-    /// The same for one element at an end of a short list.
-    ///
-    /// @return the length of the list
-    default OptionalInt push(
-            Key<Sequence, Sequence.Operation, Sequence.Effect> key,
-            Sequence.Operation.Insert insert) {
-        return OptionalInt.empty();
-    }
 
     /// Prepares an operation as the next change. Where it is refused, the transaction is as before.
     <S extends Crdt<S, O, E>, O, E> Prepared<E> update(Key<S, O, E> key, O operation);

@@ -1,5 +1,6 @@
 package io.minidote.state;
 
+import io.minidote.crdt.PlainEditor;
 import io.minidote.base.Bytes;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
@@ -25,7 +26,7 @@ public record EncodedObject(
         var type = key.type();
         var from = in.position();
         var known = in.numbers().size();
-        if (type == StringValue.TYPE && StringValue.checkPlain(in, ObjectsBuilder.LONGEST_PLAIN)) {
+        if (type == StringValue.TYPE && StringValue.checkPlain(in, PlainEditor.LONGEST_STRING)) {
             return new EncodedObject(
                     key, SlotForm.PLAIN_STRING, in.all(), from, in.position(), in.numbers());
         }

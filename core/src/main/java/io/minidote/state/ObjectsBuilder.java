@@ -1,23 +1,22 @@
 package io.minidote.state;
 
+import io.minidote.clock.CausalWriter;
+import io.minidote.crdt.PlainUpdate;
+import io.minidote.crdt.PlainEditor;
 import io.minidote.base.Bytes;
 import io.minidote.base.PersistentMap;
 import io.minidote.base.Weighed;
 import io.minidote.clock.CausalReader;
-import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.DataTypes;
 import io.minidote.crdt.Key;
-import io.minidote.crdt.PlainCounter;
-import io.minidote.crdt.Splice;
 import io.minidote.crdt.Stamp;
 import io.minidote.crdt.StringValue;
 import io.minidote.membership.Upgrade;
 import io.minidote.store.KeyMap;
 import io.minidote.store.Layout;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,10 +27,13 @@ public final class ObjectsBuilder implements Weighed {
 
     static final SlotForm FORM = new SlotForm();
 
-    /// A longer string may have to be kept as an object.
-    static final int LONGEST_PLAIN = 8 << 10;
-
     private static final KeyMap.Editor<Slot> NOT_OPEN = KeyMap.<Slot>empty().edit(FORM);
+
+    /// The state of an empty object. Reading does not change it.
+    private static final CausalReader NOTHING = new CausalReader(Bytes.EMPTY);
+
+    /// Maximum number of keys that are loaded at a time.
+    private static final int MOST_EXPECTED = 64;
 
     private final Layout layout;
 
@@ -58,6 +60,12 @@ public final class ObjectsBuilder implements Weighed {
 
     /// Number of new keys in the [#latest] bucket that [#counts] lacks. None of them expires.
     private int uncounted;
+
+    /// The places of the keys that [#expect] has announced.
+    private final int[] expected = new int[MOST_EXPECTED];
+
+    private int expectedCount;
+    private Bytes expectedBucket = Bytes.EMPTY;
 
     private record Touched(Bytes name, KeyMap.Editor<Slot> keys) {}
 
@@ -142,73 +150,57 @@ public final class ObjectsBuilder implements Weighed {
     /// Whether [#assign] has the same result at a key as applying an assignment, as far as a cheap
     /// check can tell: the key is empty, or has only a plain string that the assignment has seen.
     public boolean takesPlainString(Bytes bucket, Bytes key, Bytes string) {
-        if (string.length() > LONGEST_PLAIN) {
+        if (string.length() > PlainEditor.LONGEST_STRING) {
             return false;
         }
         var mark = touch(bucket).mark(key);
         return mark == KeyMap.Editor.NO_VALUE || mark == SlotForm.PLAIN_STRING;
     }
 
-    /// The same for an assignment of any replica.
-    ///
-    /// @param stamp of the assignment
-    public boolean takesPlainString(Bytes bucket, Bytes key, Bytes string, Stamp stamp) {
-        var keys = touch(bucket);
-        return takesPlainString(bucket, key, string)
-                && (keys.mark(key) == KeyMap.Editor.NO_VALUE
-                        || stamp.saw(SlotForm.readPlainDot(keys.read(key))));
-    }
-
     /// Puts a string at a key that [takes it][#takesPlainString].
     ///
     /// @return change of the number of keys: 1 or 0
     public int assign(Bytes name, Bytes key, Bytes string, Stamp stamp) {
-        SlotForm.writePlainString(string, stamp, touch(name).newValue());
+        SlotForm.writePlainString(string, stamp, newValue(name));
         return write(name, key, SlotForm.PLAIN_STRING);
     }
 
-    /// The counter at a key after an increment, if the key is empty or has a plain counter that
-    /// stays one. Nothing is changed.
-    public Optional<PlainCounter> increment(Bytes bucket, Bytes key, long n, Dot dot) {
-        var keys = touch(bucket);
-        return switch (keys.mark(key)) {
-            case KeyMap.Editor.NO_VALUE -> Optional.of(PlainCounter.begin(n, dot));
-            case SlotForm.PLAIN_COUNTER -> SlotForm.increment(keys.read(key), n, dot);
-            default -> Optional.empty();
-        };
-    }
-
-    /// Puts the result of [#increment].
+    /// Prepares the state after an update, if its key is in a table, and is empty or has only the
+    /// plain or packed object that the update needs. Nothing changes until [#putEdited].
     ///
-    /// @return change of the number of keys: 1 or 0
-    public int put(Bytes name, Bytes key, PlainCounter counter) {
-        SlotForm.write(counter, touch(name).newValue());
-        return write(name, key, SlotForm.PLAIN_COUNTER);
-    }
-
-    /// Whether a key is empty, in a bucket that takes a [Splice].
-    public boolean isVacant(Key<?, ?, ?> key) {
-        return touch(key.bucket()).mark(key.key()) == KeyMap.Editor.NO_VALUE;
-    }
-
-    /// The bytes of an object that is packed, and the only one of its key.
-    public Optional<CausalReader> packed(Key<?, ?, ?> key) {
+    /// @param offset of the update in its transaction
+    /// @return whether it is prepared
+    public boolean edit(PlainUpdate update, int offset, PlainEditor editor) {
+        var key = update.key();
         var keys = touch(key.bucket());
-        if (keys.mark(key.key()) != SlotForm.PACKED) {
-            return Optional.empty();
+        var mark = keys.mark(key.key());
+        if (mark != KeyMap.Editor.NO_VALUE && mark != SlotForm.mark(update)) {
+            return false;
         }
-        var in = keys.read(key.key());
-        return SlotForm.readType(in) == key.type() ? Optional.of(in) : Optional.empty();
+        var type = DataTypes.number(key.type());
+        var before = NOTHING;
+        if (mark != KeyMap.Editor.NO_VALUE && editor.reads(update)) {
+            before = keys.read();
+            if (!before.skip(type)) {
+                return false;
+            }
+        }
+        var after = keys.value();
+        after.clear();
+        after.writeVarint(type);
+        return editor.edit(update, offset, before, after);
     }
 
-    /// Changes a key that [is vacant][#isVacant] or [#packed].
+    /// The state that [#edit] has prepared.
+    public CausalWriter edited() {
+        return latest.orElseThrow().keys().value();
+    }
+
+    /// Puts the state that [#edit] has prepared.
     ///
     /// @return change of the number of keys: 1 or 0
-    public int put(Bytes name, Bytes key, Splice splice, Stamp stamp) {
-        var out = touch(name).newValue();
-        out.writeVarint(DataTypes.number(splice.type()));
-        splice.write(stamp, out);
-        return write(name, key, SlotForm.PACKED);
+    public int putEdited(PlainUpdate update) {
+        return write(update.key().bucket(), update.key().key(), SlotForm.mark(update));
     }
 
     /// Puts an object without decoding it, if its key is empty and its bucket is a table.
@@ -216,14 +208,20 @@ public final class ObjectsBuilder implements Weighed {
     /// @return whether it was put
     public boolean add(EncodedObject object) {
         var key = object.key();
-        if (!isVacant(key)) {
+        if (touch(key.bucket()).mark(key.key()) != KeyMap.Editor.NO_VALUE) {
             return false;
         }
-        object.write(touch(key.bucket()).newValue());
+        object.write(newValue(key.bucket()));
         return write(key.bucket(), key.key(), object.mark()) > 0;
     }
 
-    /// Puts the bytes in [KeyMap.Editor#newValue].
+    private CausalWriter newValue(Bytes name) {
+        var value = touch(name).value();
+        value.clear();
+        return value;
+    }
+
+    /// Puts the bytes in [KeyMap.Editor#value].
     private int write(Bytes name, Bytes key, int mark) {
         var bucket = touch(name);
         var before = bucket.size();
@@ -258,17 +256,25 @@ public final class ObjectsBuilder implements Weighed {
         return bucket.size() - before;
     }
 
-    /// Fetches keys from memory that are about to be used, if they are in the bucket of the first
-    /// one.
-    public void fetch(List<Location> keys) {
-        var bucket = keys.getFirst().bucket();
-        var names = new ArrayList<Bytes>(keys.size());
-        for (var key : keys) {
-            if (key.bucket().equals(bucket)) {
-                names.add(key.key());
-            }
+    /// Announces a key that is about to be used. [#fetch] loads the announced keys of one bucket.
+    public void expect(Bytes bucket, Bytes key) {
+        if (expectedCount == 0) {
+            expectedBucket = bucket;
+        } else if (!bucket.equals(expectedBucket)) {
+            return;
         }
-        touch(bucket).fetch(names);
+        expected[expectedCount++] = (int) PersistentMap.place(key);
+        if (expectedCount == expected.length) {
+            fetch();
+        }
+    }
+
+    /// Loads the memory of the announced keys, all at once: one after the other takes longer.
+    public void fetch() {
+        if (expectedCount > 1) {
+            touch(expectedBucket).fetch(expected, expectedCount);
+        }
+        expectedCount = 0;
     }
 
     private void count(Bytes bucket, KeyCount before, KeyCount after) {

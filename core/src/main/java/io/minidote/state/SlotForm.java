@@ -1,14 +1,13 @@
 package io.minidote.state;
 
+import io.minidote.crdt.PlainUpdate;
 import io.minidote.base.ByteReader;
 import io.minidote.base.Bytes;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
-import io.minidote.clock.Dot;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.DataTypes;
-import io.minidote.crdt.PlainCounter;
 import io.minidote.crdt.Stamp;
 import io.minidote.crdt.StringValue;
 import io.minidote.store.Form;
@@ -51,27 +50,19 @@ final class SlotForm implements Form<Slot> {
         return mark == PLAIN_STRING || mark == PLAIN_COUNTER;
     }
 
-    static void write(PlainCounter counter, CausalWriter out) {
-        out.writeVarint(STRING);
-        counter.write(out);
-    }
-
-    /// The result of an increment of a slot that has the mark of a plain counter.
-    static Optional<PlainCounter> increment(CausalReader in, long n, Dot dot) {
-        var _ = in.skip(STRING);
-        return PlainCounter.plus(in, n, dot);
+    /// The mark of a slot before and after a plain update, unless it was empty.
+    static int mark(PlainUpdate update) {
+        return switch (update.kind()) {
+            case ASSIGN -> PLAIN_STRING;
+            case INCREMENT -> PLAIN_COUNTER;
+            case MEMBER, FIELD, SCORE, PUSH_FIRST, PUSH_LAST -> PACKED;
+        };
     }
 
     /// Writes a slot with the plain string that results from an assignment.
     static void writePlainString(Bytes bytes, Stamp stamp, CausalWriter out) {
         out.writeVarint(STRING);
         StringValue.writePlain(bytes, stamp, out);
-    }
-
-    /// The dot of a slot that has the mark of a plain string.
-    static Dot readPlainDot(CausalReader in) {
-        var _ = in.skip(STRING);
-        return StringValue.readPlainDot(in);
     }
 
     @Override

@@ -131,17 +131,18 @@ public interface KeyMap<V extends Weighed> extends Weighed {
             return 0;
         }
 
-        /// The value of a key that has a mark of its own, as the [Form] has written it.
-        default CausalReader read(Bytes key) {
+        /// The value of the latest key for which [#mark] has found a mark, as the [Form] has
+        /// written it. The next call overwrites the bytes.
+        default CausalReader read() {
             throw new IllegalStateException("only a table has marks");
         }
 
-        /// An empty writer for the next [#write].
-        default CausalWriter newValue() {
+        /// The writer for the next [#write].
+        default CausalWriter value() {
             throw new IllegalStateException("only a table has marks");
         }
 
-        /// Replaces the value of a key that has a [#mark] by the bytes in [#newValue], which are as
+        /// Replaces the value of a key that has a [#mark] by the bytes in [#value], which are as
         /// the [Form] would write them.
         default void write(Bytes key, int mark) {
             throw new IllegalStateException("only a table has marks");
@@ -153,8 +154,10 @@ public interface KeyMap<V extends Weighed> extends Weighed {
             return size() == 0;
         }
 
-        /// Fetches keys from memory that are about to be used.
-        default void fetch(List<Bytes> keys) {}
+        /// Loads the memory of keys that are about to be used.
+        ///
+        /// @param places the first `count` are those of the keys; overwritten
+        default void fetch(int[] places, int count) {}
 
         /// The content as it is now; later changes don't show in it.
         KeyMap<V> build();

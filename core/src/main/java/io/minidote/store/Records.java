@@ -1,5 +1,6 @@
 package io.minidote.store;
 
+import io.minidote.base.ByteReader;
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
 import java.nio.ByteBuffer;
@@ -65,12 +66,13 @@ final class Records {
     ///
     /// @param records may contain numbers that are no records; overwritten
     /// @return a number without a meaning
-    long load(int[] records) {
-        var chunks = new ByteBuffer[records.length];
+    long load(int[] records, int length) {
+        var chunks = new ByteBuffer[length];
         var span =
                 Math.min(Math.max(blocks.latestBytes(), CACHE_LINE), MOST_LINES * CACHE_LINE) - 1;
         var count = 0;
-        for (var record : records) {
+        for (var i = 0; i < length; i++) {
+            var record = records[i];
             if (blocks.has(record)) {
                 chunks[count] = blocks.chunk(record);
                 records[count++] = Math.min(blocks.offset(record), blocks.chunkBytes() - 1 - span);
@@ -111,7 +113,7 @@ final class Records {
         return (int) second(record) >>> 16;
     }
 
-    private int valueLength(int record) {
+    int valueLength(int record) {
         return (int) second(record) & 0xFFFF;
     }
 
@@ -142,6 +144,10 @@ final class Records {
 
     Bytes value(int record) {
         return Bytes.from(blocks.chunk(record), valueAt(record), valueLength(record));
+    }
+
+    void copyValue(int record, ByteReader into) {
+        into.refill(blocks.chunk(record), valueAt(record), valueLength(record));
     }
 
     private int valueAt(int record) {

@@ -7,7 +7,6 @@ import io.minidote.base.Weighed;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
 import io.minidote.clock.ReplicaNumbers;
-import java.util.List;
 import java.util.Optional;
 
 /// All versions of a large bucket in one hash table, whose entries are bytes outside the heap.
@@ -30,9 +29,6 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
     /// A table with no more memory stays in the processor's cache while it is used. Replaced
     /// records count: a thousand busy keys move through megabytes.
     private static final long CACHED = 256 << 10;
-
-    /// Not a mark.
-    private static final int UNKNOWN = -2;
 
     /// Bytes that may wait for a collection before it is requested.
     private static final long MUCH = 16 << 20;
@@ -71,15 +67,16 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
 
     private Optional<V> latest = Optional.empty();
 
-    /// The key that was located last, its place and the newest record there: an update uses its key
-    /// several times.
-    private Bytes located = NO_KEY;
-
+    /// The place that was located last, and the newest record there: an update uses its key
+    /// several times. The key itself is not kept. A reference stored into an old object passes a
+    /// barrier of the collector, which waits until the latest record has reached memory.
     private int place;
-    private int newest;
 
-    /// The result of [#mark(Bytes)] for that key, or [#UNKNOWN].
-    private int newestMark;
+    private int newest;
+    private boolean isLocated;
+
+    /// The copy of a value that [#read] returns.
+    private CausalReader copy = new CausalReader(Bytes.EMPTY, replicas);
 
     /// Never used: without it the compiler would remove the reads in [#fetch].
     @SuppressWarnings("UnusedVariable")
@@ -131,26 +128,25 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
 
     /// The newest record at the place of a key, or 0. [#replace] changes it.
     private int locate(Bytes key) {
-        if (key != located) {
-            place = Places.place(key);
+        var wanted = Places.place(key);
+        if (!isLocated || wanted != place) {
+            place = wanted;
             newest = places.locate(place);
-            newestMark = UNKNOWN;
-            located = key;
+            isLocated = true;
         }
         return newest;
     }
 
     @Override
-    public void fetch(List<Bytes> keys) {
+    public void fetch(int[] wanted, int count) {
         if (records.blocks.taken() <= CACHED) {
             return;
         }
-        fetched += reader.load(keys);
-        var next = new int[keys.size()]; // where their next records will be written
-        for (var i = 0; i < next.length; i++) {
-            next[i] = records.blocks.upcoming(i);
+        fetched += reader.load(wanted, count);
+        for (var i = 0; i < count; i++) {
+            wanted[i] = records.blocks.upcoming(i); // where their next records will be written
         }
-        fetched += records.load(next);
+        fetched += records.load(wanted, count);
     }
 
     @Override
@@ -198,7 +194,6 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
         } else {
             replaceBytes(key, mark);
         }
-        newestMark = mark;
         changes++;
     }
 
@@ -224,15 +219,7 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
 
     @Override
     public int mark(Bytes key) {
-        locate(key);
-        if (newestMark == UNKNOWN) {
-            newestMark = readMark(key);
-        }
-        return newestMark;
-    }
-
-    private int readMark(Bytes key) {
-        var form = newest == 0 ? Records.GONE : records.form(newest);
+        var form = locate(key) == 0 ? Records.GONE : records.form(newest);
         if (form == Records.GONE) {
             return key.length() <= Records.LONGEST_KEY ? NO_VALUE : 0;
         }
@@ -240,13 +227,17 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
     }
 
     @Override
-    public CausalReader read(Bytes key) {
-        return new CausalReader(records.value(locate(key)), replicas);
+    public CausalReader read() {
+        var length = records.valueLength(newest);
+        if (copy.all().length() < length) {
+            copy = new CausalReader(Bytes.owning(new byte[2 * length]), replicas);
+        }
+        records.copyValue(newest, copy);
+        return copy;
     }
 
     @Override
-    public CausalWriter newValue() {
-        value.clear();
+    public CausalWriter value() {
         return value;
     }
 
@@ -258,7 +249,9 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
         } else {
             putAlone(key, form.read(new CausalReader(value.toBytes(), replicas)));
         }
-        latestKey = NO_KEY;
+        if (latestKey != NO_KEY) { // see place
+            latestKey = NO_KEY;
+        }
     }
 
     private void putAll(PersistentMap<Bytes, V> all) {
@@ -309,7 +302,6 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
             undone.add((long) place << 32 | Integer.toUnsignedLong(newest));
         }
         newest = record;
-        newestMark = UNKNOWN;
     }
 
     private long weight(int record) {
@@ -345,7 +337,7 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
                 }
             }
             changes = 0;
-            located = NO_KEY; // places may have been removed
+            isLocated = false; // places may have been removed
         }
         return built;
     }
@@ -382,7 +374,7 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
         weight = built.weight();
         changes = 0;
         latestKey = NO_KEY;
-        located = NO_KEY;
+        isLocated = false;
         settle();
     }
 

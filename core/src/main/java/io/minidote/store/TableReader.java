@@ -7,7 +7,6 @@ import io.minidote.base.Weighed;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.ReplicaNumbers;
 import java.lang.invoke.VarHandle;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 
@@ -207,7 +206,7 @@ final class TableReader<V extends Weighed> {
 
         @Override
         public void expect(int[] next) {
-            loaded += records.load(next);
+            loaded += records.load(next, next.length);
         }
 
         @Override
@@ -238,19 +237,17 @@ final class TableReader<V extends Weighed> {
 
     /// Reads slots and then records without waiting for each, so that the processor loads many of
     /// them at the same time. For any thread.
-    long load(List<Bytes> keys) {
-        var found = new int[keys.size()];
+    ///
+    /// @param wanted the first `count` are places; overwritten
+    long load(int[] wanted, int count) {
         var sum = 0L;
-        for (var i = 0; i < found.length; i++) {
-            found[i] = Places.place(keys.get(i));
+        for (var i = 0; i < count; i++) {
+            sum += places.load(wanted[i]);
         }
-        for (var place : found) {
-            sum += places.load(place);
+        for (var i = 0; i < count; i++) {
+            wanted[i] = places.find(wanted[i]);
         }
-        for (var i = 0; i < found.length; i++) {
-            found[i] = places.find(found[i]);
-        }
-        return sum + records.load(found);
+        return sum + records.load(wanted, count);
     }
 
     /// Number of keys in a record.

@@ -47,7 +47,11 @@ final class TableView<V extends Weighed> implements KeyMap<V> {
 
     @Override
     public long fetch(List<Bytes> keys) {
-        return table.reader().load(keys);
+        var places = new int[keys.size()];
+        for (var i = 0; i < places.length; i++) {
+            places[i] = Places.place(keys.get(i));
+        }
+        return table.reader().load(places, places.length);
     }
 
     @Override

@@ -53,7 +53,7 @@ public sealed interface Transaction {
             List<Announcement> announced)
             implements Transaction {
         public Changes {
-            effects = List.copyOf(effects);
+            effects = effects instanceof EncodedEffects ? effects : List.copyOf(effects);
             announced = List.copyOf(announced);
         }
 

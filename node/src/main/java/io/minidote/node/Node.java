@@ -1,5 +1,6 @@
 package io.minidote.node;
 
+import io.minidote.replica.Batch;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.broadcast.Tagged;
 import io.minidote.broadcast.Topic;
@@ -403,25 +404,13 @@ public final class Node implements ReplicaAccess, AutoCloseable {
         loop().tell(new Input.Capture());
     }
 
-    /// Queues a request that holds memory until it is answered, or refuses it if all of them would
-    /// hold too much. One is always accepted.
     @Override
     public void updateEach(
-            VectorClock atLeast,
-            Instant deadline,
-            List<Intent> intents,
-            Consumer<Response> answer) {
-        var guarded = new ArrayList<Intent>(intents.size());
-        var bytes = 0L;
-        for (var intent : intents) {
-            guarded.add(new GuardedIntent(intent));
-            bytes += intent.bytes();
-        }
-        var call = new PendingCall(answer, bytes, System.nanoTime());
+            VectorClock atLeast, Instant deadline, Batch batch, Consumer<Response> answer) {
+        var call = new PendingCall(answer, batch.bytes(), System.nanoTime());
+        var guarded = new GuardedBatch(batch);
         offerWithinBudget(
-                call,
-                answer,
-                new Input.Updates(call, atLeast, clock.deadline(deadline), guarded, bytes));
+                call, answer, new Input.Updates(call, atLeast, clock.deadline(deadline), guarded));
     }
 
     private void offerWithinBudget(

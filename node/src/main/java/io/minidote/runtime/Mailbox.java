@@ -110,7 +110,7 @@ public final class Mailbox {
 
     /// Adds a request without waking the consumer: call [#nudge] after the last one.
     public Offer offer(Input.Request request) {
-        var count = request instanceof Input.Updates updates ? updates.intents().size() : 1;
+        var count = request instanceof Input.Updates updates ? updates.batch().size() : 1;
         var isBrief = isBrief(request);
         lock.lock();
         try {

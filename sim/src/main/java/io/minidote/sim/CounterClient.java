@@ -1,5 +1,6 @@
 package io.minidote.sim;
 
+import io.minidote.replica.Batch;
 import io.minidote.clock.VectorClock;
 import io.minidote.replica.Change;
 import io.minidote.replica.Input;
@@ -66,8 +67,7 @@ final class CounterClient {
                                 id,
                                 VectorClock.EMPTY,
                                 deadline,
-                                List.of(Change.all(List.of(change))),
-                                0),
+                                Batch.of(List.of(Change.all(List.of(change))))),
                 new Asker() {
                     @Override
                     public void answered(Response response) {

@@ -98,6 +98,14 @@ public final class Login implements Permissions {
                 && identity.in(UserData.of(view)).filter(User::mayEverything).isPresent();
     }
 
+    /// Whether the user in `data` has at least the rights of `earlier`, as far as a cheap check can
+    /// tell.
+    @SuppressWarnings("ReferenceEquality") // another version of a user is another object
+    public boolean isStill(User earlier, UserData data) {
+        var user = identity.in(data);
+        return user.isPresent() && (user.get() == earlier || user.get().mayEverything());
+    }
+
     /// Whether it is certain who it is: while the disk is being read, users may have passwords that
     /// are not known yet.
     public boolean isCertain() {

@@ -1,5 +1,6 @@
 package io.minidote.doors.redis.backpressure;
 
+import io.minidote.replica.Batch;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Key;
 import io.minidote.replica.Intent;
@@ -182,9 +183,9 @@ public final class PatientClient {
     public void updateEach(
             VectorClock atLeast,
             Instant deadline,
-            List<Intent> intents,
+            Batch batch,
             Consumer<Response> answer) {
-        ask(answer, heard -> replica.updateEach(atLeast, deadline, intents, heard));
+        ask(answer, heard -> replica.updateEach(atLeast, deadline, batch, heard));
     }
 
     public Runnable expect(

@@ -7,10 +7,7 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.Key;
-import io.minidote.crdt.PlainEntry;
 import io.minidote.crdt.Prepared;
-import io.minidote.crdt.Sequence;
-import io.minidote.crdt.StringValue;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.replica.Intent;
 import io.minidote.replica.ReadMark;
@@ -18,8 +15,6 @@ import io.minidote.replica.Writing;
 import io.minidote.state.Bucket;
 import io.minidote.transaction.Announcement;
 import java.util.List;
-import java.util.OptionalInt;
-import java.util.OptionalLong;
 import java.util.SortedSet;
 
 /// Runs commands inside a transaction. If a command fails after it has made some of its changes,
@@ -118,14 +113,6 @@ public final class Attempt implements Writing {
     }
 
     @Override
-    public OptionalLong increment(
-            Key<StringValue, StringValue.Operation, StringValue.Effect> key, long n) {
-        var sum = writing.increment(key, n);
-        changes += sum.isPresent() ? 1 : 0;
-        return sum;
-    }
-
-    @Override
     public <S extends Crdt<S, O, E>, O, E> Prepared<E> update(Key<S, O, E> key, O operation) {
         var prepared = writing.update(key, operation);
         if (prepared instanceof Prepared.Effect<E>) {
@@ -134,20 +121,4 @@ public final class Attempt implements Writing {
         return prepared;
     }
 
-    @Override
-    public <S extends Crdt<S, O, E>, O, E> OptionalInt put(
-            Key<S, O, E> key, PlainEntry<S, O, E> entry) {
-        var added = writing.put(key, entry);
-        changes += added.isPresent() ? 1 : 0;
-        return added;
-    }
-
-    @Override
-    public OptionalInt push(
-            Key<Sequence, Sequence.Operation, Sequence.Effect> key,
-            Sequence.Operation.Insert insert) {
-        var length = writing.push(key, insert);
-        changes += length.isPresent() ? 1 : 0;
-        return length;
-    }
 }

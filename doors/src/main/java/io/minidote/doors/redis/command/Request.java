@@ -138,6 +138,10 @@ public final class Request {
 
     /// What it takes in memory, about.
     public long weight() {
+        return weight(words);
+    }
+
+    public static long weight(Bytes[] words) {
         var weight = 0L;
         for (var word : words) {
             weight += word.weight();

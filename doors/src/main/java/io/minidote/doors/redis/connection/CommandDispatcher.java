@@ -60,6 +60,10 @@ public final class CommandDispatcher {
     private final Session session;
     private final ClientTransaction transaction;
     private final Login login;
+    private final PlainRequests plain;
+
+    /// See [#count].
+    private int uncounted;
 
     CommandDispatcher(Connection connection) {
         this.connection = connection;
@@ -69,9 +73,28 @@ public final class CommandDispatcher {
         session = connection.session();
         transaction = connection.transaction();
         login = connection.login();
+        plain = new PlainRequests(connection);
     }
 
     void begin(Bytes[] words) {
+        var found = door.commands().asked(words);
+        uncounted++;
+        if (found.isEmpty() || !plain.begin(found.get(), words)) {
+            count();
+            begin(found, words);
+        }
+    }
+
+    /// Adds the requests that have begun to the counter of the door. An atomic addition for each
+    /// would take a tenth of the time of a plain request.
+    void count() {
+        if (uncounted > 0) {
+            door.counters().commands.add(uncounted);
+            uncounted = 0;
+        }
+    }
+
+    private void begin(Optional<Command> found, Bytes[] words) {
         var request =
                 new Request(
                         Databases.bucket(transaction.database()),
@@ -80,7 +103,6 @@ public final class CommandDispatcher {
                         door,
                         Optional.of(login),
                         connection.tracking().reader());
-        var found = door.commands().asked(words);
         if (found.isEmpty()) {
             if (isHttp(words[0])) {
                 door.counters().foreign(connection.describe());

@@ -10,20 +10,9 @@ import io.minidote.replica.Intent;
 import io.minidote.replica.Writing;
 import io.minidote.state.Location;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
 
 /// A command that changes data, as the [Intent] that the writer runs.
 final class CommandIntent implements Intent {
-
-    /// The value of [#state] if nothing is assigned: a volatile write costs as much as the rest of
-    /// the constructor.
-    private static final int WAITS = 0;
-
-    private static final int HAS_BEGUN = 1;
-    private static final int IS_GIVEN_UP = 2;
-
-    private static final AtomicIntegerFieldUpdater<CommandIntent> STATE =
-            AtomicIntegerFieldUpdater.newUpdater(CommandIntent.class, "state");
 
     private final Connection connection;
     private final Command command;
@@ -33,11 +22,7 @@ final class CommandIntent implements Intent {
     /// Made in advance, because the writer's thread has more to do than those of connections.
     private final Optional<Location> firstKey;
 
-    private volatile int state;
-
-    /// The first one of its batch, whose [#state] holds for all. Each atomic change makes the
-    /// writer wait until its records have reached memory.
-    private CommandIntent first = this;
+    private UpdateGate gate = new UpdateGate();
 
     /// The one before it in a batch: it ends when this one begins. Reading the clock takes as long
     /// as a small part of an update.
@@ -59,19 +44,22 @@ final class CommandIntent implements Intent {
                         : Optional.empty();
     }
 
-    void follows(CommandIntent other) {
-        before = Optional.of(other);
-        first = other.first;
+    /// Makes it a part of a batch.
+    ///
+    /// @param before the intent directly before it
+    void join(UpdateGate gate, Optional<CommandIntent> before) {
+        this.gate = gate;
+        this.before = before;
     }
 
     /// Prevents that it and its batch run, unless they have begun. From any thread.
     boolean giveUp() {
-        return STATE.compareAndSet(first, WAITS, IS_GIVEN_UP);
+        return gate.giveUp();
     }
 
     @Override
     public Outcome on(Writing writing) {
-        return first.state == HAS_BEGUN || STATE.compareAndSet(first, WAITS, HAS_BEGUN)
+        return gate.begin()
                 ? permitted(writing, this::carryOut)
                 : new Outcome.Refused("it was given up");
     }

@@ -396,7 +396,6 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Co
             }
             switch (decoder.next(in)) {
                 case REQUEST -> {
-                    door.counters().commands.increment();
                     replyMode.next();
                     dispatcher.begin(decoder.words());
                 }
@@ -421,6 +420,7 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Co
 
     /// Ends a round: sends the replies that are ready, and decides whether to read on.
     private void settle() {
+        dispatcher.count();
         session.sendBatch();
         if (!channel.isActive()) {
             return;

@@ -30,6 +30,11 @@ sealed interface Pending
         return true;
     }
 
+    /// The number of requests that the latest [#answer] stands for.
+    default int answeredTogether() {
+        return 1;
+    }
+
     /// A request whose reply is known.
     record Known(int protocol, Answer answer) implements Pending {
         @Override

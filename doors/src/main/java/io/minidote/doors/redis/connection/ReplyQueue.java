@@ -82,10 +82,10 @@ public final class ReplyQueue {
             } else if (connection.outgoing().hasRoom()) {
                 var next = pending.element();
                 var answer = next.answer();
+                batched -= next.answeredTogether();
                 if (next.isOver()) {
                     pending.remove();
-                } else {
-                    batched--;
+                    batched++;
                 }
                 write(answer, next.protocol());
             } else {

@@ -1,5 +1,8 @@
 package io.minidote.doors.redis.connection;
 
+import io.minidote.doors.users.User;
+import io.minidote.crdt.PlainUpdate;
+import io.minidote.base.Bytes;
 import io.minidote.clock.VectorClock;
 import io.minidote.codec.ClockText;
 import io.minidote.doors.redis.backpressure.PatientClient;
@@ -121,7 +124,7 @@ public final class Session {
     void update(CommandIntent command, Intent intent) {
         var own = own(intent);
         if (own.isBrief() && own.isAboutOneKey() && (isBatching() || connection.hasMoreInput())) {
-            batch(command, own);
+            batchWithRoom(Optional.empty()).add(command, own);
             return;
         }
         var waiting = waiting(updated);
@@ -134,16 +137,31 @@ public final class Session {
         return batch.isPresent();
     }
 
-    private void batch(CommandIntent command, Intent own) {
+    /// An update with a plain form.
+    ///
+    /// @param user has the right to it
+    void update(Command command, Bytes[] words, PlainUpdate update, User user) {
+        batchWithRoom(Optional.of(user)).add(command, words, update, user);
+    }
+
+    /// The user of the latest request, if that is a plain one in the open batch.
+    Optional<User> plainUser() {
+        return batch.isPresent() ? batch.get().plainUser() : Optional.empty();
+    }
+
+    /// Counts the next request in the open batch, or in a new one.
+    ///
+    /// @param user of a plain request
+    private UpdateBatch batchWithRoom(Optional<User> user) {
         var protocol = connection.replyMode().protocol();
-        if (batch.isPresent() && batch.get().takes(protocol)) {
+        if (batch.isPresent() && batch.get().takes(protocol, user)) {
             replyQueue.addedToBatch();
         } else {
-            var next = new UpdateBatch(protocol, each -> wrote(each.clock()), wake);
+            var next = new UpdateBatch(connection, protocol);
             replyQueue.add(next); // sends the one before
             batch = Optional.of(next);
         }
-        batch.get().add(command, own);
+        return batch.get();
     }
 
     /// Sends the updates of the open batch. Called before anything else of this client begins, and
@@ -152,7 +170,7 @@ public final class Session {
         if (batch.isPresent()) {
             var whole = batch.get();
             batch = Optional.empty();
-            client.updateEach(seen, deadline(), whole.intents(), whole);
+            client.updateEach(seen, deadline(), whole, whole);
             flushUpdates.run();
         }
     }
@@ -386,7 +404,7 @@ public final class Session {
         return Errors.of(response);
     }
 
-    private void wrote(VectorClock clock) {
+    void wrote(VectorClock clock) {
         saw(clock);
         wrote = clock;
     }

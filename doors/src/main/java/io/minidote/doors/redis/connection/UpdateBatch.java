@@ -1,5 +1,14 @@
 package io.minidote.doors.redis.connection;
 
+import java.util.Optional;
+import io.minidote.replica.Writing;
+import io.minidote.replica.Batch;
+import io.minidote.doors.redis.protocol.ShortReplies;
+import io.minidote.doors.redis.command.Command;
+import io.minidote.doors.users.UserData;
+import io.minidote.doors.users.User;
+import io.minidote.crdt.PlainUpdate;
+import io.minidote.base.Bytes;
 import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.replica.Intent;
@@ -14,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// They go to the replica together and are answered together. Each still has its own transaction,
 /// or its own part of one. This saves most of what passes between the threads, which costs as much
 /// as a small update.
-final class UpdateBatch implements Pending, Consumer<Response> {
+final class UpdateBatch implements Batch, Pending, Consumer<Response> {
 
     /// The keys of these have room in the processor's cache.
     private static final int MOST = 64;
@@ -22,13 +31,20 @@ final class UpdateBatch implements Pending, Consumer<Response> {
     /// Larger ones would delay the other clients.
     private static final long MOST_BYTES = 64 << 10;
 
+    private final Connection connection;
     private final int protocol;
-    private final Consumer<Response.UpdatedEach> onUpdated;
-    private final Runnable wake;
-
+    private final UpdateGate gate = new UpdateGate();
     private final List<Intent> intents = new ArrayList<>();
-    private @Nullable CommandIntent last;
     private long bytes;
+
+    /// The latest update, unless it is plain.
+    private Optional<CommandIntent> last = Optional.empty();
+
+    /// The user whose rights were checked for the plain requests.
+    private Optional<User> user = Optional.empty();
+
+    /// When the writer began with plain updates, by [System#nanoTime].
+    private long began;
 
     private volatile @Nullable Response response;
 
@@ -38,42 +54,112 @@ final class UpdateBatch implements Pending, Consumer<Response> {
     /// How many are answered.
     private int answered;
 
-    /// @param onUpdated is told of the response before the first reply, on the connection's thread
-    /// @param wake [Connection#wake], called on any thread
-    UpdateBatch(int protocol, Consumer<Response.UpdatedEach> onUpdated, Runnable wake) {
+    private int answeredTogether;
+
+    UpdateBatch(Connection connection, int protocol) {
+        this.connection = connection;
         this.protocol = protocol;
-        this.onUpdated = onUpdated;
-        this.wake = wake;
     }
 
+    // --- adding
+
     /// Whether another update can be added.
-    boolean takes(int protocol) {
-        return this.protocol == protocol && intents.size() < MOST && bytes < MOST_BYTES;
+    ///
+    /// @param checked the user of a plain request
+    @SuppressWarnings("ReferenceEquality") // another version of a user is another object
+    boolean takes(int protocol, Optional<User> checked) {
+        return this.protocol == protocol
+                && intents.size() < MOST
+                && bytes < MOST_BYTES
+                && (user.isEmpty() || checked.isEmpty() || user.get() == checked.get());
     }
 
     /// @param command the innermost part of `intent`, which can be given up until it has begun
     void add(CommandIntent command, Intent intent) {
-        if (last != null) {
-            command.follows(last);
+        command.join(gate, last);
+        last = Optional.of(command);
+        add(intent);
+    }
+
+    void add(Command command, Bytes[] words, PlainUpdate update, User checked) {
+        if (user.isEmpty()) {
+            user = Optional.of(checked);
         }
-        last = command;
+        last = Optional.empty();
+        add(new PlainRequest(connection, gate, command, words, update));
+    }
+
+    private void add(Intent intent) {
         intents.add(intent);
         bytes += intent.bytes();
     }
 
-    List<Intent> intents() {
-        return intents;
+    /// The user of the latest request, if that is plain.
+    Optional<User> plainUser() {
+        return last.isEmpty() ? user : Optional.empty();
+    }
+
+    // --- on the writer's thread
+
+    @Override
+    public int size() {
+        return intents.size();
+    }
+
+    @Override
+    public long bytes() {
+        return bytes;
+    }
+
+    @Override
+    public Intent intent(int index) {
+        return intents.get(index);
+    }
+
+    @Override
+    public Optional<PlainUpdate> plain(int index) {
+        return intents.get(index) instanceof PlainRequest request
+                ? Optional.of(request.update())
+                : Optional.empty();
+    }
+
+    @Override
+    public boolean beginPlain(Writing writing) {
+        began = System.nanoTime();
+        return gate.begin()
+                && !connection.door().commandStats().timesEachUpdate()
+                && connection.login().isStill(user.orElseThrow(), UserData.of(writing));
+    }
+
+    /// Counts the calls, each with the same share of the time.
+    @Override
+    @SuppressWarnings("ReferenceEquality") // each command exists once
+    public void endPlain(int from, int to) {
+        var nanos = (System.nanoTime() - began) / Math.max(1, to - from);
+        var first = from;
+        for (var next = from + 1; next <= to; next++) {
+            if (next == to || command(next) != command(first)) {
+                connection.door().commandStats().of(command(first)).countOfWriter(next - first, nanos);
+                first = next;
+            }
+        }
+    }
+
+    private Command command(int index) {
+        return ((PlainRequest) intents.get(index)).command();
     }
 
     @Override
     public void accept(Response response) {
         this.response = response;
-        wake.run();
+        connection.wake();
     }
+
+    // --- replies
 
     @Override
     public void giveUp(Answer why) {
-        if (response == null && last != null && last.giveUp()) {
+        if (response == null && gate.giveUp()) {
             refusal = why;
         }
     }
@@ -91,20 +177,45 @@ final class UpdateBatch implements Pending, Consumer<Response> {
     @Override
     public Answer answer() {
         if (answered == 0 && response instanceof Response.UpdatedEach each) {
-            onUpdated.accept(each);
+            connection.session().wrote(each.clock());
         }
         var index = answered++;
+        answeredTogether = 1;
         if (refusal != null) {
             return refusal;
         }
         return switch (response) {
             case Response.UpdatedEach(_, var results) ->
-                    results.get(index) instanceof Answer answer
-                            ? answer
-                            : Errors.of((Response) results.get(index));
+                    switch (results.get(index)) {
+                        case Long _ -> plainReplies(results, index);
+                        case Answer answer -> answer;
+                        case Object refused -> Errors.of((Response) refused);
+                    };
             case null -> throw new IllegalStateException("the response has not arrived");
             case Response refused -> Errors.of(refused);
         };
+    }
+
+    /// The replies to all plain updates that follow each other, written in one piece.
+    private Answer plainReplies(List<Object> results, int from) {
+        while (answered < results.size() && results.get(answered) instanceof Long) {
+            answered++;
+        }
+        answeredTogether = answered - from;
+        var replies = new ShortReplies(answeredTogether);
+        for (var i = from; i < answered; i++) {
+            if (((PlainRequest) intents.get(i)).update().kind() == PlainUpdate.Kind.ASSIGN) {
+                replies.addOk();
+            } else {
+                replies.add((Long) results.get(i));
+            }
+        }
+        return replies.answer();
+    }
+
+    @Override
+    public int answeredTogether() {
+        return answeredTogether;
     }
 
     @Override

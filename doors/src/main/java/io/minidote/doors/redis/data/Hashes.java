@@ -4,7 +4,6 @@ import io.minidote.base.Bytes;
 import io.minidote.crdt.Decimal;
 import io.minidote.crdt.Field;
 import io.minidote.crdt.Key;
-import io.minidote.crdt.PlainEntry;
 import io.minidote.crdt.RecursiveResetMap;
 import io.minidote.crdt.RecursiveResetMap.Effect;
 import io.minidote.crdt.RecursiveResetMap.Operation;
@@ -242,13 +241,6 @@ public final class Hashes {
             Writing writing, Request request, String name, Function<Long, Answer> answer) {
         if (request.size() % 2 == 1) {
             return Errors.wrongArity(name);
-        }
-        if (request.size() == 4) {
-            var entry = new PlainEntry.OfMap(request.word(2), request.word(3));
-            var added = writing.put(KIND.key(request, 1), entry);
-            if (added.isPresent()) {
-                return answer.apply((long) added.getAsInt());
-            }
         }
         return KIND.change(
                 writing,

@@ -179,14 +179,6 @@ public final class Lists {
     private Lists() {}
 
     private static Answer push(Writing writing, Request request, End end, boolean onlyOld) {
-        if (request.size() == 3 && !onlyOld) {
-            var insert =
-                    Operation.Insert.elements(end == End.LEFT ? 0 : -1, List.of(request.word(2)));
-            var length = writing.push(KIND.key(request, 1), insert);
-            if (length.isPresent()) {
-                return Answer.number(length.getAsInt());
-            }
-        }
         return KIND.change(
                 writing,
                 request,

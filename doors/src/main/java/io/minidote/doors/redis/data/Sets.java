@@ -2,7 +2,6 @@ package io.minidote.doors.redis.data;
 
 import io.minidote.base.Bytes;
 import io.minidote.crdt.AddWinsSet;
-import io.minidote.crdt.PlainEntry;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Command.Keys;
 import io.minidote.doors.redis.command.Command.Manner;
@@ -146,12 +145,6 @@ public final class Sets {
     private Sets() {}
 
     private static Answer add(Writing writing, Request request) {
-        if (request.size() == 3) {
-            var added = writing.put(KIND.key(request, 1), new PlainEntry.OfSet(request.word(2)));
-            if (added.isPresent()) {
-                return Answer.number(added.getAsInt());
-            }
-        }
         return change(writing, request, AddWinsSet.Operation.Add::new);
     }
 

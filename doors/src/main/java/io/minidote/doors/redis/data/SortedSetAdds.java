@@ -2,7 +2,6 @@ package io.minidote.doors.redis.data;
 
 import io.minidote.base.Bytes;
 import io.minidote.crdt.Key;
-import io.minidote.crdt.PlainEntry;
 import io.minidote.crdt.ScoredSet;
 import io.minidote.crdt.ScoredSet.Condition;
 import io.minidote.crdt.ScoredSet.Effect;
@@ -51,14 +50,6 @@ final class SortedSetAdds {
     private SortedSetAdds() {}
 
     static Answer add(Writing writing, Request request) {
-        var score = request.size() == 4 ? Doubles.read(request.word(2)) : OptionalDouble.empty();
-        if (score.isPresent()) {
-            var entry = new PlainEntry.OfScoredSet(request.word(3), new Score(score.getAsDouble()));
-            var added = writing.put(SortedSets.KIND.key(request, 1), entry);
-            if (added.isPresent()) {
-                return Answer.number(added.getAsInt());
-            }
-        }
         return add(writing, request, EnumSet.noneOf(Option.class));
     }
 

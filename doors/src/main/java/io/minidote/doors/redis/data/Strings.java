@@ -363,10 +363,6 @@ public final class Strings {
     }
 
     private static Answer add(Writing writing, Request request, long n) {
-        var sum = writing.increment(KIND.key(request, 1), n);
-        if (sum.isPresent()) {
-            return Answer.number(sum.getAsLong());
-        }
         return KIND.change(
                 writing,
                 request,

@@ -159,18 +159,22 @@ public final class Eviction {
     ///
     /// @param adds whether it may need memory
     public Intent makingRoom(boolean adds, Request request, Intent intent) {
-        if (!adds) {
+        if (!adds || admitsAll()) {
             return intent;
         }
         if (policy == EvictionPolicy.NOEVICTION) {
-            return max == 0 || replica.view().objects().weight() <= max()
-                    ? intent
-                    : intent.instead(_ -> new Intent.Outcome.Done(Errors.OUT_OF_MEMORY));
+            return intent.instead(_ -> new Intent.Outcome.Done(Errors.OUT_OF_MEMORY));
         }
         return intent.instead(writing -> {
             makeRoom(writing, request);
             return intent.on(writing);
         });
+    }
+
+    /// Whether updates neither evict keys nor are refused for `maxmemory`.
+    public boolean admitsAll() {
+        return policy == EvictionPolicy.NOEVICTION
+                && (max == 0 || replica.view().objects().weight() <= max());
     }
 
     private long free() {

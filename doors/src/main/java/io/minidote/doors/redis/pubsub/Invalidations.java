@@ -241,6 +241,11 @@ public final class Invalidations {
                 : intent;
     }
 
+    /// Whether [#attributed] changes an intent.
+    public boolean asksForAuthors() {
+        return asksForAuthors;
+    }
+
     private void hear(KeyChange notice) {
         switch (notice) {
             case KeyChange.AnyKey _ -> {

@@ -81,7 +81,7 @@ public final class KeyEvents {
         }
     }
 
-    private boolean isOn() {
+    public boolean isOn() {
         return wants('K') || wants('E');
     }
 

@@ -1,5 +1,6 @@
 package io.minidote.doors.redis.statistics;
 
+import io.minidote.base.Bytes;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.CommandTable;
 import io.minidote.doors.redis.command.Request;
@@ -23,6 +24,9 @@ public final class CommandStats {
 
     /// Maximum number of different error codes that are counted.
     private static final int MOST_ERRORS = 128;
+
+    /// No plain update takes longer, unless the whole process pauses.
+    private static final int PLAIN_MICROS = 100;
 
     /// The calls of one command.
     public static final class Of {
@@ -94,6 +98,16 @@ public final class CommandStats {
         /// The number of calls that were refused before they began.
         public long rejected() {
             return rejected.sum();
+        }
+
+        /// Counts calls that have succeeded, for the writer only.
+        ///
+        /// @param nanos the duration of each
+        public void countOfWriter(int calls, long nanos) {
+            var counts = ofWriter;
+            var bucket = bucket(TimeUnit.NANOSECONDS.toMicros(nanos));
+            counts.setOpaque(bucket, counts.getPlain(bucket) + calls);
+            counts.setOpaque(BUCKETS, counts.getPlain(BUCKETS) + calls * nanos);
         }
 
         private void reset() {
@@ -171,6 +185,13 @@ public final class CommandStats {
         }
     }
 
+    /// The same for one key.
+    public void noteUse(Bytes bucket, Bytes key, ClientInfo asker, long now) {
+        if (asker.touches) {
+            use.note(bucket, key, now);
+        }
+    }
+
     /// The same as [#done] for the writer only, without recording the use of the keys.
     ///
     /// @param nanos its duration
@@ -178,10 +199,7 @@ public final class CommandStats {
             Command command, Request request, ClientInfo asker, long nanos, Answer answer) {
         var here = of(command);
         var micros = TimeUnit.NANOSECONDS.toMicros(nanos);
-        var counts = here.ofWriter;
-        var bucket = bucket(micros);
-        counts.setOpaque(bucket, counts.getPlain(bucket) + 1);
-        counts.setOpaque(BUCKETS, counts.getPlain(BUCKETS) + nanos);
+        here.countOfWriter(1, nanos);
         note(here, command, request, asker, micros, answer);
     }
 
@@ -213,6 +231,11 @@ public final class CommandStats {
     /// added up in a tally.
     public boolean showsEach() {
         return !monitors.isEmpty() || slow.isFor(ReadTally.MICROS);
+    }
+
+    /// The same for plain updates, which are timed together.
+    public boolean timesEachUpdate() {
+        return !monitors.isEmpty() || slow.isFor(PLAIN_MICROS);
     }
 
     /// Adds the calls of a tally to those of a command.
