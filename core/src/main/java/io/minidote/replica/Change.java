@@ -1,5 +1,6 @@
 package io.minidote.replica;
 
+import io.minidote.crdt.PlainUpdate;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.Prepared;
@@ -12,6 +13,17 @@ public record Change<S extends Crdt<S, O, E>, O, E>(Key<S, O, E> key, O operatio
 
     private Prepared<E> on(Writing writing) {
         return writing.update(key, operation);
+    }
+
+    /// The change that a plain update stands for.
+    public static Change<?, ?, ?> of(PlainUpdate update) {
+        return of(update.key(), update.operation());
+    }
+
+    @SuppressWarnings("unchecked") // a plain update has an operation of its key's type
+    private static <S extends Crdt<S, O, E>, O, E> Change<S, O, E> of(
+            Key<S, O, E> key, Object operation) {
+        return new Change<>(key, (O) operation);
     }
 
     /// All of these changes, from left to right, or none of them.

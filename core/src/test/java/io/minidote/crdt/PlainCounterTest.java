@@ -1,5 +1,6 @@
 package io.minidote.crdt;
 
+import io.minidote.base.Bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.clock.CausalReader;
@@ -31,20 +32,23 @@ class PlainCounterTest {
                 new Stamp(dot, dot, VectorClock.EMPTY, HybridTime.ZERO));
     }
 
-    private CausalWriter written(StringValue string) {
+    private Bytes written(StringValue string) {
         var out = new CausalWriter(numbers);
         StringValue.TYPE.writeState(string, out);
-        return out;
+        return out.toBytes();
     }
 
-    private CausalWriter written(PlainCounter counter) {
-        var out = new CausalWriter(numbers);
-        counter.write(out);
-        return out;
-    }
+    /// @param begins whether it is the first increment of its replica
+    private record Edited(Bytes bytes, long sum, boolean begins) {}
 
-    private Optional<PlainCounter> plus(PlainCounter counter, long n, Dot dot) {
-        return PlainCounter.plus(new CausalReader(written(counter).toBytes(), numbers), n, dot);
+    private Optional<Edited> plus(StringValue string, long n, Dot dot) {
+        var editor = PlainEditor.ofNewest(dot, HybridTime.ZERO);
+        var update = PlainUpdate.increment(Bytes.EMPTY, Bytes.EMPTY, n);
+        var before = new CausalReader(string.exists() ? written(string) : Bytes.EMPTY, numbers);
+        var after = new CausalWriter(numbers);
+        return editor.edit(update, 0, before, after)
+                ? Optional.of(new Edited(after.toBytes(), editor.result(), editor.isNew()))
+                : Optional.empty();
     }
 
     @ParameterizedTest
@@ -52,21 +56,15 @@ class PlainCounterTest {
     void isTheSameAsTheString(int replicas) {
         var random = new Random(replicas);
         var string = StringValue.EMPTY;
-        var counter = Optional.<PlainCounter>empty();
         for (var i = 1; i < 500; i++) {
             var n = random.nextInt(1_000) - 300;
             var dot = dot(random.nextInt(replicas), i);
+            var edited = plus(string, n, dot);
             string = increment(string, n, dot);
-            counter =
-                    counter.isPresent()
-                            ? plus(counter.get(), n, dot)
-                            : Optional.of(PlainCounter.begin(n, dot));
             assertThat(string.isPlainCounter()).isTrue();
-            assertThat(counter.orElseThrow().sum()).isEqualTo(string.integer().orElseThrow());
-            assertThat(counter.orElseThrow().begins())
-                    .isEqualTo(firstOf(string, dot.replica()) == i);
-            var bytes = written(string).toBytes();
-            assertThat(written(counter.orElseThrow()).toBytes()).isEqualTo(bytes);
+            var begins = firstOf(string, dot.replica()) == i;
+            assertThat(edited)
+                    .contains(new Edited(written(string), string.integer().orElseThrow(), begins));
         }
     }
 
@@ -81,22 +79,20 @@ class PlainCounterTest {
     @Test
     void aSeventeenthReplicaEndsIt() {
         for (var last : new int[] {0, 5, 99}) {
-            var counter = PlainCounter.begin(1, dot(10, 1));
             var string = increment(StringValue.EMPTY, 1, dot(10, 1));
             for (var i = 1; i < 16; i++) {
-                counter = plus(counter, 1, dot(10 + i, i)).orElseThrow();
                 string = increment(string, 1, dot(10 + i, i));
             }
             assertThat(string.isPlainCounter()).isTrue();
-            assertThat(plus(counter, 1, dot(25, 99))).isPresent();
-            assertThat(plus(counter, 1, dot(last, 1))).isEmpty();
+            assertThat(plus(string, 1, dot(25, 99))).isPresent();
+            assertThat(plus(string, 1, dot(last, 1))).isEmpty();
             assertThat(increment(string, 1, dot(last, 1)).isPlainCounter()).isFalse();
         }
     }
 
     @Test
     void sumsBeyond64BitsNeedTheString() {
-        var counter = PlainCounter.begin(Long.MAX_VALUE, dot(1, 1));
+        var counter = increment(StringValue.EMPTY, Long.MAX_VALUE, dot(1, 1));
         assertThat(plus(counter, 1, dot(1, 2))).isEmpty();
         assertThat(plus(counter, 1, dot(2, 1))).isEmpty();
         assertThat(plus(counter, -1, dot(2, 1)).orElseThrow().sum()).isEqualTo(Long.MAX_VALUE - 1);

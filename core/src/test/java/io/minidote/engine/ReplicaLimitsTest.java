@@ -1,5 +1,6 @@
 package io.minidote.engine;
 
+import io.minidote.replica.Batch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
@@ -70,8 +71,7 @@ class ReplicaLimitsTest extends ReplicaScenario {
                         new Asked("others"),
                         VectorClock.EMPTY,
                         deadline,
-                        List.of(intent, intent),
-                        0));
+                        Batch.of(List.of(intent, intent))));
         assertThat(a.answer("others"))
                 .isEqualTo(new Response.UpdatedEach(a.view.clock(), List.of(1, 1)));
     }

@@ -1,5 +1,6 @@
 package io.minidote.engine;
 
+import io.minidote.replica.Batch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
@@ -278,8 +279,7 @@ class SharedTransactionTest {
                                     id,
                                     VectorClock.EMPTY,
                                     together.now.plusSeconds(5),
-                                    intents,
-                                    0));
+                                    Batch.of(intents)));
             assertThat(together.machine("a").replies.get(id))
                     .isEqualTo(
                             new Response.UpdatedEach(together.machine("a").view.clock(), expected));

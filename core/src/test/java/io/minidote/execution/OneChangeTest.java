@@ -111,10 +111,6 @@ class OneChangeTest {
             Writing writing,
             Key<StringValue, StringValue.Operation, StringValue.Effect> key,
             long n) {
-        var sum = writing.increment(key, n);
-        if (sum.isPresent()) {
-            return sum;
-        }
         var prepared = writing.update(key, new StringValue.Operation.Increment(n));
         return prepared instanceof Prepared.Refused<?> ? prepared : writing.read(key).integer();
     }

@@ -1,5 +1,9 @@
 package io.minidote.execution;
 
+import io.minidote.replica.Change;
+import io.minidote.crdt.PlainUpdate;
+import io.minidote.crdt.PlainEditor;
+import io.minidote.clock.CausalWriter;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
@@ -13,7 +17,6 @@ import io.minidote.codec.SavedCodec;
 import io.minidote.crdt.AddWinsSet;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.Key;
-import io.minidote.crdt.PlainEntry;
 import io.minidote.crdt.Prepared;
 import io.minidote.crdt.RecursiveResetMap;
 import io.minidote.crdt.ScoredSet;
@@ -35,7 +38,6 @@ import io.minidote.transaction.Effect;
 import io.minidote.transaction.Transaction;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -95,106 +97,84 @@ class PlainUpdatesTest {
         for (var i = 1; i <= updates; i++) {
             var origin = new ReplicaId("r" + random.nextInt(replicas), 1);
             var dot = new Dot(origin, clock.get(origin) + 1);
-            var stamp = new Stamp(dot, dot, clock, new HybridTime(i));
             var number = random.nextInt(keys);
             var key = Bytes.of("k" + number);
             var name = Bytes.of("m".repeat(random.nextInt(3)) + random.nextInt(4));
             var value = Bytes.of("v".repeat(random.nextInt(random.nextInt(99) == 0 ? 40_000 : 4)));
-            var string = new Key<>(BUCKET, key, StringValue.TYPE);
-            switch (random.nextInt(300) == 0 ? random.nextInt(6) : number % 6) {
-                case 0 -> put(key, new PlainEntry.OfSet(name), stamp);
-                case 1 -> put(key, new PlainEntry.OfMap(name, value), stamp);
-                case 2 ->
-                        put(
-                                key,
-                                new PlainEntry.OfScoredSet(
-                                        name, new ScoredSet.Score(random.nextInt(5) - 2.5)),
-                                stamp);
-                case 3 -> push(new Key<>(BUCKET, key, Sequence.TYPE), value, stamp);
-                case 4 ->
-                        commit(
-                                string,
-                                new StringValue.Operation.Assign(value),
-                                stamp,
-                                Optional.empty());
-                default ->
-                        commit(
-                                string,
-                                new StringValue.Operation.Increment(i),
-                                stamp,
-                                Optional.empty());
-            }
+            var score = new ScoredSet.Score(random.nextInt(5) - 2.5);
+            var update =
+                    switch (random.nextInt(300) == 0 ? random.nextInt(6) : number % 6) {
+                        case 0 -> PlainUpdate.member(BUCKET, key, name);
+                        case 1 -> PlainUpdate.field(BUCKET, key, name, value);
+                        case 2 -> PlainUpdate.score(BUCKET, key, name, score);
+                        case 3 -> PlainUpdate.push(BUCKET, key, value, random.nextBoolean());
+                        case 4 -> PlainUpdate.assign(BUCKET, key, value);
+                        default -> PlainUpdate.increment(BUCKET, key, random.nextInt(i) - i / 3);
+                    };
+            var isConcurrent = !update.kind().isPush() && random.nextInt(40) == 0;
+            var seen = isConcurrent ? VectorClock.EMPTY.with(origin, clock.get(origin)) : clock;
+            commit(update, Change.of(update), new Stamp(dot, dot, seen, new HybridTime(i)));
         }
     }
 
-    private OneChange change(Stamp stamp) {
-        return new OneChange(
-                own,
-                stamp,
-                stamp.time(),
-                () -> {
-                    throw new AssertionError("the short path needs no builder");
-                });
+    private static long result(PlainUpdate update, Crdt<?, ?, ?> before, Crdt<?, ?, ?> after) {
+        return switch (update.kind()) {
+            case ASSIGN -> 0;
+            case INCREMENT -> ((StringValue) after).integer().orElseThrow();
+            case MEMBER, FIELD, SCORE -> size(after) - size(before);
+            case PUSH_FIRST, PUSH_LAST -> size(after);
+        };
     }
 
-    private <S extends Crdt<S, O, E>, O, E> void put(
-            Bytes name, PlainEntry<S, O, E> entry, Stamp stamp) {
-        var key = new Key<>(BUCKET, name, entry.type());
-        if (random.nextInt(40) == 0) {
-            var seen = VectorClock.EMPTY.with(stamp.dot().replica(), stamp.dot().counter() - 1);
-            commit(
-                    key,
-                    entry.operation(),
-                    new Stamp(stamp.dot(), stamp.dot(), seen, stamp.time()),
-                    Optional.empty());
-            return;
-        }
-        var before = size(model.get(key));
-        var change = change(stamp);
-        var added = change.put(key, entry);
-        commit(key, entry.operation(), stamp, Optional.of(change).filter(_ -> added.isPresent()));
-        added.ifPresent(count -> assertThat(count).isEqualTo(size(model.get(key)) - before));
-        var field = NewNames.field(Location.of(key), entry.name());
-        assertThat(List.of(own.newNames().has(field), remote.newNames().has(field)))
-                .containsOnly(model.newNames().has(field));
-    }
-
-    private static int size(Crdt<?, ?, ?> state) {
+    private static long size(Crdt<?, ?, ?> state) {
         return switch (state) {
             case AddWinsSet set -> set.size();
             case ScoredSet set -> set.size();
+            case Sequence list -> list.size();
             default -> ((RecursiveResetMap) state).strings();
         };
     }
 
-    private void push(
-            Key<Sequence, Sequence.Operation, Sequence.Effect> key, Bytes value, Stamp stamp) {
-        var insert = Sequence.Operation.Insert.elements(-random.nextInt(2), List.of(value));
-        var change = change(stamp);
-        own.settle(clock.with(stamp.dot()));
-        var length = change.push(key, insert);
-        commit(key, insert, stamp, Optional.of(change).filter(_ -> length.isPresent()));
-        length.ifPresent(size -> assertThat(size).isEqualTo(model.get(key).size()));
-    }
-
     private <S extends Crdt<S, O, E>, O, E> void commit(
-            Key<S, O, E> key, O operation, Stamp stamp, Optional<OneChange> change) {
-        if (!(model.get(key).prepare(operation, stamp.dot().replica())
+            PlainUpdate update, Change<S, O, E> change, Stamp stamp) {
+        var key = change.key();
+        own.settle(clock.with(stamp.dot()));
+        var plain = new PlainUpdates(own, PlainEditor.ofNewest(stamp.dot(), stamp.time()));
+        var isShort = stamp.seen() == clock && plain.prepare(update, 0);
+        var before = model.get(key);
+        if (!(before.prepare(change.operation(), stamp.dot().replica())
                 instanceof Prepared.Effect<E>(var effect))) {
-            assertThat(change).isEmpty();
+            assertThat(isShort).isFalse();
             return;
         }
         Transaction changes = new Transaction.Changes(List.of(new Effect<>(0, key, effect)));
         var tagged = new Tagged<>(stamp.dot(), 1, clock, stamp.seen(), stamp.time(), changes);
-        if (change.isPresent()) {
-            assertThat(change.get().end()).isEqualTo(changes.effects());
-            change.get().install(own, tagged);
+        remote.apply(tagged);
+        model.apply(tagged);
+        if (isShort) {
+            var written = new CausalWriter();
+            var expected = new CausalWriter();
+            plain.writeEffect(update, written);
+            key.type().writeEffect(effect, expected);
+            assertThat(written.toBytes()).isEqualTo(expected.toBytes());
+            assertThat(changes.isEarlier()).isTrue();
+            assertThat(plain.leavesAsItIs(update))
+                    .isEqualTo(key.type().leavesAsItIs(() -> before, effect));
+            var most = own.weight() + plain.growthAtMost(update);
+            assertThat(plain.install(update)).isEqualTo(result(update, before, model.get(key)));
+            assertThat(own.weight()).isLessThanOrEqualTo(most);
+            own.remember(tagged);
             shorts++;
         } else {
             own.apply(tagged);
         }
-        remote.apply(tagged);
-        model.apply(tagged);
+        for (var name :
+                List.of(
+                        NewNames.name(Location.of(key)),
+                        NewNames.field(Location.of(key), update.name()))) {
+            assertThat(List.of(own.newNames().has(name), remote.newNames().has(name)))
+                    .containsOnly(model.newNames().has(name));
+        }
         clock = clock.with(stamp.dot());
         for (var state : List.of(model, own, remote)) {
             state.newNames().begin(clock);

@@ -1,6 +1,5 @@
 package io.minidote.sim;
 
-import io.minidote.replica.Batch;
 import io.minidote.clock.VectorClock;
 import io.minidote.replica.Change;
 import io.minidote.replica.Input;
@@ -12,7 +11,7 @@ import java.util.List;
 
 /// A client that spends a few rights of a bounded counter at a time, at any node. If it is refused,
 /// it tries again at the same node a little later: other nodes may have handed rights over by then.
-/// Sometimes it adds some.
+/// Sometimes it adds some. Each request is a [PlainBatch].
 final class CounterClient {
 
     private static final int MOST_TRIES = 6;
@@ -20,6 +19,7 @@ final class CounterClient {
     private final Nodes nodes;
     private final Run run;
     private final Chance chance;
+    private final Chance ofPlain;
     private SimulatedNode at;
     private long wanted = 1;
 
@@ -28,10 +28,11 @@ final class CounterClient {
 
     private boolean done;
 
-    CounterClient(Nodes nodes, Run run, Chance chance) {
+    CounterClient(Nodes nodes, Run run, Chance chance, Chance ofPlain) {
         this.nodes = nodes;
         this.run = run;
         this.chance = chance;
+        this.ofPlain = ofPlain;
         at = nodes.pick(chance);
         comeBack();
     }
@@ -55,6 +56,7 @@ final class CounterClient {
         }
         var brings = refused == 0 && chance.percent(30);
         var change = brings ? Stock.add(5 * wanted) : Stock.sell(wanted);
+        var batch = PlainBatch.behind(Change.all(List.of(change)), ofPlain);
         at.ask(
                 "buyer",
                 Event.Kind.UPDATE,
@@ -62,12 +64,7 @@ final class CounterClient {
                 Duration.ofSeconds(1),
                 List.of(),
                 List.of(),
-                (id, deadline) ->
-                        new Input.Updates(
-                                id,
-                                VectorClock.EMPTY,
-                                deadline,
-                                Batch.of(List.of(Change.all(List.of(change))))),
+                (id, deadline) -> new Input.Updates(id, VectorClock.EMPTY, deadline, batch),
                 new Asker() {
                     @Override
                     public void answered(Response response) {

@@ -71,7 +71,8 @@ public final class Simulation {
         for (var taker = 1; taker <= TAKERS; taker++) {
             takers.add(new QueueConsumer(taker, nodes, run, others.split()));
         }
-        buyer = new CounterClient(nodes, run, new Chance(options.seed() + 2).split());
+        var ofBuyer = new Chance(options.seed() + 2);
+        buyer = new CounterClient(nodes, run, ofBuyer.split(), ofBuyer.split());
         expiryClient =
                 new ExpiryClient(
                         nodes,

@@ -64,7 +64,7 @@ class DifferentialTest {
     @BeforeAll
     void open(@TempDir Path folder) throws IOException {
         redis = new RedisServer(folder);
-        var replicas = Replicas.running("a");
+        var replicas = Replicas.runningWithTables("a"); // from two keys on
         var _ =
                 time.scheduleWithFixedDelay(
                         () -> replicas.tick(Instant.now()), 1, 1, TimeUnit.MILLISECONDS);

@@ -1,5 +1,10 @@
 package io.minidote.doors.redis;
 
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.Optional;
+import io.minidote.crdt.PlainUpdate;
+import io.minidote.replica.Writing;
+import io.minidote.replica.Batch;
 import io.minidote.broadcast.Frame;
 import io.minidote.broadcast.Topic;
 import io.minidote.clock.ReplicaId;
@@ -146,8 +151,39 @@ public final class Replicas {
         }
     }
 
+    private record Counted(Batch batch, AtomicInteger plainUpdates) implements Batch {
+
+        @Override
+        public int size() {
+            return batch.size();
+        }
+
+        @Override
+        public Intent intent(int index) {
+            return batch.intent(index);
+        }
+
+        @Override
+        public Optional<PlainUpdate> plain(int index) {
+            return batch.plain(index);
+        }
+
+        @Override
+        public boolean beginPlain(Writing writing) {
+            return batch.beginPlain(writing);
+        }
+
+        @Override
+        public void endPlain(int from, int to) {
+            plainUpdates.addAndGet(to - from);
+            batch.endPlain(from, to);
+        }
+    }
+
     /// One replica as a door sees it.
     final class Node implements ReplicaAccess {
+
+        private final AtomicInteger plainUpdates = new AtomicInteger();
 
         private final Replica replica;
         private final List<Frame> log = new ArrayList<>();
@@ -298,18 +334,23 @@ public final class Replicas {
         public void updateEach(
                 VectorClock atLeast,
                 Instant deadline,
-                List<Intent> intents,
+                Batch batch,
                 Consumer<Response> answer) {
             synchronized (Replicas.this) {
                 if (asked.size() >= mostAsked) {
                     answer.accept(new Response.Busy("limit.queue", "too many already wait"));
                     return;
                 }
-                updates += intents.size();
+                updates += batch.size();
                 asked.add(
                         new Input.Updates(
-                                new Asked(answer), atLeast, deadline.plus(passed), intents, 0));
+                                new Asked(answer), atLeast, deadline.plus(passed), new Counted(batch, plainUpdates)));
             }
+        }
+
+        /// The number of updates that were applied in their plain form.
+        int plainUpdates() {
+            return plainUpdates.get();
         }
 
         @Override
