@@ -1,5 +1,6 @@
 package io.minidote.cli;
 
+import java.lang.ref.WeakReference;
 import com.sun.management.HotSpotDiagnosticMXBean;
 import com.sun.management.ThreadMXBean;
 import java.lang.management.ManagementFactory;
@@ -18,11 +19,14 @@ final class IdleHeap {
     /// A look is quiet if fewer bytes were allocated since the one before.
     static final long QUIET_BYTES = 2 << 20;
 
+    /// G1 leaves a twentieth of the heap unfreed, so a second round on the smaller heap frees more.
+    static final int COMPACTIONS = 2;
+
     private static final int HALF = 50;
 
     /// The bounds of the free share of the heap after a collection, in percent.
     record FreeShare(int least, int most) {
-        static final FreeShare IDLE = new FreeShare(0, 10);
+        static final FreeShare IDLE = new FreeShare(0, 5);
     }
 
     interface Heap {
@@ -30,6 +34,11 @@ final class IdleHeap {
 
         /// Returns after a collection, which adapts the size of the heap.
         void collect();
+
+        /// Frees the regions of the heap that a collection has found partly empty.
+        ///
+        /// @return the bytes that it has allocated
+        long compact();
     }
 
     private final Heap heap;
@@ -78,6 +87,10 @@ final class IdleHeap {
         } else if (quietLooks < QUIET_LOOKS && ++quietLooks == QUIET_LOOKS) {
             heap.set(FreeShare.IDLE);
             heap.collect();
+            for (var round = 0; round < COMPACTIONS; round++) {
+                allocated += heap.compact();
+                heap.collect();
+            }
         }
     }
 
@@ -92,6 +105,13 @@ final class IdleHeap {
     private record JvmHeap(HotSpotDiagnosticMXBean options) implements Heap {
         private static final String LEAST = "MinHeapFreeRatio";
         private static final String MOST = "MaxHeapFreeRatio";
+
+        private static final int MOST_COLLECTIONS = 16;
+        private static final long MOST_GARBAGE = 4L << 30;
+        private static final int GARBAGE = 128 << 10;
+
+        /// A field, so that the compiler does not remove the allocation.
+        private static volatile byte[] garbage = {};
 
         /// False if the operator has chosen a collector: a collection might stop the node then.
         boolean collectsConcurrently() {
@@ -116,6 +136,26 @@ final class IdleHeap {
         @Override
         public void collect() {
             System.gc();
+        }
+
+        /// G1 empties such regions only in the young collections that follow, and an idle node has
+        /// none. So this makes garbage until they free no more.
+        @Override
+        public long compact() {
+            var allocated = 0L;
+            var least = Long.MAX_VALUE;
+            var useless = 0;
+            for (var i = 0; i < MOST_COLLECTIONS && useless < 2; i++) {
+                var canary = new WeakReference<>(new Object());
+                while (!canary.refersTo(null) && allocated < MOST_GARBAGE) {
+                    garbage = new byte[GARBAGE];
+                    allocated += garbage.length;
+                }
+                var used = Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
+                useless = used < least - QUIET_BYTES / 2 ? 0 : useless + 1;
+                least = Math.min(least, used);
+            }
+            return allocated;
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.minidote.cli;
 
+import io.minidote.base.Durations;
 import io.minidote.clock.ReplicaId;
 import io.minidote.doors.redis.RedisDoor;
 import io.minidote.doors.redis.options.RedisDoorOptions;
@@ -275,7 +276,7 @@ final class Server implements AutoCloseable {
                 .withTimeouts(
                         configuration.get(Setting.SESSION_TIMEOUT),
                         // The node gets the other half of the time.
-                        configuration.get(Setting.SHUTDOWN_TIMEOUT).dividedBy(2))
+                        Durations.part(configuration.get(Setting.SHUTDOWN_TIMEOUT), 2))
                 .withLimits(
                         new Limits(
                                 configuration.get(Setting.LIMIT_CLIENTS),

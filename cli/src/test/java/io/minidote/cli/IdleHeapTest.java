@@ -10,9 +10,10 @@ import org.junit.jupiter.api.Test;
 class IdleHeapTest {
     private static final FreeShare USUAL = new FreeShare(30, 50);
 
-    private static final class RecordingHeap implements IdleHeap.Heap {
+    private final class RecordingHeap implements IdleHeap.Heap {
         final List<FreeShare> collections = new ArrayList<>();
         FreeShare share = USUAL;
+        int compactions;
 
         @Override
         public void set(FreeShare share) {
@@ -22,6 +23,14 @@ class IdleHeapTest {
         @Override
         public void collect() {
             collections.add(share);
+        }
+
+        /// Its garbage must not look like load.
+        @Override
+        public long compact() {
+            compactions++;
+            allocated += 10 * IdleHeap.QUIET_BYTES;
+            return 10 * IdleHeap.QUIET_BYTES;
         }
     }
 
@@ -48,10 +57,12 @@ class IdleHeapTest {
     @Test
     void theHeapShrinksOnceAndGrowsAgainUnderLoad() {
         look(100, IdleHeap.QUIET_BYTES - 1);
-        assertThat(heap.collections).containsExactly(FreeShare.IDLE);
+        assertThat(heap.compactions).isEqualTo(IdleHeap.COMPACTIONS);
+        assertThat(heap.collections).hasSize(IdleHeap.COMPACTIONS + 1).containsOnly(FreeShare.IDLE);
+        heap.collections.clear();
 
         look(100, IdleHeap.QUIET_BYTES);
-        assertThat(heap.collections).containsExactly(FreeShare.IDLE, new FreeShare(50, 50));
+        assertThat(heap.collections).containsExactly(new FreeShare(50, 50));
         assertThat(heap.share).isEqualTo(USUAL);
     }
 }

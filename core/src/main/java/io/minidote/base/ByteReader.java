@@ -1,5 +1,6 @@
 package io.minidote.base;
 
+import java.util.Arrays;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -185,8 +186,7 @@ public class ByteReader {
 
     /// Skips what [#readBytes] would read.
     public void skipBytes() {
-        var length = (int) readVarint(remaining(), "a length");
-        position += length;
+        var _ = skipToEnd();
     }
 
     /// Skips text in UTF-8.
@@ -204,9 +204,22 @@ public class ByteReader {
     ///
     /// @return as [Bytes#compareTo]
     public int compareBytes(Bytes others) {
+        var from = skipToEnd();
+        return bytes.compare(from, position, others);
+    }
+
+    /// The same for the next bytes of another reader.
+    public int compareBytes(ByteReader other) {
+        var from = skipToEnd();
+        var otherFrom = other.skipToEnd();
+        return Arrays.compareUnsigned(array, from, position, other.array, otherFrom, other.position);
+    }
+
+    /// Skips bytes with a length, and returns their position.
+    private int skipToEnd() {
         var length = (int) readVarint(remaining(), "a length");
         position += length;
-        return bytes.compare(position - length, position, others);
+        return position - length;
     }
 
     /// Reads `length` bytes without a length before them.

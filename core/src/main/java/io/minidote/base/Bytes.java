@@ -84,7 +84,7 @@ public final class Bytes implements Comparable<Bytes>, Weighed {
         System.arraycopy(bytes, 0, target, offset, bytes.length);
     }
 
-    void copyTo(int from, int to, byte[] target, int offset) {
+    public void copyTo(int from, int to, byte[] target, int offset) {
         System.arraycopy(bytes, from, target, offset, to - from);
     }
 
@@ -254,6 +254,15 @@ public final class Bytes implements Comparable<Bytes>, Weighed {
             hash = Arrays.hashCode(bytes);
         }
         return hash;
+    }
+
+    /// The [#hashCode()] of the bytes from `from` up to `to`.
+    public int hashCode(int from, int to) {
+        var sum = 1;
+        for (var i = from; i < to; i++) {
+            sum = 31 * sum + bytes[i];
+        }
+        return sum;
     }
 
     /// The text, or `0x…` if the bytes are not printable text.

@@ -52,8 +52,11 @@ sealed interface HashTrie<K extends Comparable<K> & Weighed, V extends Weighed> 
     /// it, because keys are alike and their hashes are too. Clients are given places that are made
     /// of it: it stays as it is.
     static int hash(Object key) {
-        var hash = key.hashCode();
-        hash = (hash ^ hash >>> 16) * 0x85EBCA6B;
+        return mix(key.hashCode());
+    }
+
+    static int mix(int hashCode) {
+        var hash = (hashCode ^ hashCode >>> 16) * 0x85EBCA6B;
         hash = (hash ^ hash >>> 13) * 0xC2B2AE35;
         return hash ^ hash >>> 16;
     }

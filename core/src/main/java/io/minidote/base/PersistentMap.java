@@ -66,9 +66,19 @@ public final class PersistentMap<K extends Comparable<K> & Weighed, V extends We
         return ENTRY_WEIGHT + key.weight() + value.weight();
     }
 
+    /// The weight of a map that is not empty, by the weight of its entries.
+    public static long weight(long entryWeight) {
+        return EMPTY_WEIGHT + entryWeight;
+    }
+
     /// Where a key stands in every map that has it.
     public static long place(Weighed key) {
         return Integer.toUnsignedLong(HashTrie.hash(key));
+    }
+
+    /// The same for a key with this hash code.
+    public static long placeOfHash(int hashCode) {
+        return Integer.toUnsignedLong(HashTrie.mix(hashCode));
     }
 
     /// Whether a walk may find anything from there on.

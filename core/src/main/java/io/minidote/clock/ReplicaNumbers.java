@@ -67,6 +67,18 @@ public final class ReplicaNumbers {
         return true;
     }
 
+    /// Adds the further replicas of `other`, if that begins with all of these.
+    ///
+    /// @return whether this [#includes] `other` afterwards
+    public boolean extendTo(ReplicaNumbers other) {
+        if (other.includes(this)) {
+            while (size < other.size) {
+                add(other.replicas[size]);
+            }
+        }
+        return includes(other);
+    }
+
     /// Gives the next number to a replica that has none.
     public void add(ReplicaId replica) {
         if (size == replicas.length) {

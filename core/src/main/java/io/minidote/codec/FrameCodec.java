@@ -331,8 +331,11 @@ public final class FrameCodec {
     static DataType<?, ?, ?> readType(CausalReader in) {
         var start = in.position();
         var number = (int) in.readVarint(Integer.MAX_VALUE, "a data type's number");
-        return DataTypes.numbered(number)
-                .orElseThrow(() -> in.malformed(start, "a known data type", "number " + number));
+        var type = DataTypes.numbered(number);
+        if (type.isEmpty()) {
+            throw in.malformed(start, "a known data type", "number " + number);
+        }
+        return type.get();
     }
 
     private static void writeEffects(List<Effect<?, ?, ?>> effects, CausalWriter out) {

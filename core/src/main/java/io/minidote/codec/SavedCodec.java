@@ -1,5 +1,6 @@
 package io.minidote.codec;
 
+import io.minidote.state.SavedObjects;
 import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
 import io.minidote.base.Invariant;
@@ -15,11 +16,9 @@ import io.minidote.crdt.Key;
 import io.minidote.crdt.StringValue;
 import io.minidote.membership.Membership;
 import io.minidote.state.Bucket;
-import io.minidote.state.EncodedObject;
 import io.minidote.state.Objects;
 import io.minidote.state.ObjectsBuilder;
 import io.minidote.state.RememberedReplies;
-import io.minidote.state.SavedObject;
 import io.minidote.state.SavedState;
 import io.minidote.state.Scope;
 import io.minidote.state.View;
@@ -318,7 +317,6 @@ public final class SavedCodec {
                             }
                             count++;
                         }
-                        objects.build(); // so that large buckets are laid out early
                         return count;
                     });
         }
@@ -368,28 +366,33 @@ public final class SavedCodec {
             answers = more;
         }
 
-        /// Whether all further chunks contain only objects, so that [#readObjects] can decode them.
+        /// Whether all further chunks contain only objects and all are kept, so that [#readObjects]
+        /// can decode them.
         public boolean isAtObjects() {
-            return !first && answersLeft == 0;
+            return whole && !first && answersLeft == 0;
         }
 
         /// Adds the objects of the next chunk.
-        public Decoded<Integer> accept(List<SavedObject> chunk) {
+        public Decoded<Integer> accept(List<SavedObjects> chunk) {
             Invariant.check(isAtObjects(), "%s answers come first", answersLeft);
-            for (var object : chunk) {
-                var isCopied =
-                        whole && object instanceof EncodedObject encoded && objects.add(encoded);
-                if (!isCopied && !put(object.decoded())) {
-                    return new Decoded.Malformed<>(0, ONCE, again(object.decoded()));
+            var count = 0;
+            for (var saved : chunk) {
+                for (var decoded : List.of(objects.load(saved), saved.others())) {
+                    for (var object : decoded) {
+                        if (!put(object)) {
+                            return new Decoded.Malformed<>(0, ONCE, again(object));
+                        }
+                    }
                 }
+                count += saved.size();
             }
-            objects.build(); // so that large buckets are laid out early
-            return new Decoded.Value<>(chunk.size());
+            return new Decoded.Value<>(count);
         }
 
         private void readObject(CausalReader in) {
             var start = in.position();
-            var object = Objects.Entry.read(readKey(in, Bytes.EMPTY), in);
+            var type = FrameCodec.readType(in);
+            var object = Objects.Entry.read(new Key<>(in.readBytes(), in.readBytes(), type), in);
             if (!put(object)) {
                 throw in.malformed(start, ONCE, again(object));
             }
@@ -405,6 +408,7 @@ public final class SavedCodec {
             if (!scope.has(key.key())) {
                 return true;
             }
+            objects.beginLoading(key.bucket(), 0);
             if (object.state() instanceof StringValue string) {
                 var plain = string.plainStamp();
                 if (plain.isPresent()
@@ -421,26 +425,27 @@ public final class SavedCodec {
         }
     }
 
-    /// Decodes the objects of a chunk with nothing else. This is most of the work of reading a
+    /// Checks the objects of a chunk with nothing else. This is most of the work of reading a
     /// state. Chunks are independent, so any thread can do it.
-    public static Decoded<List<SavedObject>> readObjects(Bytes chunk) {
-        return Decoded.of(
-                new CausalReader(chunk),
-                in -> {
-                    var objects = new ArrayList<SavedObject>();
-                    var bucket = Bytes.EMPTY;
-                    while (in.remaining() > 0) {
-                        var key = readKey(in, bucket);
-                        bucket = key.bucket();
-                        objects.add(EncodedObject.read(key, in));
-                    }
-                    return objects;
-                });
+    public static Decoded<List<SavedObjects>> readObjects(Bytes chunk) {
+        return Decoded.of(new CausalReader(chunk), SavedCodec::readObjects);
     }
 
-    /// @param bucket of the key before it
-    private static Key<?, ?, ?> readKey(CausalReader in, Bytes bucket) {
-        var type = FrameCodec.readType(in);
-        return new Key<>(in.readBytes(bucket), in.readBytes(), type);
+    private static List<SavedObjects> readObjects(CausalReader in) {
+        var all = new ArrayList<SavedObjects>();
+        var latest = new SavedObjects(Bytes.EMPTY, in, 0);
+        while (in.remaining() > 0) {
+            var type = FrameCodec.readType(in);
+            var bucket = in.readBytes(latest.bucket());
+            if (all.isEmpty() || bucket != latest.bucket()) {
+                // A large bucket fills whole chunks, and its records are a quarter longer.
+                var capacity = all.isEmpty() ? Math.min(in.remaining(), CHUNK_BYTES) / 4 * 5 : 0;
+                latest = new SavedObjects(bucket, in, capacity);
+                all.add(latest);
+            }
+            latest.read(type, in);
+        }
+        return all;
     }
+
 }

@@ -27,7 +27,7 @@ import java.util.function.Supplier;
 public final class AddWinsSet
         implements Crdt<AddWinsSet, AddWinsSet.Operation, AddWinsSet.Operation> {
 
-    public static final AddWinsSet EMPTY = new AddWinsSet(DotMap.empty());
+    public static final AddWinsSet EMPTY = new AddWinsSet(Members.EMPTY);
 
     public static final DataType<AddWinsSet, Operation, Operation> TYPE = new Type();
 
@@ -56,41 +56,48 @@ public final class AddWinsSet
     /// The elements of a small set, each with a single dot; present until they are decoded.
     private final Optional<PackedEntries> packed;
 
-    private Optional<DotMap<Bytes>> live;
+    private Optional<Members> members;
 
-    AddWinsSet(DotMap<Bytes> live) {
+    private AddWinsSet(Members members) {
         packed = Optional.empty();
-        this.live = Optional.of(live);
+        this.members = Optional.of(members);
     }
 
     private AddWinsSet(PackedEntries packed) {
         this.packed = Optional.of(packed);
-        live = Optional.empty();
+        members = Optional.empty();
     }
 
-    /// The dots that speak for each element.
+    /// The elements, each with the dots that speak for it.
+    public Members members() {
+        if (members.isEmpty()) {
+            members = Optional.of(read(packed.orElseThrow()));
+        }
+        return members.get();
+    }
+
+    /// A copy of [#members] as objects.
     public DotMap<Bytes> live() {
-        if (live.isEmpty()) {
-            live = Optional.of(read(packed.orElseThrow()));
-        }
-        return live.get();
-    }
-
-    private static DotMap<Bytes> read(PackedEntries packed) {
-        var in = packed.all();
         var all = PersistentMap.<Bytes, DotSet>empty().builder();
-        for (var i = 0; i < packed.size(); i++) {
-            all.put(in.readBytes(), in.readDots());
-        }
+        members().forEach(all::put);
         return new DotMap<>(all.build());
     }
 
+    private static Members read(PackedEntries packed) {
+        var in = packed.all();
+        var all = new Members.Builder();
+        for (var i = 0; i < packed.size(); i++) {
+            all.add(in.readBytes(), in.readDots());
+        }
+        return all.build();
+    }
+
     public boolean contains(Bytes element) {
-        return packed.isPresent() ? packed.get().contains(element) : live().contains(element);
+        return packed.isPresent() ? packed.get().contains(element) : members().contains(element);
     }
 
     public int size() {
-        return packed.isPresent() ? packed.get().size() : live().size();
+        return packed.isPresent() ? packed.get().size() : members().size();
     }
 
     @Override
@@ -117,9 +124,9 @@ public final class AddWinsSet
         return new AddWinsSet(
                 switch (operation) {
                     case Operation.Add(var elements) ->
-                            live().with(elements, stamp.dot(), stamp::saw);
-                    case Operation.Remove(var elements) -> live().without(elements, stamp::saw);
-                    case Operation.Reset() -> live().without(stamp::saw);
+                            members().change(elements, dots -> dots.without(stamp::saw).with(stamp.dot()));
+                    case Operation.Remove(var elements) -> members().change(elements, dots -> dots.without(stamp::saw));
+                    case Operation.Reset() -> members().without(stamp::saw);
                 });
     }
 
@@ -165,12 +172,12 @@ public final class AddWinsSet
 
     @Override
     public AddWinsSet merge(VectorClock mine, AddWinsSet other, VectorClock theirs) {
-        return new AddWinsSet(live().merge(mine, other.live(), theirs));
+        return new AddWinsSet(members().merge(mine, other.members(), theirs));
     }
 
     @Override
     public SortedSet<Bytes> value() {
-        return live().keys();
+        return members().sorted();
     }
 
     @Override
@@ -180,7 +187,7 @@ public final class AddWinsSet
 
     @Override
     public long weight() {
-        return Weighed.object(8) + (packed.isPresent() ? packed.get().weight() : live().weight());
+        return Weighed.object(8) + (packed.isPresent() ? packed.get().weight() : members().weight());
     }
 
     @Override
@@ -200,17 +207,17 @@ public final class AddWinsSet
         return this == other
                 || other instanceof AddWinsSet that
                         && size() == that.size() // the empty one differs without decoding
-                        && live().equals(that.live());
+                        && members().equals(that.members());
     }
 
     @Override
     public int hashCode() {
-        return live().hashCode();
+        return members().hashCode();
     }
 
     @Override
     public String toString() {
-        return live().toString();
+        return members().toString();
     }
 
     private static final class Type implements DataType<AddWinsSet, Operation, Operation> {
@@ -255,8 +262,16 @@ public final class AddWinsSet
 
         @Override
         public boolean leavesAsItIs(Supplier<AddWinsSet> state, Operation effect) {
-            return effect instanceof Operation.Add(var elements)
-                    && elements.stream().allMatch(state.get()::contains);
+            if (!(effect instanceof Operation.Add(var elements))) {
+                return false;
+            }
+            var set = state.get();
+            for (var element : elements) {
+                if (!set.contains(element)) {
+                    return false;
+                }
+            }
+            return true;
         }
 
         @Override
@@ -282,13 +297,13 @@ public final class AddWinsSet
             if (state.packed.isPresent()) {
                 state.packed.get().write(out, (in, copy) -> copy.writeDots(in.readDots()));
             } else {
-                state.live().write(out, CausalWriter::writeBytes);
+                state.members().write(out);
             }
         }
 
         @Override
         public AddWinsSet readState(CausalReader in) {
-            return new AddWinsSet(DotMap.read(in, CausalReader::readBytes));
+            return new AddWinsSet(Members.read(in));
         }
 
         @Override
@@ -321,7 +336,7 @@ public final class AddWinsSet
         public int longestKept(AddWinsSet state) {
             return state.packed.isPresent()
                             || state.weight() <= 4 * PackedEntries.MOST_BYTES
-                                    && state.live().haveOneDot()
+                                    && state.members().haveOneDot()
                     ? PackedEntries.MOST_BYTES
                     : DataType.super.longestKept(state);
         }

@@ -51,16 +51,6 @@ public record DotMap<K extends Comparable<K> & Weighed>(PersistentMap<K, DotSet>
         return dots.getOrDefault(key, DotSet.EMPTY);
     }
 
-    /// Whether each key has a single dot.
-    boolean haveOneDot() {
-        for (var entry : dots.entries()) {
-            if (!(entry.getValue() instanceof Dot)) {
-                return false;
-            }
-        }
-        return true;
-    }
-
     @Override
     public long weight() {
         return Weighed.object(4) + dots.weight();
@@ -196,7 +186,7 @@ public record DotMap<K extends Comparable<K> & Weighed>(PersistentMap<K, DotSet>
         return of(map.build());
     }
 
-    private static DotSet readSome(CausalReader in) {
+    static DotSet readSome(CausalReader in) {
         var start = in.position();
         var set = in.readDots();
         if (set.isEmpty()) {

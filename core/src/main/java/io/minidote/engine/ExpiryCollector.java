@@ -1,5 +1,6 @@
 package io.minidote.engine;
 
+import io.minidote.base.Durations;
 import io.minidote.broadcast.PeerMessage.Phase;
 import io.minidote.broadcast.Stability;
 import io.minidote.clock.HybridTime;
@@ -156,7 +157,7 @@ final class ExpiryCollector {
     /// now.
     void beginSpan() {
         nextSpan =
-                context.steadyTime.plus(context.settings.limits().reportEvery().multipliedBy(SPAN));
+                context.steadyTime.plus(Durations.times(context.settings.limits().reportEvery(), SPAN));
         context.state.newNames().begin(context.delivered());
     }
 
@@ -251,7 +252,7 @@ final class ExpiryCollector {
         var delay = context.settings.expiring().delay();
         if (coming.isEmpty()
                 || !context.steadyTime.isBefore(
-                        coming.getLast().at().plus(delay.dividedBy(NOTES)))) {
+                        coming.getLast().at().plus(Durations.part(delay, NOTES)))) {
             expiryIndex.leftovers().begin(context.delivered());
             var stability = context.stability;
             coming.add(
@@ -263,7 +264,7 @@ final class ExpiryCollector {
                         + 1;
         while (!coming.isEmpty()
                 && !context.steadyTime.isBefore(
-                        coming.element().at().plus(delay.multipliedBy(turn)))) {
+                        coming.element().at().plus(Durations.times(delay, turn)))) {
             reached = coming.remove();
             more = reached.island().isPresent();
             var group = reached.island().map(Stability.Island::group);

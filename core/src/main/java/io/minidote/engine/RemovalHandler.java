@@ -1,5 +1,6 @@
 package io.minidote.engine;
 
+import io.minidote.base.Durations;
 import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.broadcast.PeerMessage.Phase;
@@ -201,7 +202,7 @@ final class RemovalHandler {
     }
 
     private boolean isLongAgo(Instant then) {
-        var greeted = then.plus(context.settings.limits().helloEvery().multipliedBy(2));
+        var greeted = then.plus(Durations.times(context.settings.limits().helloEvery(), 2));
         return !context.steadyTime.isBefore(greeted);
     }
 

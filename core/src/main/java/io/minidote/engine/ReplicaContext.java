@@ -1,5 +1,6 @@
 package io.minidote.engine;
 
+import io.minidote.base.Durations;
 import io.minidote.base.Invariant;
 import io.minidote.broadcast.AntiEntropy;
 import io.minidote.broadcast.CausalBroadcast;
@@ -47,7 +48,7 @@ import java.util.Optional;
 /// The context that the parts of one replica share: its identity, data, progress and time.
 final class ReplicaContext {
 
-    private static final Duration AHEAD = MachineClocks.CLOSE.multipliedBy(2);
+    private static final Duration AHEAD = Durations.times(MachineClocks.CLOSE, 2);
 
     final ReplicaId self;
     final Settings settings;
@@ -133,7 +134,7 @@ final class ReplicaContext {
         hybridClock = new HybridClock(saved.time(), settings.maxDrift());
         machineClocks = new MachineClocks(saved.time().instant());
         outbox = new Outbox(saved.appends(), saved.view());
-        var silentAfter = settings.limits().helloEvery().multipliedBy(5);
+        var silentAfter = Durations.times(settings.limits().helloEvery(), 5);
         joinDecision =
                 new JoinDecision(
                         self,

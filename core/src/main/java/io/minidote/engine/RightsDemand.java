@@ -1,5 +1,6 @@
 package io.minidote.engine;
 
+import io.minidote.base.Durations;
 import io.minidote.clock.ReplicaId;
 import io.minidote.state.Location;
 import java.time.Duration;
@@ -45,7 +46,7 @@ final class RightsDemand {
 
     RightsDemand(Duration answered) {
         this.answered = answered;
-        kept = answered.multipliedBy(5);
+        kept = Durations.times(answered, 5);
     }
 
     boolean isEmpty() {

@@ -119,8 +119,7 @@ public final class Objects implements Weighed {
     }
 
     /// An object and its key.
-    public record Entry<S extends Crdt<S, O, E>, O, E>(Key<S, O, E> key, S state)
-            implements SavedObject {
+    public record Entry<S extends Crdt<S, O, E>, O, E>(Key<S, O, E> key, S state) {
 
         /// Reads the state of an object, which must not be the empty one.
         public static <S extends Crdt<S, O, E>, O, E> Entry<S, O, E> read(
@@ -131,11 +130,6 @@ public final class Objects implements Weighed {
                 throw in.malformed(start, "an object", "nothing at " + key);
             }
             return new Entry<>(key, state);
-        }
-
-        @Override
-        public Entry<S, O, E> decoded() {
-            return this;
         }
 
         /// Whether the previous release can read it.

@@ -1,5 +1,6 @@
 package io.minidote.state;
 
+import java.util.ArrayList;
 import io.minidote.clock.CausalWriter;
 import io.minidote.crdt.PlainUpdate;
 import io.minidote.crdt.PlainEditor;
@@ -161,7 +162,9 @@ public final class ObjectsBuilder implements Weighed {
     ///
     /// @return change of the number of keys: 1 or 0
     public int assign(Bytes name, Bytes key, Bytes string, Stamp stamp) {
-        SlotForm.writePlainString(string, stamp, newValue(name));
+        var value = touch(name).value();
+        value.clear();
+        SlotForm.writePlainString(string, stamp, value);
         return write(name, key, SlotForm.PLAIN_STRING);
     }
 
@@ -203,22 +206,37 @@ public final class ObjectsBuilder implements Weighed {
         return write(update.key().bucket(), update.key().key(), SlotForm.mark(update));
     }
 
-    /// Puts an object without decoding it, if its key is empty and its bucket is a table.
+    /// Adds the records of a snapshot without decoding them, if their bucket is or becomes a table.
     ///
-    /// @return whether it was put
-    public boolean add(EncodedObject object) {
-        var key = object.key();
-        if (touch(key.bucket()).mark(key.key()) != KeyMap.Editor.NO_VALUE) {
-            return false;
-        }
-        object.write(newValue(key.bucket()));
-        return write(key.bucket(), key.key(), object.mark()) > 0;
+    /// @return the objects that are not added: their keys are in use, or share a place
+    public List<Objects.Entry<?, ?, ?>> load(SavedObjects saved) {
+        var name = saved.bucket();
+        beginLoading(name, saved.size());
+        var keys = touch(name);
+        var before = keys.size();
+        weight -= weight(name, before, keys);
+        var left = new ArrayList<Objects.Entry<?, ?, ?>>();
+        keys.load(saved.records(), record -> left.add(saved.decode(record)));
+        weight += weight(name, keys.size(), keys);
+        uncounted += keys.size() - before;
+        return left;
     }
 
-    private CausalWriter newValue(Bytes name) {
-        var value = touch(name).value();
-        value.clear();
-        return value;
+    /// Announces keys of a saved state, which has one bucket after the other. A large bucket
+    /// becomes a table early, and stays one without views until the next bucket begins.
+    ///
+    /// @param more the number of keys that the bucket is about to get
+    public void beginLoading(Bytes name, int more) {
+        if (latest.isPresent() && !latest.get().name().equals(name)) {
+            var _ = build();
+        }
+        var old = touch(name);
+        var keys = KeyMap.arrange(old, more, this, FORM, layout);
+        if (keys != old) {
+            weight += weight(name, keys.size(), keys) - weight(name, old.size(), old);
+            touched.put(name, keys);
+            latest = Optional.of(new Touched(name, keys));
+        }
     }
 
     /// Puts the bytes in [KeyMap.Editor#value].

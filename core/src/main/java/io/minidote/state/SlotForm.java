@@ -100,6 +100,13 @@ final class SlotForm implements Form<Slot> {
     }
 
     @Override
+    public void copy(CausalReader in, CausalWriter out) {
+        var type = readType(in);
+        out.writeVarint(DataTypes.number(type));
+        type.copyState(in, out);
+    }
+
+    @Override
     public Slot read(CausalReader in, int mark) {
         if (mark != PACKED) {
             return read(in);

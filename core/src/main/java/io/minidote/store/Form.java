@@ -19,6 +19,11 @@ public interface Form<V> {
         return read(in);
     }
 
+    /// Writes a value with a [mark][#mark] again, for other numbers of replicas.
+    default void copy(CausalReader in, CausalWriter out) {
+        var _ = write(read(in), out);
+    }
+
     /// A number from 0 to 255 that a table keeps beside the bytes. It tells something about a value
     /// without decoding it.
     default int mark(V value) {

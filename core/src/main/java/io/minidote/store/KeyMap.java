@@ -1,5 +1,7 @@
 package io.minidote.store;
 
+import java.util.stream.IntStream;
+import java.util.function.IntConsumer;
 import io.minidote.base.Bytes;
 import io.minidote.base.PersistentMap;
 import io.minidote.base.Weighed;
@@ -114,6 +116,14 @@ public interface KeyMap<V extends Weighed> extends Weighed {
                 : content;
     }
 
+    /// An editor with the same content, in the form for a bucket that is about to get `more` keys.
+    static <V extends Weighed> Editor<V> arrange(
+            Editor<V> content, int more, Object owner, Form<V> form, Layout layout) {
+        return !(content instanceof Table<V>) && (long) content.size() + more >= layout.tableFrom()
+                ? Table.of(content.build(), owner, form, layout)
+                : content;
+    }
+
     /// Changes the content of a bucket. Belongs to one thread.
     interface Editor<V extends Weighed> extends Weighed {
 
@@ -146,6 +156,13 @@ public interface KeyMap<V extends Weighed> extends Weighed {
         /// the [Form] would write them.
         default void write(Bytes key, int mark) {
             throw new IllegalStateException("only a table has marks");
+        }
+
+        /// Adds the keys of a batch that are absent, as far as their values can stay bytes.
+        ///
+        /// @param left is told the index of each other record, and must not use this editor
+        default void load(RecordBatch batch, IntConsumer left) {
+            IntStream.range(0, batch.size()).forEach(left);
         }
 
         int size();

@@ -1,5 +1,6 @@
 package io.minidote.store;
 
+import java.nio.ByteOrder;
 import io.minidote.base.ByteReader;
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
@@ -18,6 +19,9 @@ final class Records {
     static final int HEADER = 16;
 
     private static final int CACHE_LINE = 64;
+
+    private static final boolean IS_LITTLE_ENDIAN =
+            ByteOrder.nativeOrder().equals(ByteOrder.LITTLE_ENDIAN);
 
     /// The processor loads further lines of a record by itself.
     private static final int MOST_LINES = 4;
@@ -185,6 +189,18 @@ final class Records {
 
     private static long second(int previous, int keyLength, int valueLength) {
         return (long) previous << 32 | (long) keyLength << 16 | valueLength;
+    }
+
+    /// Writes the header of a record whose value is bytes, and which replaces none, to an array.
+    static void writeHeader(
+            byte[] to, int at, long version, int mark, int keyLength, int valueLength) {
+        var first = version << 16 | mark << 8 | BYTES;
+        var second = second(0, keyLength, valueLength);
+        for (var i = 0; i < Long.BYTES; i++) {
+            var place = at + (IS_LITTLE_ENDIAN ? i : Long.BYTES - 1 - i);
+            to[place] = (byte) (first >>> i * Byte.SIZE);
+            to[place + Long.BYTES] = (byte) (second >>> i * Byte.SIZE);
+        }
     }
 
     /// Replaces the bytes of a record that no reader's version covers, if its block has room.

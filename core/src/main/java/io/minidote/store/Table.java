@@ -1,5 +1,6 @@
 package io.minidote.store;
 
+import java.util.function.IntConsumer;
 import io.minidote.base.Bytes;
 import io.minidote.base.Invariant;
 import io.minidote.base.PersistentMap;
@@ -47,7 +48,7 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
     private final CausalWriter value = new CausalWriter(replicas);
 
     /// The version of the current changes. Views have earlier ones.
-    private long version = 1;
+    private long version = RecordBatch.VERSION;
 
     private int size;
 
@@ -58,6 +59,9 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
     private int changes;
 
     private TableView<V> built;
+
+    /// False until the first [#build]: no reader can reach a record.
+    private boolean hasViews;
 
     /// The bytes that [#moreOldBytes] has reported.
     private long toldOldBytes;
@@ -204,7 +208,7 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
         if (from == version && records.overwrite(newest, mark, value)) {
             return;
         }
-        var record = records.create(version, newest, key, mark, value);
+        var record = records.create(version, hasViews ? newest : 0, key, mark, value);
         weight += Blocks.bytes(Records.kind(key.length(), value.length()));
         if (newest == 0) {
             weight += SLOT;
@@ -212,7 +216,11 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
         } else {
             var kind = records.kind(newest);
             weight -= Blocks.bytes(kind);
-            retired.addBytes(newest, kind, from, record, version);
+            if (hasViews) {
+                retired.addBytes(newest, kind, from, record, version);
+            } else {
+                records.free(newest, kind, false);
+            }
         }
         link(record);
     }
@@ -251,6 +259,30 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
         }
         if (latestKey != NO_KEY) { // see place
             latestKey = NO_KEY;
+        }
+    }
+
+    @Override
+    public void load(RecordBatch batch, IntConsumer left) {
+        if (!hasViews && replicas.extendTo(batch.numbers())) {
+            var loader = new TableLoader(records.blocks, places, batch, left);
+            loader.load();
+            size += loader.count();
+            changes += loader.count();
+            weight += loader.bytes() + (long) SLOT * loader.count();
+            isLocated = false;
+            latestKey = NO_KEY;
+            return;
+        }
+        for (var i = 0; i < batch.size(); i++) {
+            var key = batch.key(i);
+            if (mark(key) == NO_VALUE) {
+                value.clear();
+                form.copy(batch.value(i), value);
+                write(key, batch.mark(i));
+            } else {
+                left.accept(i);
+            }
         }
     }
 
@@ -326,6 +358,7 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
 
     @Override
     public TableView<V> build() {
+        hasViews = true;
         if (changes > 0) {
             built = new TableView<>(this, version, size, weight);
             views.add(built, version);

@@ -1,5 +1,6 @@
 package io.minidote.transfer;
 
+import io.minidote.base.Durations;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.ReplicaId;
 import io.minidote.replica.Action;
@@ -80,7 +81,7 @@ public final class Donor {
         this.nextNumber = firstNumber;
         this.most = most;
         this.retryAfter = retryAfter;
-        idleAfter = retryAfter.multipliedBy(IDLE);
+        idleAfter = Durations.times(retryAfter, IDLE);
         this.out = out;
     }
 

@@ -1,5 +1,6 @@
 package io.minidote.transfer;
 
+import io.minidote.base.Durations;
 import io.minidote.base.Decoded;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.broadcast.StateChunk;
@@ -215,7 +216,7 @@ public final class StateFetcher {
         out.hold(new Action.Note(why + "; raise memory.max"));
         refusal = Optional.of(why);
         current = Optional.empty();
-        notBefore = now.plus(retryAfter.multipliedBy(PATIENCE));
+        notBefore = now.plus(Durations.times(retryAfter, PATIENCE));
     }
 
     public void tick(Instant now) {

@@ -20,7 +20,7 @@ import io.minidote.state.Digest;
 import io.minidote.state.Objects;
 import io.minidote.state.ObjectsBuilder;
 import io.minidote.state.RememberedReplies;
-import io.minidote.state.SavedObject;
+import io.minidote.state.SavedObjects;
 import io.minidote.state.SavedState;
 import io.minidote.state.View;
 import io.minidote.store.Layout;
@@ -205,7 +205,7 @@ class SavedCodecTest {
                     apart
                                     && reader.isAtObjects()
                                     && SavedCodec.readObjects(chunk)
-                                            instanceof Decoded.Value<List<SavedObject>>(var objects)
+                                            instanceof Decoded.Value<List<SavedObjects>>(var objects)
                             ? reader.accept(objects)
                             : reader.accept(chunk);
             assertThat(taken).isInstanceOf(Decoded.Value.class);
@@ -294,7 +294,7 @@ class SavedCodecTest {
         chunks.forEach(reader::accept);
         assertThat(reader.accept(chunks.getLast())).asString().contains("each object once");
         if (SavedCodec.readObjects(chunks.getLast())
-                instanceof Decoded.Value<List<SavedObject>>(var objects)) {
+                instanceof Decoded.Value<List<SavedObjects>>(var objects)) {
             assertThat(reader.accept(objects)).asString().contains("each object once");
         }
 

@@ -26,11 +26,10 @@ import io.minidote.crdt.StringValue;
 import io.minidote.membership.Membership;
 import io.minidote.membership.Release;
 import io.minidote.state.DedupWindow;
-import io.minidote.state.EncodedObject;
 import io.minidote.state.Location;
 import io.minidote.state.Objects;
 import io.minidote.state.RememberedReplies;
-import io.minidote.state.SavedObject;
+import io.minidote.state.SavedObjects;
 import io.minidote.state.SavedState;
 import io.minidote.state.View;
 import io.minidote.store.Layout;
@@ -204,8 +203,8 @@ class PlainUpdatesTest {
         for (var chunk : chunks(own)) {
             if (reader.isAtObjects()
                     && SavedCodec.readObjects(chunk)
-                            instanceof Decoded.Value<List<SavedObject>>(var objects)) {
-                encoded += objects.stream().filter(EncodedObject.class::isInstance).count();
+                            instanceof Decoded.Value<List<SavedObjects>>(var objects)) {
+                encoded += objects.stream().mapToInt(some -> some.size() - some.others().size()).sum();
                 assertThat(reader.accept(objects)).isInstanceOf(Decoded.Value.class);
                 assertThat(reader.accept(List.of(objects.getLast())))
                         .asString()
@@ -216,6 +215,12 @@ class PlainUpdatesTest {
         }
         assertThat(chunks(own)).hasSizeGreaterThan(3);
         assertThat(encoded).isGreaterThan(4_000);
-        assertThat(content(reader.finish().view().objects())).isEqualTo(content(model.objects()));
+        var read = reader.finish().view().objects();
+        assertThat(content(read)).isEqualTo(content(model.objects()));
+        if (replicas == 1) { // otherwise long values become objects in another way
+            var oneByOne = new SavedCodec.Reader(Layout.OUTSIDE.strict());
+            chunks(own).forEach(oneByOne::accept);
+            assertThat(read.weight()).isEqualTo(oneByOne.finish().view().objects().weight());
+        }
     }
 }

@@ -1,5 +1,7 @@
 package io.minidote.execution;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
@@ -133,14 +135,20 @@ class WeightTest {
                 i -> List.of(new AddWinsSet.Operation.Add(List.of(element(i)))));
     }
 
-    @Test
-    void setsOfAFewElements() {
-        compare(AddWinsSet.TYPE, MANY / 10, Seen.ALL, _ -> adds(10));
-    }
-
-    @Test
-    void oneSetOfManyElements() {
-        compare(AddWinsSet.TYPE, 1, Seen.ALL, _ -> adds(MANY));
+    /// The weight is that of the objects which a command may make of the elements.
+    @ParameterizedTest
+    @ValueSource(ints = {10, MANY})
+    void setsWeighAsObjectsAndTakeLess(int elements) {
+        var before = used();
+        var sets = new ArrayList<AddWinsSet>();
+        while (sets.size() < MANY / elements) {
+            sets.add(make(AddWinsSet.TYPE, Seen.ALL, adds(elements)));
+        }
+        double weight = sets.stream().mapToLong(AddWinsSet::weight).sum();
+        var withSets = heapWith(sets);
+        var copies = sets.stream().map(AddWinsSet::live).toList();
+        assertThat(weight / (heapWith(List.of(sets, copies)) - withSets)).isBetween(0.75, 1.3);
+        assertThat(weight / (withSets - before)).isGreaterThan(2);
     }
 
     private static List<AddWinsSet.Operation> adds(int count) {

@@ -56,7 +56,7 @@ class TableTest extends KeyMapContract {
         table.put(Bytes.of("gone"), Bytes.of("2"));
         table.remove(Bytes.of("gone"));
         var keys = List.of(Bytes.of("a"), Bytes.of("gone"), Bytes.of("never"));
-        table.fetch(keys);
+        table.fetch(keys.stream().mapToInt(Places::place).toArray(), keys.size());
         var view = table.build();
         view.fetch(keys);
         assertThat(view.find(Bytes.of("a"))).contains(Bytes.of("1"));

@@ -1,5 +1,6 @@
 package io.minidote.http;
 
+import io.minidote.base.Durations;
 import io.minidote.doors.redis.options.DoorTls;
 import io.minidote.node.Configuration;
 import io.minidote.node.Setting;
@@ -88,7 +89,7 @@ public record HttpDoorOptions(
                 Optional.empty(),
                 configuration.get(Setting.SESSION_TIMEOUT),
                 // The node gets the other half of the time.
-                configuration.get(Setting.SHUTDOWN_TIMEOUT).dividedBy(2),
+                Durations.part(configuration.get(Setting.SHUTDOWN_TIMEOUT), 2),
                 version);
     }
 

@@ -1,5 +1,6 @@
 package io.minidote.link;
 
+import io.minidote.base.Durations;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -85,7 +86,7 @@ public record LinkOptions(
                 "the time between two heartbeats is %s; it must be more than nothing",
                 beat);
         require(
-                silence.compareTo(beat.multipliedBy(2)) >= 0,
+                silence.compareTo(Durations.times(beat, 2)) >= 0,
                 "a peer counts as disconnected after %s; that must be at least twice the time between two heartbeats, %s",
                 silence,
                 beat);

@@ -1,5 +1,6 @@
 package io.minidote.runtime;
 
+import io.minidote.base.Durations;
 import io.minidote.clock.VectorClock;
 import java.time.Duration;
 import java.time.Instant;
@@ -49,7 +50,7 @@ public final class LagTracker {
         for (var i = moments.size() - 2; i > 0; i--) {
             var next = moments.get(i + 1).until();
             var gap = Duration.between(moments.get(i - 1).until(), next);
-            if (gap.multipliedBy(FINENESS).compareTo(Duration.between(next, now)) < 0) {
+            if (Durations.times(gap, FINENESS).compareTo(Duration.between(next, now)) < 0) {
                 moments.remove(i);
             }
         }

@@ -1,5 +1,6 @@
 package io.minidote.storage;
 
+import java.util.Arrays;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
@@ -73,7 +74,8 @@ final class GroupReader {
             var step = Math.min(windowBytes, header.size() - at);
             load(at, Math.min(step + Group.HEADER, header.size() - at), header.size());
             var longs = ByteBuffer.wrap(window);
-            for (var each = at; each < at + step; each += Group.ALIGNMENT) {
+            var from = isZero(at, step) ? at + step : at;
+            for (var each = from; each < at + step; each += Group.ALIGNMENT) {
                 var inWindow = each - windowAt;
                 if (longs.getLong(inWindow) == 0) {
                     continue;
@@ -97,6 +99,14 @@ final class GroupReader {
             at += step;
         }
         return new Remains(vouched, by, lastByte);
+    }
+
+    /// Whether loaded bytes are all zero, as nearly all behind the end of the log are. The JVM
+    /// compares arrays quickly even before it has compiled anything.
+    private boolean isZero(int offset, int length) {
+        var from = offset - windowAt;
+        var to = from + length;
+        return window[from] == 0 && Arrays.equals(window, from, to - 1, window, from + 1, to);
     }
 
     /// Loads the `length` bytes at `offset`, which must exist, into the window.

@@ -3,7 +3,7 @@ package io.minidote.storage;
 import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
 import io.minidote.codec.SavedCodec;
-import io.minidote.state.SavedObject;
+import io.minidote.state.SavedObjects;
 import io.minidote.state.SavedState;
 import java.io.Closeable;
 import java.io.IOException;
@@ -109,7 +109,7 @@ public final class StoredSnapshot {
                 continue;
             }
             var ahead = 2 * Runtime.getRuntime().availableProcessors();
-            var coming = new ArrayDeque<CompletableFuture<Decoded<List<SavedObject>>>>();
+            var coming = new ArrayDeque<CompletableFuture<Decoded<List<SavedObjects>>>>();
             var next = next();
             while (next.isPresent() || !coming.isEmpty()) {
                 if (next.isPresent() && coming.size() < ahead) {
@@ -122,12 +122,12 @@ public final class StoredSnapshot {
             }
         }
 
-        private void take(Decoded<List<SavedObject>> objects, SavedCodec.Reader reader)
+        private void take(Decoded<List<SavedObjects>> objects, SavedCodec.Reader reader)
                 throws CorruptFile {
             var why =
                     switch (objects) {
-                        case Decoded.Value<List<SavedObject>>(var chunk) -> reader.accept(chunk);
-                        case Decoded.Malformed<List<SavedObject>> malformed -> malformed;
+                        case Decoded.Value<List<SavedObjects>>(var chunk) -> reader.accept(chunk);
+                        case Decoded.Malformed<List<SavedObjects>> malformed -> malformed;
                     };
             if (why instanceof Decoded.Malformed<?> malformed) {
                 throw new CorruptFile(path, 0, "a chunk " + malformed);

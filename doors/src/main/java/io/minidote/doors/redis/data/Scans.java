@@ -181,7 +181,7 @@ public final class Scans {
                 request,
                 AddWinsSet::size,
                 (set, place, count, part) ->
-                        set.live().walk(place, count, member -> part.add(member)));
+                        set.members().walk(place, count, member -> part.add(member)));
     }
 
     private static Answer scores(ReadContext context, Request request) {

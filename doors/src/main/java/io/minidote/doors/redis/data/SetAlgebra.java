@@ -45,7 +45,7 @@ final class SetAlgebra {
             case INTER -> {
                 var fewest = sets.stream().min(Comparator.comparingInt(AddWinsSet::size));
                 fewest.orElseThrow()
-                        .live()
+                        .members()
                         .forEach((member, _) -> {
                             if (sets.stream().allMatch(set -> set.contains(member))) {
                                 members.add(member);
@@ -53,10 +53,10 @@ final class SetAlgebra {
                         });
             }
             case UNION ->
-                    sets.forEach(set -> set.live().forEach((member, _) -> members.add(member)));
+                    sets.forEach(set -> set.members().forEach((member, _) -> members.add(member)));
             case DIFF ->
                     sets.getFirst()
-                            .live()
+                            .members()
                             .forEach((member, _) -> {
                                 if (sets.stream().skip(1).noneMatch(set -> set.contains(member))) {
                                     members.add(member);

@@ -222,10 +222,10 @@ public final class Sets {
         return RandomSelection.taken(
                 picked,
                 set.size(),
-                set.live()::at,
+                set.members()::at,
                 () -> {
                     var members = new ArrayList<Bytes>(set.size());
-                    set.live().forEach((member, _) -> members.add(member));
+                    set.members().forEach((member, _) -> members.add(member));
                     return members;
                 });
     }

@@ -1,0 +1,131 @@
+package io.minidote.crdt;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.minidote.base.Bytes;
+import io.minidote.base.PersistentMap;
+import io.minidote.clock.CausalReader;
+import io.minidote.clock.CausalWriter;
+import io.minidote.clock.Dot;
+import io.minidote.clock.ReplicaId;
+import io.minidote.clock.VectorClock;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Members in a tree behave as a [DotMap] does, in trees of one to three levels.
+class MembersTest {
+
+    private final Random random = new Random(1);
+    private Members members = Members.EMPTY;
+    private DotMap<Bytes> model = DotMap.empty();
+    private VectorClock clock = VectorClock.EMPTY;
+
+    /// Every fourth one shares its place with up to 127 others, and a few are longer than a leaf.
+    private static Bytes member(int number) {
+        if (number % 4 != 0) {
+            return Bytes.of("member " + number + "x".repeat(number % 101 == 0 ? 1_000 : 0));
+        }
+        var text = new StringBuilder().append(number >> 9);
+        for (var bit = 2; bit < 9; bit++) {
+            text.append((number >> bit & 1) == 0 ? "Aa" : "BB");
+        }
+        return Bytes.of(text.toString());
+    }
+
+    private void change(int range, int times, int percentAdds) {
+        for (var i = 0; i < times; i++) {
+            var member = List.of(member(random.nextInt(range)));
+            var origin = new ReplicaId("r" + random.nextInt(3), 1);
+            var dot = new Dot(origin, clock.get(origin) + 1);
+            clock = clock.with(dot);
+            Predicate<Dot> saw =
+                    random.nextInt(9) == 0 ? other -> other.replica().equals(origin) : _ -> true;
+            if (random.nextInt(100) < percentAdds) {
+                members = members.change(member, dots -> dots.without(saw).with(dot));
+                model = model.with(member, dot, saw);
+            } else {
+                members = members.change(member, dots -> dots.without(saw));
+                model = model.without(member, saw);
+            }
+            assertThat(members.get(member.getFirst())).isEqualTo(model.get(member.getFirst()));
+        }
+    }
+
+    private static Bytes written(Members members) {
+        var out = new CausalWriter();
+        members.write(out);
+        return out.toBytes();
+    }
+
+    private void assertSame(Members members, DotMap<Bytes> model) {
+        var expected = new CausalWriter();
+        model.write(expected, CausalWriter::writeBytes);
+        assertThat(written(members)).isEqualTo(expected.toBytes());
+        assertThat(members.weight()).isEqualTo(model.weight());
+        assertThat(List.copyOf(members.sorted())).isEqualTo(List.copyOf(model.keys()));
+        var severalDots = new ArrayList<Bytes>();
+        model.forEach((member, dots) -> {
+            assertThat(members.get(member)).isEqualTo(dots);
+            if (dots.size() > 1) {
+                severalDots.add(member);
+            }
+        });
+        assertThat(members.haveOneDot()).isEqualTo(severalDots.isEmpty());
+        for (var index = 0; index < model.size(); index += 1 + random.nextInt(9)) {
+            assertThat(members.at(index)).isEqualTo(model.at(index));
+        }
+        var place = PersistentMap.START;
+        do {
+            var count = 1 + random.nextInt(60);
+            var shown = new ArrayList<Bytes>();
+            var wanted = new ArrayList<Bytes>();
+            var next = members.walk(place, count, shown::add);
+            assertThat(next).isEqualTo(model.walk(place, count, wanted::add));
+            assertThat(shown).isEqualTo(wanted);
+            place = next;
+        } while (place != PersistentMap.START);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {3, 100, 4_000})
+    void theyGrowShrinkAndAreReadAgain(int range) {
+        for (var percentAdds : List.of(90, 50, 5, 70, 0, 0)) {
+            var earlier = members;
+            var earlierBytes = written(earlier);
+            change(range, 3 * range, percentAdds);
+            assertSame(members, model);
+            assertThat(written(earlier)).isEqualTo(earlierBytes);
+            var read = Members.read(new CausalReader(written(members)));
+            assertSame(read, model);
+            assertThat(read).isEqualTo(members).hasSameHashCodeAs(members);
+            members = random.nextBoolean() ? read : members;
+        }
+        assertThat(members.change(List.copyOf(model.keys()), dots -> dots.without(_ -> true)))
+                .isSameAs(Members.EMPTY);
+    }
+
+    @Test
+    void mergesAndResetsHaveTheSameResult() {
+        change(2_000, 3_000, 80);
+        var first = members;
+        var firstModel = model;
+        var mine = clock.with(new ReplicaId("r0", 1), 500);
+        change(2_000, 2_000, 50);
+        assertThat(members).isNotEqualTo(first);
+        assertSame(first.merge(mine, members, clock), firstModel.merge(mine, model, clock));
+        assertSame(members.without(mine::contains), model.without(mine::contains));
+    }
+
+    @Test
+    void anotherDotMakesThemUnequal() {
+        var member = List.of(member(1));
+        var dot = new Dot(new ReplicaId("r", 1), 1);
+        assertThat(Members.EMPTY.change(member, _ -> dot))
+                .isNotEqualTo(Members.EMPTY.change(member, _ -> dot.plus(1)));
+    }
+}
