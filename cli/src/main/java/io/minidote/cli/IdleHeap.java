@@ -1,9 +1,9 @@
 package io.minidote.cli;
 
-import java.lang.ref.WeakReference;
 import com.sun.management.HotSpotDiagnosticMXBean;
 import com.sun.management.ThreadMXBean;
 import java.lang.management.ManagementFactory;
+import java.lang.ref.WeakReference;
 import java.time.Duration;
 
 /// Returns the free part of the heap to the system while the node is idle.

@@ -1,9 +1,9 @@
 package io.minidote.base;
 
-import java.util.Arrays;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 
 /// Reads the values that [ByteWriter] has written, from bytes that may be damaged or hostile.
 ///
@@ -212,7 +212,8 @@ public class ByteReader {
     public int compareBytes(ByteReader other) {
         var from = skipToEnd();
         var otherFrom = other.skipToEnd();
-        return Arrays.compareUnsigned(array, from, position, other.array, otherFrom, other.position);
+        return Arrays.compareUnsigned(
+                array, from, position, other.array, otherFrom, other.position);
     }
 
     /// Skips bytes with a length, and returns their position.

@@ -1,6 +1,5 @@
 package io.minidote.codec;
 
-import io.minidote.transaction.EncodedEffects;
 import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
 import io.minidote.broadcast.Frame;
@@ -18,6 +17,7 @@ import io.minidote.crdt.Key;
 import io.minidote.replica.RequestId;
 import io.minidote.transaction.Announcement;
 import io.minidote.transaction.Effect;
+import io.minidote.transaction.EncodedEffects;
 import io.minidote.transaction.RequestRecord;
 import io.minidote.transaction.Transaction;
 import java.util.ArrayList;

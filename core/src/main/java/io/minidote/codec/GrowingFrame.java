@@ -1,12 +1,12 @@
 package io.minidote.codec;
 
-import io.minidote.crdt.Key;
 import io.minidote.broadcast.Frame;
 import io.minidote.broadcast.Head;
 import io.minidote.clock.CausalWriter;
 import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.VectorClock;
+import io.minidote.crdt.Key;
 import io.minidote.transaction.Effect;
 
 /// The frame of a transaction to which changes are still added, each with its own dot.

@@ -1,6 +1,5 @@
 package io.minidote.codec;
 
-import io.minidote.state.SavedObjects;
 import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
 import io.minidote.base.Invariant;
@@ -11,7 +10,6 @@ import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Crdt;
-import io.minidote.crdt.DataTypes;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.StringValue;
 import io.minidote.membership.Membership;
@@ -19,6 +17,7 @@ import io.minidote.state.Bucket;
 import io.minidote.state.Objects;
 import io.minidote.state.ObjectsBuilder;
 import io.minidote.state.RememberedReplies;
+import io.minidote.state.SavedObjects;
 import io.minidote.state.SavedState;
 import io.minidote.state.Scope;
 import io.minidote.state.View;
@@ -232,7 +231,6 @@ public final class SavedCodec {
                 key.type().copyState(state, out);
             }
         }
-
     }
 
     private static void writeAnswer(
@@ -447,5 +445,4 @@ public final class SavedCodec {
         }
         return all;
     }
-
 }

@@ -124,8 +124,12 @@ public final class AddWinsSet
         return new AddWinsSet(
                 switch (operation) {
                     case Operation.Add(var elements) ->
-                            members().change(elements, dots -> dots.without(stamp::saw).with(stamp.dot()));
-                    case Operation.Remove(var elements) -> members().change(elements, dots -> dots.without(stamp::saw));
+                            members()
+                                    .change(
+                                            elements,
+                                            dots -> dots.without(stamp::saw).with(stamp.dot()));
+                    case Operation.Remove(var elements) ->
+                            members().change(elements, dots -> dots.without(stamp::saw));
                     case Operation.Reset() -> members().without(stamp::saw);
                 });
     }
@@ -187,7 +191,8 @@ public final class AddWinsSet
 
     @Override
     public long weight() {
-        return Weighed.object(8) + (packed.isPresent() ? packed.get().weight() : members().weight());
+        return Weighed.object(8)
+                + (packed.isPresent() ? packed.get().weight() : members().weight());
     }
 
     @Override

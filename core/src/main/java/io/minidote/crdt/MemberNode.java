@@ -223,7 +223,10 @@ sealed interface MemberNode {
             var index = lastBefore(place);
             while (index + 1 < children.length
                     && places[index + 1] == place
-                    && Leaf.compare(new ByteReader(children[index + 1].first().bytes), place, member)
+                    && Leaf.compare(
+                                    new ByteReader(children[index + 1].first().bytes),
+                                    place,
+                                    member)
                             <= 0) {
                 index++;
             }

@@ -30,8 +30,8 @@ import java.util.function.UnaryOperator;
 /// places and the encoding of a [DotMap].
 ///
 /// Members are bytes in the leaves of a [tree][MemberNode], and take a third of the memory of
-/// objects. They have the weight of objects nevertheless: a command such as `SUNION` makes an object
-/// of each, and the heap must have room for that.
+/// objects. They have the weight of objects nevertheless: a command such as `SUNION` makes an
+/// object of each, and the heap must have room for that.
 public final class Members implements Weighed {
 
     static final Members EMPTY = new Members(MemberNode.EMPTY, List.of(), 0, 0);
@@ -332,7 +332,8 @@ public final class Members implements Weighed {
             for (var to = 1; to <= size; to++) {
                 if (to == size || order[to] >> Integer.SIZE != order[from] >> Integer.SIZE) {
                     if (to - from > 1) {
-                        SortedEntries.sort(order, from, to, (a, b) -> member(a).compareTo(member(b)));
+                        SortedEntries.sort(
+                                order, from, to, (a, b) -> member(a).compareTo(member(b)));
                     }
                     from = to;
                 }
@@ -356,7 +357,9 @@ public final class Members implements Weighed {
                     count = 0;
                 }
             }
-            return size == 0 ? EMPTY : new Members(MemberNode.above(leaves), replicas, entryWeight, dots);
+            return size == 0
+                    ? EMPTY
+                    : new Members(MemberNode.above(leaves), replicas, entryWeight, dots);
         }
     }
 

@@ -47,7 +47,9 @@ record PackedStrings(PackedEntries entries) implements FieldObjects {
                             field.key(),
                             STRING,
                             stamp.dot(),
-                            out -> StringValueType.writeAssigned(string.value(), stamp.time().packed(), out));
+                            out ->
+                                    StringValueType.writeAssigned(
+                                            string.value(), stamp.time().packed(), out));
             if (changed.isPresent()) {
                 return new PackedStrings(changed.get());
             }

@@ -12,8 +12,9 @@ import io.minidote.clock.VectorClock;
 /// object.
 ///
 /// An edit finds its position in the old state, and writes the new state around it. The result has
-/// the bytes that the data type would write after `prepare` and `apply`; `PlainUpdatesTest` compares
-/// them. The fields that change are numbers: storing a reference costs a barrier of the collector.
+/// the bytes that the data type would write after `prepare` and `apply`; `PlainUpdatesTest`
+/// compares them. The fields that change are numbers: storing a reference costs a barrier of the
+/// collector.
 public final class PlainEditor {
 
     /// Maximum length of a plain string. A longer one may have to be kept as an object.

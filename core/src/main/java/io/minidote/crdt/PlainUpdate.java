@@ -5,7 +5,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
-/// One of the most frequent updates, in a form that [PlainEditor] applies to the bytes of an object.
+/// One of the most frequent updates, in a form that [PlainEditor] applies to the bytes of an
+/// object.
 ///
 /// @param name of a member or a field; empty for other kinds
 /// @param value a string, the value of a field, or an element of a list; empty for other kinds

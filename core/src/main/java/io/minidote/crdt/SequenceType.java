@@ -1,11 +1,10 @@
 package io.minidote.crdt;
 
-import io.minidote.clock.ReplicaId;
 import io.minidote.base.Bytes;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
-import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
+import io.minidote.clock.ReplicaId;
 import io.minidote.crdt.Run.Content;
 import io.minidote.crdt.Sequence.Effect;
 import io.minidote.crdt.Sequence.Hook;

@@ -29,7 +29,8 @@ final class SortedEntries {
 
     private boolean add(MemberNode.Leaf leaf) {
         for (var in = new ByteReader(leaf.bytes()); in.remaining() > 0; ) {
-            positions[size++] = (long) leaves.size() << Integer.SIZE | in.position() + Integer.BYTES;
+            positions[size++] =
+                    (long) leaves.size() << Integer.SIZE | in.position() + Integer.BYTES;
             MemberNode.Leaf.skipEntry(in);
         }
         return leaves.add(leaf.bytes());
@@ -75,7 +76,8 @@ final class SortedEntries {
         var right = middle;
         for (var i = from; i < to; i++) {
             var isLeft =
-                    right == to || left < middle && order.applyAsLong(source[left], source[right]) <= 0;
+                    right == to
+                            || left < middle && order.applyAsLong(source[left], source[right]) <= 0;
             target[i] = isLeft ? source[left++] : source[right++];
         }
     }

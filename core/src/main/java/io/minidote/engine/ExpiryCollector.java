@@ -157,7 +157,8 @@ final class ExpiryCollector {
     /// now.
     void beginSpan() {
         nextSpan =
-                context.steadyTime.plus(Durations.times(context.settings.limits().reportEvery(), SPAN));
+                context.steadyTime.plus(
+                        Durations.times(context.settings.limits().reportEvery(), SPAN));
         context.state.newNames().begin(context.delivered());
     }
 

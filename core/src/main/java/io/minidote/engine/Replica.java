@@ -1,6 +1,5 @@
 package io.minidote.engine;
 
-import io.minidote.replica.Batch;
 import io.minidote.base.Decoded;
 import io.minidote.base.Invariant;
 import io.minidote.broadcast.Envelope;
@@ -13,6 +12,7 @@ import io.minidote.codec.FrameCodec;
 import io.minidote.execution.UnchangedObjects;
 import io.minidote.membership.JoinDecision;
 import io.minidote.replica.Action;
+import io.minidote.replica.Batch;
 import io.minidote.replica.Input;
 import io.minidote.replica.Intent;
 import io.minidote.replica.Response;

@@ -1,22 +1,22 @@
 package io.minidote.engine;
 
-import io.minidote.replica.Batch;
-import io.minidote.execution.PlainUpdates;
-import io.minidote.crdt.PlainUpdate;
-import io.minidote.crdt.PlainEditor;
-import io.minidote.codec.FrameCodec;
 import io.minidote.base.LongSet;
 import io.minidote.base.PersistentMap;
 import io.minidote.clock.CausalWriter;
 import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.VectorClock;
+import io.minidote.codec.FrameCodec;
 import io.minidote.codec.GrowingFrame;
 import io.minidote.crdt.Key;
+import io.minidote.crdt.PlainEditor;
+import io.minidote.crdt.PlainUpdate;
 import io.minidote.crdt.Stamp;
 import io.minidote.execution.OneChange;
+import io.minidote.execution.PlainUpdates;
 import io.minidote.execution.TransactionBuilder;
 import io.minidote.execution.UnchangedObjects;
+import io.minidote.replica.Batch;
 import io.minidote.replica.CallId;
 import io.minidote.replica.Intent;
 import io.minidote.replica.Response;
@@ -196,7 +196,9 @@ final class SharedTransaction {
         var length = MOST_AROUND + key.bucket().length() + update.length();
         if (out.length() + length > at.most()
                 || !plain.prepare(update, at.frame().count())
-                || !context.settings.memory().admits(context.state.weight(), plain.growthAtMost(update))) {
+                || !context.settings
+                        .memory()
+                        .admits(context.state.weight(), plain.growthAtMost(update))) {
             return false;
         }
         plain.writeEffect(update, at.frame().add(key));

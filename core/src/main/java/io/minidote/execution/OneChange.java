@@ -303,7 +303,9 @@ public final class OneChange implements Writing, TransactionDraft {
 
     /// An upper bound of [#growth] that does not read the state before the change.
     public long growthAtMost() {
-        return builder.isEmpty() && plain.isPresent() ? Objects.plainWeight(plain.get().key(), plain.get().effect().bytes()) : growth();
+        return builder.isEmpty() && plain.isPresent()
+                ? Objects.plainWeight(plain.get().key(), plain.get().effect().bytes())
+                : growth();
     }
 
     @Override

@@ -1,6 +1,5 @@
 package io.minidote.execution;
 
-import io.minidote.crdt.PlainEditor;
 import io.minidote.base.Bytes;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.Dot;
@@ -14,6 +13,7 @@ import io.minidote.crdt.DotFun;
 import io.minidote.crdt.Draft;
 import io.minidote.crdt.Field;
 import io.minidote.crdt.Key;
+import io.minidote.crdt.PlainEditor;
 import io.minidote.crdt.RecursiveResetMap;
 import io.minidote.crdt.Stamp;
 import io.minidote.crdt.StringValue;

@@ -1,8 +1,8 @@
 package io.minidote.replica;
 
-import io.minidote.crdt.PlainUpdate;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.Key;
+import io.minidote.crdt.PlainUpdate;
 import io.minidote.crdt.Prepared;
 import io.minidote.state.Location;
 import java.util.List;

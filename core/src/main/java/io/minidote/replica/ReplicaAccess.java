@@ -43,8 +43,7 @@ public interface ReplicaAccess {
     void update(VectorClock atLeast, Instant deadline, Intent intent, Consumer<Response> answer);
 
     /// Queues updates that follow each other: see [Input.Updates]. Answers [Response.UpdatedEach].
-    void updateEach(
-            VectorClock atLeast, Instant deadline, Batch batch, Consumer<Response> answer);
+    void updateEach(VectorClock atLeast, Instant deadline, Batch batch, Consumer<Response> answer);
 
     /// Queues an update that may block until an object exists ([Intent.Outcome.Expects]).
     ///

@@ -1,23 +1,23 @@
 package io.minidote.state;
 
-import java.util.ArrayList;
-import io.minidote.clock.CausalWriter;
-import io.minidote.crdt.PlainUpdate;
-import io.minidote.crdt.PlainEditor;
 import io.minidote.base.Bytes;
 import io.minidote.base.PersistentMap;
 import io.minidote.base.Weighed;
 import io.minidote.clock.CausalReader;
+import io.minidote.clock.CausalWriter;
 import io.minidote.clock.HybridTime;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.DataTypes;
 import io.minidote.crdt.Key;
+import io.minidote.crdt.PlainEditor;
+import io.minidote.crdt.PlainUpdate;
 import io.minidote.crdt.Stamp;
 import io.minidote.crdt.StringValue;
 import io.minidote.membership.Upgrade;
 import io.minidote.store.KeyMap;
 import io.minidote.store.Layout;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

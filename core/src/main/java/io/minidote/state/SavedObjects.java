@@ -50,7 +50,8 @@ public final class SavedObjects {
     /// The object of a record.
     Objects.Entry<?, ?, ?> decode(int record) {
         var in = records.value(record);
-        return Objects.Entry.read(new Key<>(bucket, records.key(record), SlotForm.readType(in)), in);
+        return Objects.Entry.read(
+                new Key<>(bucket, records.key(record), SlotForm.readType(in)), in);
     }
 
     /// Reads and checks the key and the state of the next object.
@@ -94,7 +95,8 @@ public final class SavedObjects {
             }
             others.add(decoded);
         } else {
-            records.add(in.all(), from - key.key().length(), from, DataTypes.number(type), to, mark);
+            records.add(
+                    in.all(), from - key.key().length(), from, DataTypes.number(type), to, mark);
         }
     }
 }

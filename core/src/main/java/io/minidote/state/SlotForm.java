@@ -1,6 +1,5 @@
 package io.minidote.state;
 
-import io.minidote.crdt.PlainUpdate;
 import io.minidote.base.ByteReader;
 import io.minidote.base.Bytes;
 import io.minidote.clock.CausalReader;
@@ -8,6 +7,7 @@ import io.minidote.clock.CausalWriter;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.DataTypes;
+import io.minidote.crdt.PlainUpdate;
 import io.minidote.crdt.Stamp;
 import io.minidote.crdt.StringValue;
 import io.minidote.store.Form;

@@ -1,7 +1,5 @@
 package io.minidote.store;
 
-import java.util.stream.IntStream;
-import java.util.function.IntConsumer;
 import io.minidote.base.Bytes;
 import io.minidote.base.PersistentMap;
 import io.minidote.base.Weighed;
@@ -14,6 +12,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.function.BiConsumer;
+import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
 
 /// The keys of one bucket and their values at one moment. It never changes, any thread may read it,
 /// and it need not be closed.

@@ -1,10 +1,10 @@
 package io.minidote.store;
 
-import java.nio.ByteOrder;
 import io.minidote.base.ByteReader;
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 
 /// The layout of the records of a [Table].
 ///

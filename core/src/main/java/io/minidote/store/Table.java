@@ -1,6 +1,5 @@
 package io.minidote.store;
 
-import java.util.function.IntConsumer;
 import io.minidote.base.Bytes;
 import io.minidote.base.Invariant;
 import io.minidote.base.PersistentMap;
@@ -9,6 +8,7 @@ import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
 import io.minidote.clock.ReplicaNumbers;
 import java.util.Optional;
+import java.util.function.IntConsumer;
 
 /// All versions of a large bucket in one hash table, whose entries are bytes outside the heap.
 ///
@@ -71,9 +71,9 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
 
     private Optional<V> latest = Optional.empty();
 
-    /// The place that was located last, and the newest record there: an update uses its key
-    /// several times. The key itself is not kept. A reference stored into an old object passes a
-    /// barrier of the collector, which waits until the latest record has reached memory.
+    /// The place that was located last, and the newest record there: an update uses its key several
+    /// times. The key itself is not kept. A reference stored into an old object passes a barrier of
+    /// the collector, which waits until the latest record has reached memory.
     private int place;
 
     private int newest;

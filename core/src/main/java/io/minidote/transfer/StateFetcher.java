@@ -1,7 +1,7 @@
 package io.minidote.transfer;
 
-import io.minidote.base.Durations;
 import io.minidote.base.Decoded;
+import io.minidote.base.Durations;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.broadcast.StateChunk;
 import io.minidote.clock.ReplicaId;

@@ -205,7 +205,8 @@ class SavedCodecTest {
                     apart
                                     && reader.isAtObjects()
                                     && SavedCodec.readObjects(chunk)
-                                            instanceof Decoded.Value<List<SavedObjects>>(var objects)
+                                            instanceof
+                                            Decoded.Value<List<SavedObjects>>(var objects)
                             ? reader.accept(objects)
                             : reader.accept(chunk);
             assertThat(taken).isInstanceOf(Decoded.Value.class);

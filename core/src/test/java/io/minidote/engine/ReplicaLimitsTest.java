@@ -1,6 +1,5 @@
 package io.minidote.engine;
 
-import io.minidote.replica.Batch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
@@ -13,6 +12,7 @@ import io.minidote.crdt.AddWinsSet;
 import io.minidote.crdt.ResettableCounter;
 import io.minidote.engine.Cluster.Asked;
 import io.minidote.execution.UnstableObjects;
+import io.minidote.replica.Batch;
 import io.minidote.replica.Change;
 import io.minidote.replica.Input;
 import io.minidote.replica.Response;

@@ -1,6 +1,5 @@
 package io.minidote.engine;
 
-import io.minidote.replica.Batch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
@@ -12,6 +11,7 @@ import io.minidote.crdt.Key;
 import io.minidote.crdt.StringValue;
 import io.minidote.engine.Cluster.Asked;
 import io.minidote.engine.Cluster.Machine;
+import io.minidote.replica.Batch;
 import io.minidote.replica.Change;
 import io.minidote.replica.Input;
 import io.minidote.replica.Intent;

@@ -1,14 +1,11 @@
 package io.minidote.execution;
 
-import io.minidote.replica.Change;
-import io.minidote.crdt.PlainUpdate;
-import io.minidote.crdt.PlainEditor;
-import io.minidote.clock.CausalWriter;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
 import io.minidote.broadcast.Tagged;
+import io.minidote.clock.CausalWriter;
 import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
@@ -16,7 +13,8 @@ import io.minidote.clock.VectorClock;
 import io.minidote.codec.SavedCodec;
 import io.minidote.crdt.AddWinsSet;
 import io.minidote.crdt.Crdt;
-import io.minidote.crdt.Key;
+import io.minidote.crdt.PlainEditor;
+import io.minidote.crdt.PlainUpdate;
 import io.minidote.crdt.Prepared;
 import io.minidote.crdt.RecursiveResetMap;
 import io.minidote.crdt.ScoredSet;
@@ -25,6 +23,7 @@ import io.minidote.crdt.Stamp;
 import io.minidote.crdt.StringValue;
 import io.minidote.membership.Membership;
 import io.minidote.membership.Release;
+import io.minidote.replica.Change;
 import io.minidote.state.DedupWindow;
 import io.minidote.state.Location;
 import io.minidote.state.Objects;
@@ -204,7 +203,8 @@ class PlainUpdatesTest {
             if (reader.isAtObjects()
                     && SavedCodec.readObjects(chunk)
                             instanceof Decoded.Value<List<SavedObjects>>(var objects)) {
-                encoded += objects.stream().mapToInt(some -> some.size() - some.others().size()).sum();
+                encoded +=
+                        objects.stream().mapToInt(some -> some.size() - some.others().size()).sum();
                 assertThat(reader.accept(objects)).isInstanceOf(Decoded.Value.class);
                 assertThat(reader.accept(List.of(objects.getLast())))
                         .asString()

@@ -1,7 +1,5 @@
 package io.minidote.execution;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
@@ -41,6 +39,8 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Weights are estimates. These tests compare them with the heap that is really used, within wide
 /// bounds, for many objects of each type.

@@ -1,6 +1,5 @@
 package io.minidote.node;
 
-import io.minidote.replica.Batch;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.broadcast.Tagged;
 import io.minidote.broadcast.Topic;
@@ -11,6 +10,7 @@ import io.minidote.link.Link;
 import io.minidote.link.LinkOptions;
 import io.minidote.link.MemoryNetwork;
 import io.minidote.link.tcp.JGroupsLink;
+import io.minidote.replica.Batch;
 import io.minidote.replica.CallId;
 import io.minidote.replica.Input;
 import io.minidote.replica.Intent;

@@ -1,8 +1,8 @@
 package io.minidote.storage;
 
-import java.util.Arrays;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 
 /// Reads the groups of one segment, a window of the file at a time. Not thread-safe.
 final class GroupReader {

@@ -1,13 +1,13 @@
 package io.minidote.doors.redis;
 
-import java.util.concurrent.locks.LockSupport;
-import java.util.concurrent.TimeUnit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -17,13 +17,28 @@ import org.junit.jupiter.params.provider.ValueSource;
 class PlainRequestsTest extends OneDoor {
 
     private static final List<String> NUMBERS =
-            List.of("0", "1", "-7", "120", "9223372036854775807", "-9223372036854775808", "1.5", "x");
+            List.of(
+                    "0",
+                    "1",
+                    "-7",
+                    "120",
+                    "9223372036854775807",
+                    "-9223372036854775808",
+                    "1.5",
+                    "x");
 
-    private static final List<String> SCORES = List.of("0", "-0", "2.5", "inf", "nan", "1e999", "x");
+    private static final List<String> SCORES =
+            List.of("0", "-0", "2.5", "inf", "nan", "1e999", "x");
     private static final List<String> VALUES = List.of("", "a", "é", "12", "v".repeat(9_000));
 
     private static final List<String> READS =
-            List.of("GET %s", "GET %s", "SMEMBERS %s", "HGETALL %s", "ZRANGE %s 0 -1 WITHSCORES", "LRANGE %s 0 -1");
+            List.of(
+                    "GET %s",
+                    "GET %s",
+                    "SMEMBERS %s",
+                    "HGETALL %s",
+                    "ZRANGE %s 0 -1 WITHSCORES",
+                    "LRANGE %s 0 -1");
 
     private static final int KEYS = 60;
 
@@ -44,7 +59,10 @@ class PlainRequestsTest extends OneDoor {
             case 1 ->
                     random.nextBoolean()
                             ? List.of(pick(random, List.of("INCR", "decr")), key)
-                            : List.of(pick(random, List.of("INCRBY", "DECRBY")), key, pick(random, NUMBERS));
+                            : List.of(
+                                    pick(random, List.of("INCRBY", "DECRBY")),
+                                    key,
+                                    pick(random, NUMBERS));
             case 2 -> List.of("SADD", key, name);
             case 3 -> List.of("HSET", key, name, value);
             case 4 -> List.of("ZADD", key, pick(random, SCORES), name);

@@ -1,19 +1,16 @@
 package io.minidote.doors.redis;
 
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.Optional;
-import io.minidote.crdt.PlainUpdate;
-import io.minidote.replica.Writing;
-import io.minidote.replica.Batch;
 import io.minidote.broadcast.Frame;
 import io.minidote.broadcast.Topic;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.codec.StateChunks;
 import io.minidote.crdt.Key;
+import io.minidote.crdt.PlainUpdate;
 import io.minidote.engine.Replica;
 import io.minidote.execution.PointInTimeReplay;
 import io.minidote.replica.Action;
+import io.minidote.replica.Batch;
 import io.minidote.replica.CallId;
 import io.minidote.replica.Input;
 import io.minidote.replica.Intent;
@@ -23,6 +20,7 @@ import io.minidote.replica.Response;
 import io.minidote.replica.Settings;
 import io.minidote.replica.Watched;
 import io.minidote.replica.Watcher;
+import io.minidote.replica.Writing;
 import io.minidote.state.MemoryLimit;
 import io.minidote.state.PointInTime;
 import io.minidote.state.SavedState;
@@ -38,6 +36,8 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.ObjIntConsumer;
 
@@ -332,10 +332,7 @@ public final class Replicas {
 
         @Override
         public void updateEach(
-                VectorClock atLeast,
-                Instant deadline,
-                Batch batch,
-                Consumer<Response> answer) {
+                VectorClock atLeast, Instant deadline, Batch batch, Consumer<Response> answer) {
             synchronized (Replicas.this) {
                 if (asked.size() >= mostAsked) {
                     answer.accept(new Response.Busy("limit.queue", "too many already wait"));
@@ -344,7 +341,10 @@ public final class Replicas {
                 updates += batch.size();
                 asked.add(
                         new Input.Updates(
-                                new Asked(answer), atLeast, deadline.plus(passed), new Counted(batch, plainUpdates)));
+                                new Asked(answer),
+                                atLeast,
+                                deadline.plus(passed),
+                                new Counted(batch, plainUpdates)));
             }
         }
 

@@ -114,7 +114,8 @@ public final class JGroupsLink implements Link {
             if (closed.getCount() > 0 && !speaking.containsKey(peer)) {
                 var outbound = new Outbound(self, peer, peers, lookup, refusals, () -> pauseNanos);
                 var name = "link-%s-to-%s".formatted(self.name(), peer.name);
-                // A virtual thread would wake its carrier and the thread of its timer for each message.
+                // A virtual thread would wake its carrier and the thread of its timer for each
+                // message.
                 var thread = Thread.ofPlatform().daemon().name(name).start(outbound);
                 speaking.put(peer, new Speaking(outbound, thread));
             }

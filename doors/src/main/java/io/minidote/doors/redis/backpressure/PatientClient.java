@@ -1,8 +1,8 @@
 package io.minidote.doors.redis.backpressure;
 
-import io.minidote.replica.Batch;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Key;
+import io.minidote.replica.Batch;
 import io.minidote.replica.Intent;
 import io.minidote.replica.ReplicaAccess;
 import io.minidote.replica.Response;
@@ -181,10 +181,7 @@ public final class PatientClient {
     }
 
     public void updateEach(
-            VectorClock atLeast,
-            Instant deadline,
-            Batch batch,
-            Consumer<Response> answer) {
+            VectorClock atLeast, Instant deadline, Batch batch, Consumer<Response> answer) {
         ask(answer, heard -> replica.updateEach(atLeast, deadline, batch, heard));
     }
 

@@ -120,5 +120,4 @@ public final class Attempt implements Writing {
         }
         return prepared;
     }
-
 }

@@ -77,8 +77,11 @@ public final class CommandDispatcher {
     }
 
     void begin(Bytes[] words) {
-        var found = door.commands().asked(words);
         uncounted++;
+        var found = plain.command(words[0]);
+        if (found.isEmpty()) {
+            found = door.commands().asked(words);
+        }
         if (found.isEmpty() || !plain.begin(found.get(), words)) {
             count();
             begin(found, words);

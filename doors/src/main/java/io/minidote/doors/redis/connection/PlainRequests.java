@@ -22,12 +22,23 @@ final class PlainRequests {
     /// The time of the latest check, by [System#nanoTime].
     private long checkedAt;
 
+    private Bytes latestName = Bytes.EMPTY;
+    private Optional<Command> latest = Optional.empty();
+
     PlainRequests(Connection connection) {
         this.connection = connection;
         door = connection.door();
     }
 
+    /// The command of the latest plain request, if this is its name. The decoder returns the same
+    /// object for a repeated name.
+    @SuppressWarnings("ReferenceEquality")
+    Optional<Command> command(Bytes name) {
+        return name == latestName ? latest : Optional.empty();
+    }
+
     /// @return whether the request has begun
+    @SuppressWarnings("ReferenceEquality")
     boolean begin(Command command, Bytes[] words) {
         var bucket = Databases.bucket(connection.transaction().database());
         var update = PlainForms.of(command, bucket, words);
@@ -41,6 +52,10 @@ final class PlainRequests {
         }
         if (user.isEmpty() || !isAllowed(user.get(), command, bucket, words)) {
             return false;
+        }
+        if (words[0] != latestName) {
+            latestName = words[0];
+            latest = Optional.of(command);
         }
         var clientInfo = connection.clientInfo();
         clientInfo.began(command.name());

@@ -1,10 +1,9 @@
 package io.minidote.doors.redis.connection;
 
-import io.minidote.doors.users.User;
-import io.minidote.crdt.PlainUpdate;
 import io.minidote.base.Bytes;
 import io.minidote.clock.VectorClock;
 import io.minidote.codec.ClockText;
+import io.minidote.crdt.PlainUpdate;
 import io.minidote.doors.redis.backpressure.PatientClient;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Databases;
@@ -13,6 +12,7 @@ import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.command.StoredReply;
 import io.minidote.doors.redis.protocol.Answer;
+import io.minidote.doors.users.User;
 import io.minidote.replica.Intent;
 import io.minidote.replica.Response;
 import io.minidote.replica.Writing;

@@ -1,20 +1,20 @@
 package io.minidote.doors.redis.connection;
 
-import java.util.Optional;
-import io.minidote.replica.Writing;
-import io.minidote.replica.Batch;
-import io.minidote.doors.redis.protocol.ShortReplies;
-import io.minidote.doors.redis.command.Command;
-import io.minidote.doors.users.UserData;
-import io.minidote.doors.users.User;
-import io.minidote.crdt.PlainUpdate;
 import io.minidote.base.Bytes;
+import io.minidote.crdt.PlainUpdate;
+import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.protocol.Answer;
+import io.minidote.doors.redis.protocol.ShortReplies;
+import io.minidote.doors.users.User;
+import io.minidote.doors.users.UserData;
+import io.minidote.replica.Batch;
 import io.minidote.replica.Intent;
 import io.minidote.replica.Response;
+import io.minidote.replica.Writing;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -139,7 +139,11 @@ final class UpdateBatch implements Batch, Pending, Consumer<Response> {
         var first = from;
         for (var next = from + 1; next <= to; next++) {
             if (next == to || command(next) != command(first)) {
-                connection.door().commandStats().of(command(first)).countOfWriter(next - first, nanos);
+                connection
+                        .door()
+                        .commandStats()
+                        .of(command(first))
+                        .countOfWriter(next - first, nanos);
                 first = next;
             }
         }

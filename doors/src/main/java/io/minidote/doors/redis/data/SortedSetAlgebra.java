@@ -72,7 +72,8 @@ final class SortedSetAlgebra {
 
             @Override
             public void forEach(Consumer<Scored> action) {
-                set.members().forEach((member, _) -> action.accept(new Scored(SCORE_IN_SETS, member)));
+                set.members()
+                        .forEach((member, _) -> action.accept(new Scored(SCORE_IN_SETS, member)));
             }
         }
     }

@@ -15,6 +15,7 @@ final class WholeRequests {
 
     private static final int MOST_WORDS = 64;
     private static final int MOST_DIGITS = 4;
+    private static final short LINE_END = '\r' << 8 | '\n';
     private static final Bytes[] NONE = {};
 
     /// The position of the next byte.
@@ -54,6 +55,29 @@ final class WholeRequests {
 
     /// Reads a line with a letter and a number; -1 if there is none.
     private int header(ByteBuffer bytes, char kind) {
+        if (at + Long.BYTES <= bytes.limit()) {
+            var line = bytes.getLong(at); // one read for a number of one or two digits
+            var tens = (int) (line >>> 48 & 0xFF) - '0';
+            var ones = (int) (line >>> 40 & 0xFF) - '0';
+            if (line >>> 56 == kind && isDigit(tens)) {
+                if ((short) (line >>> 32) == LINE_END) {
+                    at += 4;
+                    return tens;
+                }
+                if (isDigit(ones) && (short) (line >>> 24) == LINE_END) {
+                    at += 5;
+                    return tens * 10 + ones;
+                }
+            }
+        }
+        return longHeader(bytes, kind);
+    }
+
+    private static boolean isDigit(int digit) {
+        return digit >= 0 && digit <= 9;
+    }
+
+    private int longHeader(ByteBuffer bytes, char kind) {
         var first = at + 1;
         var end = Math.min(bytes.limit(), first + MOST_DIGITS);
         if (first >= end || bytes.get(at) != kind) {
@@ -63,7 +87,7 @@ final class WholeRequests {
         var next = first;
         for (; next < end; next++) {
             var digit = bytes.get(next) - '0';
-            if (digit < 0 || digit > 9) {
+            if (!isDigit(digit)) {
                 break;
             }
             value = value * 10 + digit;
@@ -73,7 +97,7 @@ final class WholeRequests {
     }
 
     private static boolean endsLine(ByteBuffer bytes, int at) {
-        return at + 2 <= bytes.limit() && bytes.getShort(at) == ('\r' << 8 | '\n');
+        return at + 2 <= bytes.limit() && bytes.getShort(at) == LINE_END;
     }
 
     private boolean isName(ByteBuffer bytes, int size) {
