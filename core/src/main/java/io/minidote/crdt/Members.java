@@ -1,5 +1,8 @@
 package io.minidote.crdt;
 
+import java.util.stream.IntStream;
+import java.util.Set;
+import java.util.LinkedHashSet;
 import io.minidote.base.ByteReader;
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
@@ -35,6 +38,9 @@ import java.util.function.UnaryOperator;
 public final class Members implements Weighed {
 
     static final Members EMPTY = new Members(MemberNode.EMPTY, List.of(), 0, 0);
+
+    /// Up to this number of members are changed one by one.
+    private static final int FEW = 32;
 
     private final MemberNode root;
 
@@ -201,6 +207,9 @@ public final class Members implements Weighed {
 
     /// Changes the dots of some members. A member without dots is absent.
     Members change(List<Bytes> members, UnaryOperator<DotSet> change) {
+        if (members.size() > Math.max(FEW, size())) {
+            return rebuild(new LinkedHashSet<>(members), change);
+        }
         var changed = this;
         for (var member : members) {
             var before = changed.get(member);
@@ -208,6 +217,14 @@ public final class Members implements Weighed {
             changed = after.equals(before) ? changed : changed.with(member, before, after);
         }
         return changed;
+    }
+
+    /// Makes a new tree, which is faster than a new path for each of many members.
+    private Members rebuild(Set<Bytes> members, UnaryOperator<DotSet> change) {
+        var all = new Builder();
+        forEach((member, set) -> all.add(member, members.remove(member) ? change.apply(set) : set));
+        members.forEach(member -> all.add(member, change.apply(DotSet.EMPTY)));
+        return all.build();
     }
 
     private Members with(Bytes member, DotSet before, DotSet after) {
@@ -397,7 +414,24 @@ public final class Members implements Weighed {
                 || other instanceof Members that
                         && size() == that.size()
                         && entryWeight == that.entryWeight
-                        && root.visit(0, leaf -> isIn(leaf, that));
+                        && isIn(root, that.root, that);
+    }
+
+    /// Whether `other` has all entries of a node. Nodes that both trees share are not read.
+    ///
+    /// @param similar the node of `other` at the same position
+    @SuppressWarnings("ReferenceEquality")
+    private boolean isIn(MemberNode node, MemberNode similar, Members other) {
+        if (node == similar) {
+            return true;
+        }
+        if (node instanceof Branch mine
+                && similar instanceof Branch theirs
+                && mine.children().size() == theirs.children().size()) {
+            return IntStream.range(0, mine.children().size())
+                    .allMatch(i -> isIn(mine.children().get(i), theirs.children().get(i), other));
+        }
+        return node.visit(0, leaf -> isIn(leaf, other));
     }
 
     private boolean isIn(Leaf leaf, Members other) {

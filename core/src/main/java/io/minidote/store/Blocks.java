@@ -129,10 +129,11 @@ final class Blocks {
         return block;
     }
 
-    /// Takes another chunk unless the newest has this number of unused bytes.
+    /// Takes another chunk unless the newest has unused bytes for a block.
     ///
     /// @return its unused bytes
     int makeRoom(int bytes) {
+        latest = kind(bytes);
         if ((end - next) * UNIT < bytes) {
             free.cut(next, end - next);
             addChunk();

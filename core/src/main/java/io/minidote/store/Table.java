@@ -208,7 +208,9 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
         if (from == version && records.overwrite(newest, mark, value)) {
             return;
         }
-        var record = records.create(version, hasViews ? newest : 0, key, mark, value);
+        // A record that has replaced another one is still named in the list of retired ones.
+        var isUnknown = !hasViews && newest != 0 && records.previous(newest) == 0;
+        var record = records.create(version, isUnknown ? 0 : newest, key, mark, value);
         weight += Blocks.bytes(Records.kind(key.length(), value.length()));
         if (newest == 0) {
             weight += SLOT;
@@ -216,10 +218,10 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
         } else {
             var kind = records.kind(newest);
             weight -= Blocks.bytes(kind);
-            if (hasViews) {
-                retired.addBytes(newest, kind, from, record, version);
-            } else {
+            if (isUnknown) {
                 records.free(newest, kind, false);
+            } else {
+                retired.addBytes(newest, kind, from, record, version);
             }
         }
         link(record);

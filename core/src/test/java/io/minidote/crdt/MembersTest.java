@@ -1,5 +1,6 @@
 package io.minidote.crdt;
 
+import java.util.stream.IntStream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
@@ -122,10 +123,23 @@ class MembersTest {
     }
 
     @Test
+    void manyChangeAtOnce() {
+        change(400, 200, 80);
+        var many = IntStream.range(100, 900).mapToObj(i -> member(i % 700)).toList();
+        var dot = new Dot(new ReplicaId("other", 1), 1);
+        Predicate<Dot> saw = other -> other.counter() % 2 == 0;
+        assertSame(
+                members.change(many, dots -> dots.without(saw).with(dot)), model.with(many, dot, saw));
+        assertSame(members.change(many, dots -> dots.without(saw)), model.without(many, saw));
+    }
+
+    @Test
     void anotherDotMakesThemUnequal() {
+        change(4_000, 3_000, 100);
         var member = List.of(member(1));
         var dot = new Dot(new ReplicaId("r", 1), 1);
-        assertThat(Members.EMPTY.change(member, _ -> dot))
-                .isNotEqualTo(Members.EMPTY.change(member, _ -> dot.plus(1)));
+        assertThat(members.change(member, _ -> dot))
+                .isEqualTo(members.change(member, _ -> dot))
+                .isNotEqualTo(members.change(member, _ -> dot.plus(1)));
     }
 }

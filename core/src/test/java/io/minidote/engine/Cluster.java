@@ -49,7 +49,8 @@ import java.util.function.Function;
 /// test says so. What a hostile world does to them is the simulator's business.
 final class Cluster {
 
-    private static final Layout LAYOUT =
+    /// Of machines that are made or restarted from now on.
+    Layout layout =
             Boolean.getBoolean("minidote.tables") ? Layout.TINY : Layout.VALUES;
 
     record Asked(String what) implements CallId {}
@@ -78,7 +79,7 @@ final class Cluster {
 
         Replica replica;
         View view = View.EMPTY;
-        SavedState saved = SavedState.nothing(LAYOUT);
+        SavedState saved = SavedState.nothing(layout);
         final Map<ReplicaId, Long> wholeFrom = new TreeMap<>();
         final Map<Long, StateChunks> transfers = new TreeMap<>();
 
@@ -112,7 +113,7 @@ final class Cluster {
         Machine(ReplicaId id, Settings settings) {
             this.id = id;
             this.settings = settings;
-            replica = new Replica(id, nextLife(), SavedState.nothing(LAYOUT));
+            replica = new Replica(id, nextLife(), SavedState.nothing(layout));
         }
 
         /// In each life another number is random.
@@ -145,7 +146,7 @@ final class Cluster {
 
         void restartAs(ReplicaId id) {
             this.id = id;
-            var reader = new SavedCodec.Reader(LAYOUT);
+            var reader = new SavedCodec.Reader(layout);
             SavedCodec.write(saved)
                     .forEachRemaining(chunk -> {
                         if (reader.accept(chunk) instanceof Decoded.Malformed<Integer> malformed) {

@@ -1,5 +1,7 @@
 package io.minidote.store;
 
+import io.minidote.clock.ReplicaNumbers;
+import java.util.stream.IntStream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
@@ -63,6 +65,33 @@ class TableTest extends KeyMapContract {
         assertThat(view.bytes(Bytes.of("a"))).contains(Bytes.of("1"));
         assertThat(view.bytes(Bytes.of("gone"))).isEmpty();
         assertThat(view.size()).isOne();
+    }
+
+    /// The batch crosses chunks, and has keys that share a place, a key twice, and a value that is
+    /// too long for a block.
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aBatchIsLoadedExceptWhereItsPlacesAreTaken(boolean hasViews) {
+        var keys = new ArrayList<>(List.of("Aa", "BB", "long", "Aa"));
+        IntStream.range(0, 500).forEach(i -> keys.add("key " + i));
+        var batch = new RecordBatch(new ReplicaNumbers(), 0);
+        var expected = table(Layout.TINY);
+        for (var key : keys) {
+            var value = key.equals("long") ? "x".repeat(600) : key.repeat(key.length() % 3);
+            var source = Bytes.of(key + value);
+            batch.add(source, 0, key.length(), '>', source.length(), 1);
+            expected.put(Bytes.of(key), Bytes.of(">" + value));
+        }
+        var table = table(Layout.TINY);
+        var earlier = hasViews ? table.build() : KeyMap.<Bytes>empty();
+        var left = new ArrayList<Integer>();
+        table.load(batch, left::add);
+        assertThat(left).isEqualTo(hasViews ? List.of(1, 3) : List.of(1, 2, 3));
+        left.forEach(index -> table.put(batch.key(index), FORM.read(batch.value(index))));
+        assertThat(table.build().entries()).containsExactlyElementsOf(expected.build().entries());
+        assertThat(table.weight()).isEqualTo(expected.weight());
+        assertThat(earlier.find(Bytes.of("key 1"))).isEmpty();
+        ended(table);
     }
 
     @Test
