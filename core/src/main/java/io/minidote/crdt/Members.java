@@ -1,8 +1,5 @@
 package io.minidote.crdt;
 
-import java.util.stream.IntStream;
-import java.util.Set;
-import java.util.LinkedHashSet;
 import io.minidote.base.ByteReader;
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
@@ -19,8 +16,10 @@ import io.minidote.crdt.MemberNode.Leaf;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.StringJoiner;
 import java.util.TreeSet;
@@ -28,6 +27,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 
 /// The members of an [AddWinsSet], each with its dots: an immutable value with the meaning, the
 /// places and the encoding of a [DotMap].

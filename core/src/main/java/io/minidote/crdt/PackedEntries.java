@@ -30,6 +30,10 @@ final class PackedEntries implements Weighed {
         }
     }
 
+    /// Its key is compared by identity, and is no other object. The empty key would be: there is
+    /// only one.
+    private static final Part NOT_SEARCHED = new Part(Bytes.of("none"), 0, 0);
+
     private final Bytes bytes;
 
     /// The part of [#bytes] that contains the entries, in ascending order of their keys.
@@ -46,7 +50,7 @@ final class PackedEntries implements Weighed {
     private final Predicate<CausalReader> skip;
 
     /// The entry that was searched last: an update searches its entry several times.
-    private Part latest = new Part(Bytes.EMPTY, 0, 0);
+    private Part latest = NOT_SEARCHED;
 
     private PackedEntries(
             Bytes bytes,

@@ -269,7 +269,7 @@ public final class PlainEditor {
         SequenceType.writeStable(after, replica, counter);
         Elements.writeOnly(update.value(), after);
         before.copy(place, end, after);
-        result = size + 1;
+        result = size + 1L;
         return true;
     }
 

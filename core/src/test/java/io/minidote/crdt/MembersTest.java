@@ -1,6 +1,5 @@
 package io.minidote.crdt;
 
-import java.util.stream.IntStream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
@@ -14,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -129,7 +129,8 @@ class MembersTest {
         var dot = new Dot(new ReplicaId("other", 1), 1);
         Predicate<Dot> saw = other -> other.counter() % 2 == 0;
         assertSame(
-                members.change(many, dots -> dots.without(saw).with(dot)), model.with(many, dot, saw));
+                members.change(many, dots -> dots.without(saw).with(dot)),
+                model.with(many, dot, saw));
         assertSame(members.change(many, dots -> dots.without(saw)), model.without(many, saw));
     }
 

@@ -97,7 +97,10 @@ class PlainUpdatesTest {
             var dot = new Dot(origin, clock.get(origin) + 1);
             var number = random.nextInt(keys);
             var key = Bytes.of("k" + number);
-            var name = Bytes.of("m".repeat(random.nextInt(3)) + random.nextInt(4));
+            var name =
+                    random.nextInt(8) == 0
+                            ? Bytes.EMPTY
+                            : Bytes.of("m".repeat(random.nextInt(3)) + random.nextInt(4));
             var value = Bytes.of("v".repeat(random.nextInt(random.nextInt(99) == 0 ? 40_000 : 4)));
             var score = new ScoredSet.Score(random.nextInt(5) - 2.5);
             var update =

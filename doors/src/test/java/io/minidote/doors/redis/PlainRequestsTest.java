@@ -117,6 +117,22 @@ class PlainRequestsTest extends OneDoor {
         assertThat(client.ask("MSET", "a", "1", "b", "2")).isEqualTo("+OK");
     }
 
+    @Test
+    void theEmptyNameIsFoundAmongPackedEntries() throws IOException {
+        try (var door = open(node);
+                var me = client(door)) {
+            fillTable(me);
+            me.ask("HSET", "hash", "", "v");
+            me.ask("SADD", "set", "");
+            me.ask("ZADD", "scores", "2", "");
+            assertThat(me.ask("HGET", "hash", "")).isEqualTo("\"v\"");
+            assertThat(me.ask("SISMEMBER", "set", "")).isEqualTo(":1");
+            assertThat(me.ask("ZSCORE", "scores", "")).isEqualTo("\"2\"");
+            assertThat(me.ask("DEL", "hash", "set", "scores")).isEqualTo(":3");
+            assertThat(me.ask("EXISTS", "hash", "set", "scores")).isEqualTo(":0");
+        }
+    }
+
     private void awaitUpdates(int count) {
         var until = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
         while (node.updates() < count && System.nanoTime() - until < 0) {

@@ -60,7 +60,9 @@ public final class Replicas {
 
     /// Replicas that have founded their cluster, or joined it.
     public static Replicas running(String... names) {
-        return running(new Replicas(names));
+        return Boolean.getBoolean("minidote.tables")
+                ? runningWithTables(names)
+                : running(new Replicas(names));
     }
 
     /// The same with data that lies outside the heap, as in production.
