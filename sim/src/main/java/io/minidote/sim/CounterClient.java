@@ -1,17 +1,20 @@
 package io.minidote.sim;
 
 import io.minidote.clock.VectorClock;
+import io.minidote.replica.Batch;
 import io.minidote.replica.Change;
 import io.minidote.replica.Input;
+import io.minidote.replica.Intent;
 import io.minidote.replica.Response;
 import io.minidote.sim.checker.Event;
 import io.minidote.sim.checker.Stock;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Function;
 
 /// A client that spends a few rights of a bounded counter at a time, at any node. If it is refused,
 /// it tries again at the same node a little later: other nodes may have handed rights over by then.
-/// Sometimes it adds some. Each request is a [PlainBatch].
+/// Sometimes it adds some. A request may be a [PlainBatch].
 final class CounterClient {
 
     private static final int MOST_TRIES = 6;
@@ -19,7 +22,7 @@ final class CounterClient {
     private final Nodes nodes;
     private final Run run;
     private final Chance chance;
-    private final Chance ofPlain;
+    private final Function<Intent, Batch> batches;
     private SimulatedNode at;
     private long wanted = 1;
 
@@ -28,11 +31,11 @@ final class CounterClient {
 
     private boolean done;
 
-    CounterClient(Nodes nodes, Run run, Chance chance, Chance ofPlain) {
+    CounterClient(Nodes nodes, Run run, Chance chance, Function<Intent, Batch> batches) {
         this.nodes = nodes;
         this.run = run;
         this.chance = chance;
-        this.ofPlain = ofPlain;
+        this.batches = batches;
         at = nodes.pick(chance);
         comeBack();
     }
@@ -56,7 +59,7 @@ final class CounterClient {
         }
         var brings = refused == 0 && chance.percent(30);
         var change = brings ? Stock.add(5 * wanted) : Stock.sell(wanted);
-        var batch = PlainBatch.behind(Change.all(List.of(change)), ofPlain);
+        var batch = batches.apply(Change.all(List.of(change)));
         at.ask(
                 "buyer",
                 Event.Kind.UPDATE,

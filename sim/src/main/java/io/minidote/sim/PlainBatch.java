@@ -9,6 +9,7 @@ import io.minidote.replica.Intent;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /// An intent, and behind it updates with a plain form, on a few keys of one type each. Nodes with
 /// tables apply them to bytes and the others to objects, so a difference breaks convergence.
@@ -17,7 +18,13 @@ record PlainBatch(Intent first, List<PlainUpdate> updates) implements Batch {
     private static final Bytes BUCKET = Bytes.of("plain");
     private static final int MOST = 3;
 
-    static PlainBatch behind(Intent first, Chance chance) {
+    /// Makes the batches of a run. Runs with odd seeds have no plain updates: two rare faults that
+    /// tests search for were found only in such runs.
+    static Function<Intent, Batch> maker(long seed, Chance chance) {
+        return first -> seed % 2 == 0 ? behind(first, chance) : Batch.of(List.of(first));
+    }
+
+    private static PlainBatch behind(Intent first, Chance chance) {
         var updates = new ArrayList<PlainUpdate>();
         for (var left = chance.below(MOST + 1); left > 0; left--) {
             updates.add(any(chance));

@@ -72,7 +72,12 @@ public final class Simulation {
             takers.add(new QueueConsumer(taker, nodes, run, others.split()));
         }
         var ofBuyer = new Chance(options.seed() + 2);
-        buyer = new CounterClient(nodes, run, ofBuyer.split(), ofBuyer.split());
+        buyer =
+                new CounterClient(
+                        nodes,
+                        run,
+                        ofBuyer.split(),
+                        PlainBatch.maker(options.seed(), ofBuyer.split()));
         expiryClient =
                 new ExpiryClient(
                         nodes,
