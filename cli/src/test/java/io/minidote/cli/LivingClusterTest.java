@@ -1,5 +1,6 @@
 package io.minidote.cli;
 
+import io.minidote.clock.ReplicaId;
 import static io.minidote.cli.Operator.member;
 import static io.minidote.cli.Operator.members;
 import static io.minidote.cli.Operator.replica;
@@ -125,7 +126,8 @@ class LivingClusterTest extends LivingCluster {
 
     private static void assertWhatIsAsideCanBeLookedAt(NodeProcess node, String replica)
             throws IOException {
-        var aside = node.place().data().resolve("aside").resolve(replica.replace('#', '-'));
+        var id = ReplicaId.parse(replica).orElseThrow(); // its text has no leading zeros
+        var aside = node.place().data().resolve("aside/%s-%016x".formatted(id.name(), id.incarnation()));
         var log = Said.by("inspect", "log", aside.toString());
         assertThat(log.exitCode()).as(log.err()).isEqualTo(0);
         assertThat(log.out()).contains(replica + ":", "nobody heard of it");
