@@ -120,18 +120,19 @@ public final class Bytes implements Comparable<Bytes>, Weighed {
 
     /// Whether a buffer in the native byte order has the same bytes from `offset` on.
     public boolean standsIn(ByteBuffer buffer, int offset) {
-        var i = 0;
-        for (; i + Long.BYTES <= bytes.length; i += Long.BYTES) {
-            if (buffer.getLong(offset + i) != (long) LONGS.get(bytes, i)) {
-                return false;
+        var last = bytes.length - Long.BYTES;
+        var differs = 0L;
+        if (last < 0) {
+            for (var i = 0; i < bytes.length; i++) {
+                differs |= buffer.get(offset + i) ^ bytes[i];
             }
+            return differs == 0;
         }
-        for (; i < bytes.length; i++) {
-            if (buffer.get(offset + i) != bytes[i]) {
-                return false;
-            }
+        for (var i = 0; i < last; i += Long.BYTES) {
+            differs |= buffer.getLong(offset + i) ^ (long) LONGS.get(bytes, i);
         }
-        return true;
+        // The last eight bytes may overlap those before them.
+        return differs == 0 && buffer.getLong(offset + last) == (long) LONGS.get(bytes, last);
     }
 
     /// Whether each byte is a character of ASCII.

@@ -82,7 +82,7 @@ public final class PlainEditor {
         };
     }
 
-    /// The result of the latest edit: see [PlainUpdate.Kind].
+    /// The result of the latest edit of a transaction [#ofNewest]: see [PlainUpdate.Kind].
     public long result() {
         return result;
     }
@@ -125,52 +125,86 @@ public final class PlainEditor {
         return true;
     }
 
-    /// Decodes the total of this replica, and copies the bytes of the others.
+    /// Replaces the total of this replica, and copies the bytes around it.
+    ///
+    /// A total consists of its replica, its first counter, the distance to its latest counter, its
+    /// sum, and a zero for increments that are undone.
     private boolean increment(long n, CausalReader before, CausalWriter after) {
-        var _ = before.skip(0); // assignments
-        var origins = before.remaining() == 0 ? 0 : (int) before.readVarint();
         var start = before.position();
-        var from = start;
-        var to = start;
-        var firstCounter = counter;
-        var latest = counter;
-        var total = 0L;
+        var end = start + before.remaining();
+        var own = before.numbers().find(replica);
+        var _ = before.skip(0); // assignments
+        var origins = start == end ? 0 : before.readVarint();
         var sum = 0L;
-        for (var i = 0; i < origins; i++) {
-            var order = before.readReplica().compareTo(replica);
-            if (order == 0) {
-                firstCounter = before.readVarint();
-                latest = Math.max(latest, firstCounter + before.readVarint());
-            } else {
-                before.skipVarints(2);
-            }
-            var each = Codes.readSmall(before, (int) before.readVarint());
-            var _ = before.skip(0); // increments that are undone
-            if (overflows(sum, each)) {
+        isNew = true;
+        for (; origins > 0 && (isNew || seesAll); origins--) {
+            var isOwn = before.readVarint() == own;
+            var total = isOwn ? replaceTotal(n, start, end, before, after) : skipTotal(before);
+            if (isOwn && overflows(total, n) || overflows(sum, total)) {
                 return false;
             }
-            sum += each;
-            total = order == 0 ? each : total;
-            from = order < 0 ? before.position() : from;
-            to = order <= 0 ? before.position() : to;
+            isNew &= !isOwn;
+            sum += total;
         }
-        isNew = from == to;
-        origins += isNew ? 1 : 0;
-        if (origins > PlainCounter.MOST_REPLICAS || overflows(total, n) || overflows(sum, n)) {
+        if (overflows(sum, n)) {
             return false;
         }
-        after.writeVarint(0); // assignments
-        after.writeVarint(origins);
-        before.copy(start, from, after);
-        after.writeReplica(replica);
-        after.writeVarint(firstCounter);
-        after.writeVarint(latest - firstCounter);
-        Codes.writeSmall(after, total + n);
-        after.writeVarint(0); // increments that are undone
-        before.copy(to, before.position(), after);
-        after.writeVarint(0); // edits
         result = sum + n;
-        return true;
+        before.returnTo(start);
+        return !isNew || insertTotal(n, before, after);
+    }
+
+    /// Skips the rest of a total.
+    ///
+    /// @return its sum; 0 for a transaction of another replica, which needs no result
+    private long skipTotal(CausalReader in) {
+        in.skipVarints(2);
+        var sum = 0L;
+        if (seesAll) {
+            sum = Codes.readSmall(in, (int) in.readVarint());
+        } else {
+            in.skipBytes();
+        }
+        in.returnTo(in.position() + 1);
+        return sum;
+    }
+
+    /// Writes the state from `start` to `end` with `n` added to the total that `before` is in.
+    ///
+    /// @return the earlier sum of that total
+    private long replaceTotal(long n, int start, int end, CausalReader before, CausalWriter after) {
+        var firstCounter = before.readVarint();
+        before.copy(start, before.position(), after);
+        after.writeVarint(Math.max(counter - firstCounter, before.readVarint()));
+        var sum = Codes.readSmall(before, (int) before.readVarint());
+        Codes.writeSmall(after, sum + n);
+        before.copy(before.position(), end, after);
+        before.returnTo(before.position() + 1);
+        return sum;
+    }
+
+    /// Adds the first total of this replica. Totals are in the order of their replicas.
+    private boolean insertTotal(long n, CausalReader before, CausalWriter after) {
+        var _ = before.skip(0); // assignments
+        var origins = before.remaining() == 0 ? 0 : before.readVarint();
+        var start = before.position();
+        var end = start + Math.max(0, before.remaining() - 1);
+        var place = start;
+        while (place < end && before.readReplica().compareTo(replica) < 0) {
+            var _ = skipTotal(before);
+            place = before.position();
+        }
+        after.writeVarint(0); // assignments
+        after.writeVarint(origins + 1);
+        before.copy(start, place, after);
+        after.writeReplica(replica);
+        after.writeVarint(counter);
+        after.writeVarint(0);
+        Codes.writeSmall(after, n);
+        after.writeVarint(0);
+        before.copy(place, end, after);
+        after.writeVarint(0); // edits
+        return origins < PlainCounter.MOST_REPLICAS;
     }
 
     private static boolean overflows(long a, long b) {

@@ -1,5 +1,6 @@
 package io.minidote.engine;
 
+import io.minidote.watch.ChangedObjects;
 import io.minidote.base.Durations;
 import io.minidote.base.Invariant;
 import io.minidote.broadcast.AntiEntropy;
@@ -331,15 +332,8 @@ final class ReplicaContext {
     }
 
     /// Updates that share a transaction have been applied, while no client follows changes.
-    ///
-    /// @param objects the changed objects, each once
-    /// @param alike those of them that look unchanged to clients
-    void applied(
-            Tagged<Transaction> tagged,
-            OwnFrame own,
-            List<Key<?, ?, ?>> objects,
-            List<Key<?, ?, ?>> alike) {
-        watches.delivered(tagged.first(), tagged.last(), objects, alike);
+    void applied(Tagged<Transaction> tagged, OwnFrame own, ChangedObjects objects) {
+        watches.delivered(tagged.first(), tagged.last(), objects);
         blockedUpdates.delivered(tagged);
         appendOwn(own);
     }

@@ -1,5 +1,6 @@
 package io.minidote.engine;
 
+import io.minidote.watch.ChangedObjects;
 import io.minidote.base.LongSet;
 import io.minidote.base.PersistentMap;
 import io.minidote.clock.CausalWriter;
@@ -8,7 +9,6 @@ import io.minidote.clock.HybridTime;
 import io.minidote.clock.VectorClock;
 import io.minidote.codec.FrameCodec;
 import io.minidote.codec.GrowingFrame;
-import io.minidote.crdt.Key;
 import io.minidote.crdt.PlainEditor;
 import io.minidote.crdt.PlainUpdate;
 import io.minidote.crdt.Stamp;
@@ -56,8 +56,6 @@ final class SharedTransaction {
     /// @param time the time of its commit
     /// @param now decides what has expired
     /// @param most its maximum length in bytes
-    /// @param objects the changed objects, in the order of the effects
-    /// @param alike those of them whose value is the same as before
     private record Open(
             Dot first,
             VectorClock seen,
@@ -66,8 +64,6 @@ final class SharedTransaction {
             int most,
             GrowingFrame frame,
             PlainUpdates plain,
-            List<Key<?, ?, ?>> objects,
-            List<Key<?, ?, ?>> alike,
             List<Answer> answers) {
 
         /// The stamp of the next change.
@@ -85,6 +81,8 @@ final class SharedTransaction {
 
     /// The hashes of the keys that its updates have read or changed.
     private final LongSet keyHashes = new LongSet();
+
+    private final ChangedObjects.Builder changed = new ChangedObjects.Builder();
 
     /// The bytes of its frame so far.
     private final CausalWriter out = new CausalWriter(1 << 10);
@@ -202,10 +200,7 @@ final class SharedTransaction {
             return false;
         }
         plain.writeEffect(update, at.frame().add(key));
-        if (plain.leavesAsItIs(update)) {
-            at.alike().add(key);
-        }
-        at.objects().add(key);
+        changed.add(key, plain.leavesAsItIs(update));
         keyHashes.add(keyHash);
         results[index] = plain.install(update);
         return true;
@@ -247,8 +242,6 @@ final class SharedTransaction {
                                     most,
                                     frame,
                                     plain,
-                                    new ArrayList<>(),
-                                    new ArrayList<>(),
                                     new ArrayList<>()));
             if (!context.hasOldView && context.state.isAlone()) {
                 context.state.settle(seen.with(context.self, Long.MAX_VALUE));
@@ -276,10 +269,7 @@ final class SharedTransaction {
                     || !at.frame().add(effect, at.most())) {
                 return false;
             }
-            if (UnchangedObjects.leavesAsItIs(context.state, effect)) {
-                at.alike().add(effect.key());
-            }
-            at.objects().add(effect.key());
+            changed.add(effect.key(), UnchangedObjects.leavesAsItIs(context.state, effect));
         }
         change.install();
         return true;
@@ -316,6 +306,6 @@ final class SharedTransaction {
         var own = writer.own(tagged, frame);
         context.broadcast.deliver(tagged);
         context.state.remember(tagged);
-        context.applied(tagged, own, at.objects(), at.alike());
+        context.applied(tagged, own, changed.build());
     }
 }

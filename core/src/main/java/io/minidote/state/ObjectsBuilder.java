@@ -68,7 +68,12 @@ public final class ObjectsBuilder implements Weighed {
     private int expectedCount;
     private Bytes expectedBucket = Bytes.EMPTY;
 
-    private record Touched(Bytes name, KeyMap.Editor<Slot> keys) {}
+    private record Touched(Bytes name, KeyMap.Editor<Slot> keys, boolean isWeighed) {
+
+        Touched(Bytes name, KeyMap.Editor<Slot> keys) {
+            this(name, keys, !name.equals(Upgrade.BUCKET));
+        }
+    }
 
     /// Whether a later builder continues with the objects of this one.
     private boolean isResumed;
@@ -165,7 +170,7 @@ public final class ObjectsBuilder implements Weighed {
         var value = touch(name).value();
         value.clear();
         SlotForm.writePlainString(string, stamp, value);
-        return write(name, key, SlotForm.PLAIN_STRING);
+        return write(key, SlotForm.PLAIN_STRING);
     }
 
     /// Prepares the state after an update, if its key is in a table, and is empty or has only the
@@ -203,7 +208,7 @@ public final class ObjectsBuilder implements Weighed {
     ///
     /// @return change of the number of keys: 1 or 0
     public int putEdited(PlainUpdate update) {
-        return write(update.key().bucket(), update.key().key(), SlotForm.mark(update));
+        return write(update.key().key(), SlotForm.mark(update));
     }
 
     /// Adds the records of a snapshot without decoding them, if their bucket is or becomes a table.
@@ -239,15 +244,20 @@ public final class ObjectsBuilder implements Weighed {
         }
     }
 
-    /// Puts the bytes in [KeyMap.Editor#value].
-    private int write(Bytes name, Bytes key, int mark) {
-        var bucket = touch(name);
-        var before = bucket.size();
-        weight -= weight(name, before, bucket);
-        bucket.write(key, mark);
-        weight += weight(name, bucket.size(), bucket);
-        uncounted += bucket.size() - before;
-        return bucket.size() - before;
+    /// Puts the bytes in [KeyMap.Editor#value] into the bucket that was used last.
+    private int write(Bytes key, int mark) {
+        var bucket = latest.orElseThrow();
+        var keys = bucket.keys();
+        var before = keys.size();
+        var weighed = keys.weight();
+        keys.write(key, mark);
+        if (before == 0) {
+            weight += weight(bucket.name(), keys.size(), keys);
+        } else if (bucket.isWeighed()) {
+            weight += keys.weight() - weighed;
+        }
+        uncounted += keys.size() - before;
+        return keys.size() - before;
     }
 
     public boolean isOver(Location location, HybridTime time) {

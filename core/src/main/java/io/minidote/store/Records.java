@@ -51,6 +51,50 @@ final class Records {
         blocks = new Blocks(layout);
     }
 
+    /// A copy of a record's header. An update needs most of its parts, and each access to a chunk
+    /// is checked.
+    static final class Header {
+
+        private int address;
+        private long first;
+        private long second;
+
+        long version() {
+            return first >>> 16;
+        }
+
+        int form() {
+            return (int) first & 0xFF;
+        }
+
+        int mark() {
+            return (int) first >>> 8 & 0xFF;
+        }
+
+        int previous() {
+            return (int) (second >>> 32);
+        }
+
+        int keyLength() {
+            return (int) second >>> 16;
+        }
+
+        int valueLength() {
+            return (int) second & 0xFFFF;
+        }
+
+        int kind() {
+            return Records.kind(keyLength(), valueLength());
+        }
+    }
+
+    /// @param record 0 for none: its header is [#GONE], with the version 0
+    void read(int record, Header into) {
+        into.address = record;
+        into.first = record == 0 ? GONE : first(record);
+        into.second = record == 0 ? 0 : second(record);
+    }
+
     private long first(int record) {
         return blocks.chunk(record).getLong(blocks.offset(record));
     }
@@ -117,7 +161,7 @@ final class Records {
         return (int) second(record) >>> 16;
     }
 
-    int valueLength(int record) {
+    private int valueLength(int record) {
         return (int) second(record) & 0xFFFF;
     }
 
@@ -142,6 +186,11 @@ final class Records {
                 && key.standsIn(blocks.chunk(record), blocks.offset(record) + HEADER);
     }
 
+    boolean hasKey(Header record, Bytes key) {
+        return record.keyLength() == key.length()
+                && key.standsIn(blocks.chunk(record.address), blocks.offset(record.address) + HEADER);
+    }
+
     Bytes key(int record) {
         return Bytes.from(blocks.chunk(record), blocks.offset(record) + HEADER, keyLength(record));
     }
@@ -150,8 +199,9 @@ final class Records {
         return Bytes.from(blocks.chunk(record), valueAt(record), valueLength(record));
     }
 
-    void copyValue(int record, ByteReader into) {
-        into.refill(blocks.chunk(record), valueAt(record), valueLength(record));
+    void copyValue(Header record, ByteReader into) {
+        var at = blocks.offset(record.address) + HEADER + record.keyLength();
+        into.refill(blocks.chunk(record.address), at, record.valueLength());
     }
 
     private int valueAt(int record) {
@@ -204,15 +254,16 @@ final class Records {
     }
 
     /// Replaces the bytes of a record that no reader's version covers, if its block has room.
-    boolean overwrite(int record, int mark, ByteWriter value) {
-        var keyLength = keyLength(record);
-        if (kind(keyLength, value.length()) != kind(record)) {
+    boolean overwrite(Header record, int mark, ByteWriter value) {
+        var keyLength = record.keyLength();
+        if (kind(keyLength, value.length()) != record.kind()) {
             return false;
         }
-        blocks.chunk(record)
-                .putLong(blocks.offset(record), version(record) << 16 | mark << 8 | BYTES);
-        setSecond(record, second(previous(record), keyLength, value.length()));
-        value.copyTo(blocks.chunk(record), valueAt(record));
+        var chunk = blocks.chunk(record.address);
+        var at = blocks.offset(record.address);
+        chunk.putLong(at, record.version() << 16 | mark << 8 | BYTES);
+        chunk.putLong(at + Long.BYTES, second(record.previous(), keyLength, value.length()));
+        value.copyTo(chunk, at + HEADER + keyLength);
         return true;
     }
 

@@ -79,6 +79,9 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
     private int newest;
     private boolean isLocated;
 
+    /// The header of [#newest].
+    private final Records.Header header = new Records.Header();
+
     /// The copy of a value that [#read] returns.
     private CausalReader copy = new CausalReader(Bytes.EMPTY, replicas);
 
@@ -130,12 +133,13 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
         return latest;
     }
 
-    /// The newest record at the place of a key, or 0. [#replace] changes it.
+    /// The newest record at the place of a key, or 0. Sets [#place], [#newest] and [#header].
     private int locate(Bytes key) {
         var wanted = Places.place(key);
         if (!isLocated || wanted != place) {
             place = wanted;
             newest = places.locate(place);
+            records.read(newest, header);
             isLocated = true;
         }
         return newest;
@@ -193,7 +197,7 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
         if (mark == 0) {
             reader.noteUnmarked(place);
         }
-        if (newest != 0 && records.form(newest) != Records.BYTES) {
+        if (newest != 0 && header.form() != Records.BYTES) {
             replace(records.create(version, newest, key, mark, value));
         } else {
             replaceBytes(key, mark);
@@ -204,19 +208,20 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
     /// A faster [#replace] for bytes that follow bytes or nothing, as in nearly all updates. It
     /// does not read the new record, whose memory may still be on its way to the processor.
     private void replaceBytes(Bytes key, int mark) {
-        var from = newest == 0 ? 0 : records.version(newest);
-        if (from == version && records.overwrite(newest, mark, value)) {
+        var from = header.version();
+        if (from == version && records.overwrite(header, mark, value)) {
+            isLocated = false;
             return;
         }
         // A record that has replaced another one is still named in the list of retired ones.
-        var isUnknown = !hasViews && newest != 0 && records.previous(newest) == 0;
+        var isUnknown = !hasViews && newest != 0 && header.previous() == 0;
         var record = records.create(version, isUnknown ? 0 : newest, key, mark, value);
         weight += Blocks.bytes(Records.kind(key.length(), value.length()));
         if (newest == 0) {
             weight += SLOT;
             size++;
         } else {
-            var kind = records.kind(newest);
+            var kind = header.kind();
             weight -= Blocks.bytes(kind);
             if (isUnknown) {
                 records.free(newest, kind, false);
@@ -229,20 +234,21 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
 
     @Override
     public int mark(Bytes key) {
-        var form = locate(key) == 0 ? Records.GONE : records.form(newest);
+        locate(key);
+        var form = header.form();
         if (form == Records.GONE) {
             return key.length() <= Records.LONGEST_KEY ? NO_VALUE : 0;
         }
-        return form == Records.BYTES && records.hasKey(newest, key) ? records.mark(newest) : 0;
+        return form == Records.BYTES && records.hasKey(header, key) ? header.mark() : 0;
     }
 
     @Override
     public CausalReader read() {
-        var length = records.valueLength(newest);
+        var length = header.valueLength();
         if (copy.all().length() < length) {
             copy = new CausalReader(Bytes.owning(new byte[2 * length]), replicas);
         }
-        records.copyValue(newest, copy);
+        records.copyValue(header, copy);
         return copy;
     }
 
@@ -335,7 +341,7 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
         if (marked.isPresent()) {
             undone.add((long) place << 32 | Integer.toUnsignedLong(newest));
         }
-        newest = record;
+        isLocated = false;
     }
 
     private long weight(int record) {

@@ -4,14 +4,9 @@ import io.minidote.base.Bytes;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
 import io.minidote.clock.VectorClock;
-import io.minidote.crdt.Crdt;
-import io.minidote.crdt.DataType;
-import io.minidote.crdt.DataTypes;
-import io.minidote.crdt.Key;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
-import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
@@ -90,14 +85,7 @@ final class WatchHistory {
     private static void write(WatchStep.Delivered step, CausalWriter out) {
         out.writeDot(step.last());
         out.writeVarint(step.last().counter() - step.before());
-        out.writeVarint(step.objects().size());
-        var alike = new HashSet<>(step.alike()); // never iterated
-        for (var object : step.objects()) {
-            out.writeVarint(DataTypes.number(object.type()));
-            out.writeBytes(object.bucket());
-            out.writeBytes(object.key());
-            out.writeBoolean(!alike.isEmpty() && alike.contains(object)); // a hash takes long
-        }
+        out.writeBytes(step.objects().bytes());
     }
 
     private static List<WatchStep.Delivered> read(Bytes page) {
@@ -111,21 +99,6 @@ final class WatchHistory {
     private static WatchStep.Delivered readStep(CausalReader in) {
         var last = in.readDot();
         var before = last.counter() - in.readVarint();
-        var count = in.readVarint();
-        var objects = new ArrayList<Key<?, ?, ?>>();
-        var alike = new ArrayList<Key<?, ?, ?>>();
-        for (var i = 0; i < count; i++) {
-            var object = readObject(in, DataTypes.numbered((int) in.readVarint()).orElseThrow());
-            objects.add(object);
-            if (in.readBoolean()) {
-                alike.add(object);
-            }
-        }
-        return new WatchStep.Delivered(last, before, objects, alike);
-    }
-
-    private static <S extends Crdt<S, O, E>, O, E> Key<S, O, E> readObject(
-            CausalReader in, DataType<S, O, E> type) {
-        return new Key<>(in.readBytes(), in.readBytes(), type);
+        return new WatchStep.Delivered(last, before, new ChangedObjects(in.readBytes()));
     }
 }

@@ -1,5 +1,7 @@
 package io.minidote.watch;
 
+import java.util.HashSet;
+import java.util.Set;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.Dot;
 import io.minidote.clock.VectorClock;
@@ -34,7 +36,11 @@ public final class Watches {
     ///   it
     private record Watch(List<Watched> what, VectorClock from) {
 
-        List<Key<?, ?, ?>> among(List<Key<?, ?, ?>> objects) {
+        /// The objects of the transaction that ends with `last` of which it must be told.
+        List<Key<?, ?, ?>> among(Dot last, List<Key<?, ?, ?>> objects) {
+            if (from.contains(last)) {
+                return List.of();
+            }
             return objects.stream()
                     .filter(object -> what.stream().anyMatch(each -> each.has(object)))
                     .distinct()
@@ -45,6 +51,7 @@ public final class Watches {
     private final WatchLimits limits;
     private final Map<Long, Watch> watches = new TreeMap<>();
     private long next;
+    private final ChangedObjects.Builder changed = new ChangedObjects.Builder();
 
     /// Changes that are not published yet.
     private final Deque<WatchStep> coming = new ArrayDeque<>();
@@ -75,17 +82,13 @@ public final class Watches {
     // --- changes
 
     /// A transaction without messages has been delivered.
-    ///
-    /// @param objects the changed objects, each once
-    /// @param alike those of them that look unchanged to clients
-    public void delivered(
-            Dot first, Dot last, List<Key<?, ?, ?>> objects, List<Key<?, ?, ?>> alike) {
-        coming.add(new WatchStep.Delivered(last, first.counter() - 1, objects, alike));
+    public void delivered(Dot first, Dot last, ChangedObjects objects) {
+        coming.add(new WatchStep.Delivered(last, first.counter() - 1, objects));
     }
 
     /// @param alike the objects that look unchanged to clients
     public void delivered(Tagged<Transaction> tagged, List<Key<?, ?, ?>> alike) {
-        coming.add(WatchStep.Delivered.of(tagged, alike));
+        coming.add(step(tagged, alike));
         var announced = tagged.payload().announced();
         if (!announced.isEmpty()) {
             coming.add(new WatchStep.Announced(tagged.last(), announced));
@@ -94,7 +97,23 @@ public final class Watches {
 
     /// A transaction was replayed from the log, when there are no watches.
     public void replayed(Tagged<Transaction> tagged, List<Key<?, ?, ?>> alike) {
-        past.add(WatchStep.Delivered.of(tagged, alike));
+        past.add(step(tagged, alike));
+    }
+
+    private WatchStep.Delivered step(Tagged<Transaction> tagged, List<Key<?, ?, ?>> alike) {
+        var unchanged = alike.isEmpty() ? Set.of() : new HashSet<>(alike); // never iterated
+        var effects = tagged.payload().effects();
+        for (var i = 0; i < effects.size(); i++) {
+            var object = effects.get(i).key();
+            if (i == 0 || !isSame(effects.get(i - 1).key(), object)) {
+                changed.add(object, !alike.isEmpty() && unchanged.contains(object));
+            }
+        }
+        return new WatchStep.Delivered(tagged.last(), tagged.first().counter() - 1, changed.build());
+    }
+
+    private static boolean isSame(Key<?, ?, ?> one, Key<?, ?, ?> other) {
+        return one.key().equals(other.key()) && one.equals(other);
     }
 
     /// @param clock the clock after the merge
@@ -110,8 +129,9 @@ public final class Watches {
                     past.add(step);
                     if (!watches.isEmpty()) {
                         shown = shown.with(step.last());
+                        var objects = step.objects().all();
                         watches.forEach((number, watch) ->
-                                tell(number, watch, step, shown, view.membership(), out));
+                                tell(number, watch, watch.among(step.last(), objects), shown, view.membership(), out));
                     }
                 }
                 case WatchStep.Announced(_, var announced) ->
@@ -161,9 +181,9 @@ public final class Watches {
     }
 
     private static boolean touches(WatchStep.Delivered step, Map<Location, VectorClock> since) {
-        for (var object : step.objects()) {
+        for (var object : step.objects().different()) {
             var clock = since.get(Location.of(object));
-            if (clock != null && !clock.contains(step.last()) && !step.alike().contains(object)) {
+            if (clock != null && !clock.contains(step.last())) {
                 return true;
             }
         }
@@ -194,7 +214,8 @@ public final class Watches {
         var clock = stretch.before();
         for (var step : stretch.steps()) {
             clock = clock.with(step.last());
-            tell(number, watch, step, clock, membership, out);
+            var objects = watch.among(step.last(), step.objects().all());
+            tell(number, watch, objects, clock, membership, out);
         }
     }
 
@@ -205,14 +226,10 @@ public final class Watches {
     private static void tell(
             long number,
             Watch watch,
-            WatchStep.Delivered step,
+            List<Key<?, ?, ?>> objects,
             VectorClock clock,
             Membership membership,
             Consumer<Action> out) {
-        var objects =
-                watch.from().contains(step.last())
-                        ? List.<Key<?, ?, ?>>of()
-                        : watch.among(step.objects());
         if (!objects.isEmpty()) {
             var since = membership.abridged(clock.join(watch.from()));
             out.accept(new Action.Tell(number, new WatchEvent.Happened(since, objects)));

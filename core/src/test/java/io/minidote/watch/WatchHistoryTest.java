@@ -17,9 +17,9 @@ class WatchHistoryTest {
 
     private static final int MANY = 500;
 
-    /// What each transaction takes: four names, and a byte or more for each of twelve numbers.
+    /// What each transaction takes: three names, and a byte or more for each of nine numbers.
     private static final int LEAST_BYTES =
-            "shop".length() * 2 + "key 0".length() + "key".length() + 12;
+            "shop".length() + "key 0".length() + "key".length() + 9;
 
     private static final List<ReplicaId> REPLICAS =
             List.of(new ReplicaId("a", 1), new ReplicaId("b", 2));
@@ -29,11 +29,10 @@ class WatchHistoryTest {
         var counter = 3 * (number / 2 + 1);
         var string = new Key<>(Bytes.of("shop"), Bytes.of("key " + number), StringValue.TYPE);
         var set = new Key<>(Bytes.of("shop"), Bytes.of("key"), AddWinsSet.TYPE);
-        return new WatchStep.Delivered(
-                new Dot(REPLICAS.get(number % 2), counter),
-                counter - 3,
-                List.of(string, set),
-                number % 3 == 0 ? List.of(set) : List.of());
+        var objects = new ChangedObjects.Builder();
+        objects.add(string, false);
+        objects.add(set, number % 3 == 0);
+        return new WatchStep.Delivered(new Dot(REPLICAS.get(number % 2), counter), counter - 3, objects.build());
     }
 
     @Test

@@ -1,0 +1,88 @@
+package io.minidote.watch;
+
+import io.minidote.base.ByteReader;
+import io.minidote.base.ByteWriter;
+import io.minidote.base.Bytes;
+import io.minidote.crdt.Crdt;
+import io.minidote.crdt.DataType;
+import io.minidote.crdt.DataTypes;
+import io.minidote.crdt.Key;
+import java.util.ArrayList;
+import java.util.List;
+
+/// The objects that a transaction has changed, as bytes. An object may occur several times: finding
+/// that out would slow down each update.
+///
+/// They are encoded while the transaction is applied. After the sync, their keys are no longer in
+/// the processor's cache.
+public record ChangedObjects(Bytes bytes) {
+
+    /// An object begins with its type's number and these flags. Its bucket and key follow.
+    private static final int ALIKE = 1;
+
+    private static final int SAME_BUCKET = 2;
+    private static final int FLAG_BITS = 2;
+
+    /// All objects, in the order of their changes.
+    List<Key<?, ?, ?>> all() {
+        return without(0);
+    }
+
+    /// The objects whose value may look different to clients.
+    List<Key<?, ?, ?>> different() {
+        return without(ALIKE);
+    }
+
+    private List<Key<?, ?, ?>> without(int flag) {
+        var objects = new ArrayList<Key<?, ?, ?>>();
+        var bucket = Bytes.EMPTY;
+        for (var in = new ByteReader(bytes); in.remaining() > 0; ) {
+            var head = (int) in.readVarint();
+            bucket = (head & SAME_BUCKET) == 0 ? in.readBytes() : bucket;
+            var type = DataTypes.numbered(head >>> FLAG_BITS).orElseThrow();
+            var object = key(bucket, in.readBytes(), type);
+            if ((head & flag) == 0) {
+                objects.add(object);
+            }
+        }
+        return objects;
+    }
+
+    private static <S extends Crdt<S, O, E>, O, E> Key<S, O, E> key(
+            Bytes bucket, Bytes key, DataType<S, O, E> type) {
+        return new Key<>(bucket, key, type);
+    }
+
+    /// Collects the objects of one transaction after the other.
+    public static final class Builder {
+
+        /// A longer buffer is not kept for the next transaction.
+        private static final int LONGEST_KEPT = 64 << 10;
+
+        private ByteWriter out = new ByteWriter();
+        private Bytes bucket = Bytes.EMPTY;
+
+        /// @param isAlike whether the object looks unchanged to clients
+        public void add(Key<?, ?, ?> object, boolean isAlike) {
+            var head = DataTypes.number(object.type()) << FLAG_BITS | (isAlike ? ALIKE : 0);
+            if (out.length() > 0 && object.bucket().equals(bucket)) {
+                out.writeVarint(head | SAME_BUCKET);
+            } else {
+                bucket = object.bucket();
+                out.writeVarint(head);
+                out.writeBytes(bucket);
+            }
+            out.writeBytes(object.key());
+        }
+
+        /// The objects added since the last call.
+        public ChangedObjects build() {
+            var bytes = out.toBytes();
+            out.clear();
+            if (bytes.length() > LONGEST_KEPT) {
+                out = new ByteWriter();
+            }
+            return new ChangedObjects(bytes);
+        }
+    }
+}
