@@ -53,6 +53,9 @@ public final class Loop implements Runnable {
     /// The maximum number of turns that it takes in a row.
     private static final int MOST_TURNS_HERE = 4;
 
+    /// The maximum number of yields before a turn.
+    private static final int MOST_YIELDS = 2;
+
     /// Time for which a replica that starts with data waits for the other members if it hears none.
     /// They need as long to notice that an earlier process of this node is silent.
     private static final Duration IDENTITY_CHECK = Duration.ofSeconds(3);
@@ -75,6 +78,7 @@ public final class Loop implements Runnable {
     private final StatusReader statusReader;
     private final PeerCapacities capacities;
     private final PeerSender sender;
+    private final Gathering gathering = new Gathering(System.nanoTime(), Gathering::yieldProcessor);
     private final Pacing pacing;
     private final MessageQuota quota = new MessageQuota();
 
@@ -130,7 +134,7 @@ public final class Loop implements Runnable {
         statusReader = new StatusReader(clock, gateway, this::inspected);
         capacities = new PeerCapacities(link);
         sender = new PeerSender(link, clock);
-        pacing = new Pacing(System.nanoTime(), nanos -> link.ifPresent(here -> here.pace(nanos)));
+        pacing = new Pacing(System.nanoTime(), nanos -> link.ifPresent(here -> here.pace(nanos)), gathering);
     }
 
     // --- asked by any thread
@@ -208,6 +212,7 @@ public final class Loop implements Runnable {
             tellFound();
             while (!closing) {
                 awaitMail();
+                for (var yields = 0; gather(yields); yields++) {}
                 turn();
             }
             finish();
@@ -229,6 +234,14 @@ public final class Loop implements Runnable {
         } finally {
             turnLock.lock();
         }
+    }
+
+    /// Lets further requests come before a turn, if that saves turns: see [Gathering].
+    ///
+    /// @param yields the number of earlier calls before this turn
+    /// @return whether it has yielded
+    public boolean gather(int yields) {
+        return yields < MOST_YIELDS && gathering.isOn() && gathering.yieldsWith(mailbox.mailed());
     }
 
     /// Takes a turn on the caller's thread if the mailbox has only a few brief inputs, and one of

@@ -27,6 +27,7 @@ final class Pacing {
     private static final int MANY_REQUESTS = 4;
 
     private final LongConsumer link;
+    private final Gathering gathering;
 
     private volatile long clientsExpectedUntil;
 
@@ -37,10 +38,13 @@ final class Pacing {
     private long nanosInTurns;
     private int turnsOfClients;
     private int requests;
+    private int mostRequests;
     private int messagesWithUpdates;
 
     /// @param link is told the pause between two sends to a peer
-    Pacing(long now, LongConsumer link) {
+    /// @param gathering is told the most requests in a turn while the replica is busy
+    Pacing(long now, LongConsumer link, Gathering gathering) {
+        this.gathering = gathering;
         this.link = link;
         decidedAt = now;
         clientsExpectedUntil = now;
@@ -64,6 +68,7 @@ final class Pacing {
         }
         if (requests > before) {
             turnsOfClients++;
+            mostRequests = Math.max(mostRequests, requests - before);
             clientsExpectedUntil = ended + pauseNanos;
         }
         nanosInTurns += ended - began;
@@ -83,10 +88,12 @@ final class Pacing {
                         ? Math.min(TURNS_TOGETHER * period / turnsOfClients, LONGEST_PAUSE_NANOS)
                         : 0;
         link.accept(pauseNanos);
+        gathering.decide(now, pauseNanos > 0 ? mostRequests : 0);
         decidedAt = now;
         nanosInTurns = 0;
         turnsOfClients = 0;
         requests = 0;
+        mostRequests = 0;
         messagesWithUpdates = 0;
     }
 

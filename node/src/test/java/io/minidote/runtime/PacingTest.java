@@ -21,7 +21,8 @@ class PacingTest {
 
     private long now;
     private long pause = -1;
-    private final Pacing pacing = new Pacing(0, nanos -> pause = nanos);
+    private final Gathering gathering = new Gathering(0, () -> 0);
+    private final Pacing pacing = new Pacing(0, nanos -> pause = nanos, gathering);
 
     /// Takes turns for 200 ms, each with some requests and one message.
     private void turns(long every, long duration, int requests, PeerMessage message) {
@@ -37,6 +38,7 @@ class PacingTest {
 
     private void assertNothingWaits() {
         assertThat(pause).isZero();
+        assertThat(gathering.isOn()).isFalse();
         assertThat(pacing.expectsClients(now)).isFalse();
     }
 
@@ -44,6 +46,8 @@ class PacingTest {
     void busyReplicasSendEightTurnsTogether() {
         turns(MILLI / 4, MILLI / 8, 10, UPDATES);
         assertThat(pause).isEqualTo(2 * MILLI);
+        assertThat(gathering.yieldsWith(9)).isTrue();
+        assertThat(gathering.yieldsWith(10)).isFalse();
         assertThat(pacing.expectsClients(now + MILLI)).isTrue();
         assertThat(pacing.expectsClients(now + 2 * MILLI)).isFalse();
     }

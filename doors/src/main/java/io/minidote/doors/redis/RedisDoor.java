@@ -97,10 +97,8 @@ public final class RedisDoor implements AutoCloseable {
         return new Connection(context, channel, ids.incrementAndGet(), flush);
     }
 
-    /// All updates that an event loop reads in one round start together at its end, so that they
-    /// share a sync.
     private Runnable flush(EventLoop loop) {
-        return new Wakeup(loop, context.replica()::flushHere);
+        return new Wakeup(loop, new RoundEnd(loop, context.replica()));
     }
 
     /// Opens a door; clients may come in when this returns.
