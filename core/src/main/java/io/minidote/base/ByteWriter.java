@@ -65,7 +65,7 @@ public class ByteWriter {
 
     public void copyTo(ByteBuffer target, int offset) {
         var whole = large.isEmpty() ? buffer : toArray();
-        target.put(offset, whole, 0, length());
+        Copies.put(whole, target, offset, length());
     }
 
     public Bytes toBytes() {

@@ -108,13 +108,13 @@ public final class Bytes implements Comparable<Bytes>, Weighed {
     }
 
     public void copyTo(ByteBuffer target, int offset) {
-        target.put(offset, bytes);
+        Copies.put(bytes, target, offset, bytes.length);
     }
 
     /// A copy of bytes in a buffer.
     public static Bytes from(ByteBuffer buffer, int offset, int length) {
         var bytes = new byte[length];
-        buffer.get(offset, bytes);
+        Copies.get(buffer, offset, bytes, length);
         return owning(bytes);
     }
 

@@ -1,8 +1,6 @@
 package io.minidote.engine;
 
 import io.minidote.watch.ChangedObjects;
-import io.minidote.base.LongSet;
-import io.minidote.base.PersistentMap;
 import io.minidote.clock.CausalWriter;
 import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
@@ -45,7 +43,7 @@ final class SharedTransaction {
     /// From this length on it is committed: a large message would delay others to the same peer.
     private static final int ENOUGH_BYTES = 32 << 10;
 
-    /// It is also committed with this number of keys: [#keyHashes] then keeps its array.
+    /// It is also committed with this number of keys.
     private static final int ENOUGH_KEYS = 700;
 
     /// Upper bound of the bytes that a plain update takes in a frame beside its own.
@@ -79,8 +77,7 @@ final class SharedTransaction {
 
     private Optional<Open> open = Optional.empty();
 
-    /// The hashes of the keys that its updates have read or changed.
-    private final LongSet keyHashes = new LongSet();
+    private final UsedKeys used = new UsedKeys(ENOUGH_KEYS);
 
     private final ChangedObjects.Builder changed = new ChangedObjects.Builder();
 
@@ -119,8 +116,8 @@ final class SharedTransaction {
     ///
     /// @return what the update expects before it can be answered, if that is so
     Optional<Intent.Outcome.Expects> update(CallId id, Intent intent) {
-        var keyHash = PersistentMap.place(intent.firstKey().orElseThrow().key());
-        if (!intent.onlyLooks() && keyHashes.contains(keyHash) || isFull()) {
+        var key = intent.firstKey().orElseThrow().key();
+        if (!intent.onlyLooks() && used.contains(key) || isFull()) {
             end();
         }
         var at = open();
@@ -132,7 +129,9 @@ final class SharedTransaction {
             case Intent.Outcome.Refused(var why) -> context.reply(id, new Response.Refused(why));
             case Intent.Outcome.Done(var result) -> {
                 if (!change.hasBuilder() && add(change, at)) {
-                    keyHashes.add(keyHash);
+                    if (!used.contains(key)) {
+ used.add(key);
+}
                     if (id instanceof BatchPart part) {
                         part.done(result);
                     } else {
@@ -150,7 +149,7 @@ final class SharedTransaction {
     }
 
     private boolean isFull() {
-        return out.length() >= ENOUGH_BYTES || keyHashes.size() >= ENOUGH_KEYS;
+        return out.length() >= ENOUGH_BYTES || used.isFull();
     }
 
     /// Applies the plain forms of a batch's updates, from `from` up to the first update that needs
@@ -182,8 +181,7 @@ final class SharedTransaction {
     ///   the reason
     private boolean apply(PlainUpdate update, Object[] results, int index) {
         var key = update.key();
-        var keyHash = PersistentMap.place(key.key());
-        if (keyHashes.contains(keyHash) || isFull()) {
+        if (used.contains(key.key()) || isFull()) {
             end();
         }
         if (!takesAny()) {
@@ -201,7 +199,7 @@ final class SharedTransaction {
         }
         plain.writeEffect(update, at.frame().add(key));
         changed.add(key, plain.leavesAsItIs(update));
-        keyHashes.add(keyHash);
+        used.add(key.key());
         results[index] = plain.install(update);
         return true;
     }
@@ -282,7 +280,7 @@ final class SharedTransaction {
         }
         var at = open.get();
         open = Optional.empty();
-        keyHashes.clear();
+        used.clear();
         context.state.settle(VectorClock.EMPTY);
         if (at.frame().count() > 0) {
             commit(at);

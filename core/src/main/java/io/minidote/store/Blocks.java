@@ -36,6 +36,7 @@ final class Blocks {
     private int end;
 
     private final FreeBlocks free;
+    private final FreedBlocks freed;
 
     /// The kind of the block that was given out last: the next ones are often of the same kind.
     private int latest;
@@ -50,6 +51,7 @@ final class Blocks {
         chunkUnits = layout.chunkBytes() / UNIT;
         shift = Integer.numberOfTrailingZeros(chunkUnits);
         free = new FreeBlocks(chunkUnits);
+        freed = new FreedBlocks(free);
     }
 
     int chunkBytes() {
@@ -111,6 +113,9 @@ final class Blocks {
         latest = kind;
         var units = units(kind);
         sinceJoin += units;
+        if (!free.has(kind)) {
+            freed.release();
+        }
         if (free.has(kind)) {
             return free.take(kind);
         }
@@ -184,7 +189,7 @@ final class Blocks {
                 chunk(address).putLong(offset(address) + at, 0xDDDD_DDDD_DDDD_DDDDL);
             }
         }
-        free.put(address, kind);
+        freed.add(address, kind);
     }
 
     /// The free block that will be given out after `count` others, if the next blocks are of the

@@ -231,6 +231,8 @@ public final class Archive {
 
     private Iterator<Bytes> abortable(Iterator<Bytes> chunks) {
         return new Iterator<>() {
+            private long workBegan = System.nanoTime();
+
             @Override
             public boolean hasNext() {
                 return chunks.hasNext();
@@ -241,12 +243,12 @@ public final class Archive {
                 if (givesUp) {
                     throw new CancellationException();
                 }
-                var began = System.nanoTime();
+                if (!isUrgent) { // the work includes writing the chunk before
+                    LockSupport.parkNanos(PAUSE * (System.nanoTime() - workBegan));
+                }
+                workBegan = System.nanoTime();
                 var chunk = chunks.next();
                 written.addAndGet(chunk.length());
-                if (!isUrgent) {
-                    LockSupport.parkNanos(PAUSE * (System.nanoTime() - began));
-                }
                 return chunk;
             }
         };

@@ -64,6 +64,9 @@ public final class Session {
     /// The updates that will be sent together.
     private Optional<UpdateBatch> batch = Optional.empty();
 
+    /// The size of the latest batch that was sent.
+    private int batchSize = 1;
+
     /// Ends the wait of a blocking command such as BLPOP; empty if none is blocked.
     private Optional<Runnable> giveUp = Optional.empty();
 
@@ -157,7 +160,7 @@ public final class Session {
         if (batch.isPresent() && batch.get().takes(protocol, user)) {
             replyQueue.addedToBatch();
         } else {
-            var next = new UpdateBatch(connection, protocol);
+            var next = new UpdateBatch(connection, protocol, batchSize);
             replyQueue.add(next); // sends the one before
             batch = Optional.of(next);
         }
@@ -170,6 +173,8 @@ public final class Session {
         if (batch.isPresent()) {
             var whole = batch.get();
             batch = Optional.empty();
+            batchSize = whole.size();
+            whole.noteUse();
             client.updateEach(seen, deadline(), whole, whole);
             flushUpdates.run();
         }

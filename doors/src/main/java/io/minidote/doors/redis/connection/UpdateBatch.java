@@ -34,7 +34,7 @@ final class UpdateBatch implements Batch, Pending, Consumer<Response> {
     private final Connection connection;
     private final int protocol;
     private final UpdateGate gate = new UpdateGate();
-    private final List<Intent> intents = new ArrayList<>();
+    private final List<Intent> intents;
     private long bytes;
 
     /// The latest update, unless it is plain.
@@ -56,7 +56,9 @@ final class UpdateBatch implements Batch, Pending, Consumer<Response> {
 
     private int answeredTogether;
 
-    UpdateBatch(Connection connection, int protocol) {
+    /// @param expected the probable number of updates
+    UpdateBatch(Connection connection, int protocol, int expected) {
+        intents = new ArrayList<>(expected);
         this.connection = connection;
         this.protocol = protocol;
     }
@@ -97,6 +99,22 @@ final class UpdateBatch implements Batch, Pending, Consumer<Response> {
     /// The user of the latest request, if that is plain.
     Optional<User> plainUser() {
         return last.isEmpty() ? user : Optional.empty();
+    }
+
+    /// Records the use of the keys of plain requests. Each is a write to a random place, and the
+    /// processor waits for many of these at once.
+    void noteUse() {
+        if (user.isEmpty()) {
+            return;
+        }
+        var now = System.nanoTime();
+        var stats = connection.door().commandStats();
+        for (var intent : intents) {
+            if (intent instanceof PlainRequest request) {
+                var key = request.update().key();
+                stats.noteUse(key.bucket(), key.key(), connection.clientInfo(), now);
+            }
+        }
     }
 
     // --- on the writer's thread

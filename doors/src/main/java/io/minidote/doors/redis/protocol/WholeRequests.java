@@ -24,6 +24,13 @@ final class WholeRequests {
     /// The name of the latest command. The next one usually has the same.
     private Bytes name = Bytes.EMPTY;
 
+    /// The two lines of [#name] in a request have this length, and these first and last eight
+    /// bytes. The length is 0 if those are not all of them.
+    private int nameLength;
+
+    private long nameStart;
+    private long nameEnd;
+
     /// Takes the first request of `in`.
     ///
     /// @param mostBytes maximum length of the request
@@ -38,19 +45,45 @@ final class WholeRequests {
             return NONE;
         }
         var words = new Bytes[count];
-        for (var i = 0; i < count; i++) {
+        var first = 0;
+        if (skipName(bytes)) {
+            words[first++] = name;
+        }
+        for (var i = first; i < count; i++) {
+            var from = at;
             var size = header(bytes, '$');
             if (size < 0 || !endsLine(bytes, at + size)) {
                 return NONE;
             }
-            words[i] = i == 0 && isName(bytes, size) ? name : word(bytes, size);
+            words[i] = Bytes.from(bytes, at, size);
             at += size + 2;
-        }
-        if (name != words[0]) { // a store into an old object is work for the garbage collector
-            name = words[0];
+            if (i == 0) {
+ rememberName(words[0], bytes, from);
+}
         }
         in.skipBytes(at - start);
         return words;
+    }
+
+    /// Skips the next word if it is [#name].
+    private boolean skipName(ByteBuffer bytes) {
+        var isSame =
+                nameLength > 0
+                        && at + nameLength <= bytes.limit()
+                        && bytes.getLong(at) == nameStart
+                        && bytes.getLong(at + nameLength - Long.BYTES) == nameEnd;
+        at += isSame ? nameLength : 0;
+        return isSame;
+    }
+
+    /// @param from the position of the word's lines, which end at [#at]
+    private void rememberName(Bytes word, ByteBuffer bytes, int from) {
+        name = word;
+        nameLength = at - from >= Long.BYTES && at - from <= 2 * Long.BYTES ? at - from : 0;
+        if (nameLength > 0) {
+            nameStart = bytes.getLong(from);
+            nameEnd = bytes.getLong(at - Long.BYTES);
+        }
     }
 
     /// Reads a line with a letter and a number; -1 if there is none.
@@ -100,17 +133,4 @@ final class WholeRequests {
         return at + 2 <= bytes.limit() && bytes.getShort(at) == LINE_END;
     }
 
-    private boolean isName(ByteBuffer bytes, int size) {
-        var isSame = size == name.length();
-        for (var i = 0; isSame && i < size; i++) {
-            isSame = bytes.get(at + i) == name.at(i);
-        }
-        return isSame;
-    }
-
-    private Bytes word(ByteBuffer bytes, int size) {
-        var word = new byte[size];
-        bytes.get(at, word);
-        return Bytes.owning(word);
-    }
 }

@@ -1,0 +1,61 @@
+package io.minidote.engine;
+
+import io.minidote.base.Bytes;
+import io.minidote.base.PersistentMap;
+
+/// The keys that the updates of a [SharedTransaction] have used. Keys with the same
+/// [place][PersistentMap#place] count as one.
+///
+/// Nearly every key is new, and one bit tells that. A hash table would have to probe, and the
+/// processor can't predict how often.
+final class UsedKeys {
+
+    private static final int BITS = 1 << 16;
+
+    /// A bit for the lower half of each place.
+    private final long[] bits = new long[BITS / Long.SIZE];
+
+    private final int[] places;
+    private int count;
+
+    UsedKeys(int most) {
+        places = new int[most];
+    }
+
+    boolean isFull() {
+        return count == places.length;
+    }
+
+    boolean contains(Bytes key) {
+        var place = place(key);
+        if ((bits[word(place)] & 1L << place) != 0) {
+            for (var i = 0; i < count; i++) {
+                if (places[i] == place) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    /// It must not be [full][#isFull], nor contain the key.
+    void add(Bytes key) {
+        var place = place(key);
+        places[count++] = place;
+        bits[word(place)] |= 1L << place;
+    }
+
+    void clear() {
+        while (count > 0) {
+            bits[word(places[--count])] = 0;
+        }
+    }
+
+    private static int place(Bytes key) {
+        return (int) PersistentMap.place(key);
+    }
+
+    private static int word(int place) {
+        return (place & BITS - 1) / Long.SIZE;
+    }
+}
