@@ -137,7 +137,7 @@ final class GroupWriter {
         var group = new Group(kind, segment.end, 0, 0, 0, segment.synced, index);
         group.encode(bytes, segment.header.salt(), segment.header.number());
         segment.file.write(segment.end, ByteBuffer.wrap(bytes));
-        segment.file.sync();
+        segment.sync();
     }
 
     private int encode(Frame frame, int at, Segment segment) {

@@ -329,7 +329,7 @@ public final class OperationLog implements Closeable {
     private void syncLast() throws IOException {
         var last = segments.last();
         if (last.synced < last.end) {
-            last.file.sync();
+            last.sync();
             last.synced = last.end;
         }
         showPersisted(last, last.end, appended);
@@ -418,7 +418,7 @@ public final class OperationLog implements Closeable {
             }
         }
         try {
-            segment.file.sync();
+            segment.sync();
         } catch (IOException failed) {
             if (segment.isDropped()) {
                 return; // rolled over meanwhile, which synced it, and pruned

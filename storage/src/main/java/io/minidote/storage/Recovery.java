@@ -301,7 +301,7 @@ final class Recovery {
         if (!stoppedCleanly()) {
             rewrite(segment, tail.vouched);
             zero(segment, segment.end, tail.lastByte);
-            segment.file.sync();
+            segment.sync();
         }
         segment.synced = segment.end;
     }

@@ -1,5 +1,6 @@
 package io.minidote.storage;
 
+import java.util.Optional;
 import io.minidote.clock.ReplicaId;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -39,6 +40,9 @@ final class Segment {
     /// still use it.
     private volatile boolean dropped;
 
+    private final Object syncing = new Object();
+    private Optional<IOException> failedSync = Optional.empty();
+
     Segment(SegmentHeader header, DiskFile file, String path) {
         this.header = header;
         this.file = file;
@@ -62,6 +66,22 @@ final class Segment {
     /// Free bytes for groups. There is always room for a mark after them.
     int room() {
         return header.size() - Group.HEADER - end;
+    }
+
+    /// Syncs the file. The system reports a failed write to one sync only: another one at the same
+    /// time, or a later one, would succeed although the data is lost.
+    void sync() throws IOException {
+        synchronized (syncing) {
+            if (failedSync.isPresent()) {
+                throw new IOException(path + ": a sync has failed", failedSync.get());
+            }
+            try {
+                file.sync();
+            } catch (IOException failed) {
+                failedSync = Optional.of(failed);
+                throw failed;
+            }
+        }
     }
 
     /// Closes the segment for readers. It is not the last one, so nothing is unsynced.
