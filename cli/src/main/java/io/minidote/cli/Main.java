@@ -1,5 +1,6 @@
 package io.minidote.cli;
 
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
@@ -17,7 +18,6 @@ import picocli.CommandLine.IVersionProvider;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.UnmatchedArgumentException;
@@ -84,12 +84,26 @@ public final class Main implements Runnable {
     public static int run(
             Map<String, String> environment, PrintWriter out, PrintWriter err, String... args) {
         var main = new Main(environment);
-        var line = new CommandLine(main);
+        var serve = Serve.parse(args);
+        return serve.isPresent() ? main.serve(serve.get(), out, err) : main.execute(out, err, args);
+    }
+
+    private int serve(Serve serve, PrintWriter out, PrintWriter err) {
+        try {
+            serve.run(settings(), out);
+            return ExitCode.OK.number();
+        } catch (IOException | RuntimeException failure) {
+            return failed(failure, err);
+        }
+    }
+
+    private int execute(PrintWriter out, PrintWriter err, String... args) {
+        var line = new CommandLine(this);
         commands(args).forEach(command -> line.addSubcommand(new CommandLine(command)));
         line.setOut(out)
                 .setErr(err)
-                .setParameterExceptionHandler(main::misused)
-                .setExecutionExceptionHandler(main::failed);
+                .setParameterExceptionHandler(this::misused)
+                .setExecutionExceptionHandler((e, command, _) -> failed(e, command.getErr()));
         // Options such as --json and --timeout are passed on to the node.
         Optional.ofNullable(line.getSubcommands().get("admin"))
                 .ifPresent(admin -> admin.setUnmatchedOptionsArePositionalParams(true));
@@ -137,8 +151,7 @@ public final class Main implements Runnable {
         return ExitCode.USAGE.number();
     }
 
-    private int failed(Exception e, CommandLine line, ParseResult parsed) {
-        var err = line.getErr();
+    private int failed(Exception e, PrintWriter err) {
         var exitCode = ExitCode.FAILED;
         if (e instanceof CommandFailed failure) {
             err.println("minidote: " + failure.getMessage());

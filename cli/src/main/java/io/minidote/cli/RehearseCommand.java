@@ -1,5 +1,6 @@
 package io.minidote.cli;
 
+import java.util.ArrayList;
 import io.minidote.local.Folders;
 import io.minidote.local.FreePorts;
 import io.minidote.local.NodePlace;
@@ -61,23 +62,11 @@ final class RehearseCommand implements Callable<Integer> {
         var nodes =
                 "a@%s:%d,b@%s:%d"
                         .formatted(NodePlace.HOST, ports.get(0), NodePlace.HOST, ports.get(1));
-        return Configuration.load(
-                folder,
-                Optional.empty(),
-                Map.of(),
-                Map.of(
-                        Setting.DATA_DIR.key(),
-                        folder.resolve("data").toString(),
-                        Setting.REDIS_PORT.key(),
-                        "0",
-                        Setting.HTTP_PORT.key(),
-                        "0",
-                        Setting.NODE_NAME.key(),
-                        "a",
-                        Setting.NODES.key(),
-                        nodes,
-                        Setting.FOUND.key(),
-                        "true"));
+        var args = new ArrayList<>(List.of("serve", Setting.FOUND.flag()));
+        args.addAll(List.of(Setting.DATA_DIR.flag(), folder.resolve("data").toAbsolutePath().toString()));
+        args.addAll(List.of(Setting.REDIS_PORT.flag(), "0", Setting.HTTP_PORT.flag(), "0"));
+        args.addAll(List.of(Setting.NODE_NAME.flag(), "a", Setting.NODES.flag(), nodes));
+        return Serve.parse(args.toArray(String[]::new)).orElseThrow().configuration(folder, Map.of());
     }
 
     private static void use(int port) throws IOException, InterruptedException {

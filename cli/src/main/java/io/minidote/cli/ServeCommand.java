@@ -1,5 +1,6 @@
 package io.minidote.cli;
 
+import java.util.Map;
 import io.minidote.clock.ReplicaId;
 import io.minidote.local.NodeProcess;
 import io.minidote.node.Configuration;
@@ -50,7 +51,7 @@ final class ServeCommand implements Callable<Integer> {
     @ParentCommand private Main main;
 
     @Option(
-            names = "--config",
+            names = Serve.CONFIG,
             paramLabel = "FILE",
             description = "The file to read instead of ./" + Configuration.FILE + ".")
     private @Nullable Path file;
@@ -97,46 +98,18 @@ final class ServeCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        var configuration = configuration();
+        var serve = new Serve(Optional.ofNullable(file), flags(), stopWithParent);
         var out = spec.commandLine().getOut();
         if (print) {
-            out.print(configuration.print());
+            out.print(serve.configuration(Path.of(""), main.settings()).print());
             out.flush();
-            return ExitCode.OK.number();
-        }
-        // The logging reads these properties when the first logger is created.
-        System.setProperty("log.level", configuration.text(Setting.LOG_LEVEL));
-        System.setProperty("log.format", configuration.text(Setting.LOG_FORMAT));
-        if (stopWithParent) {
-            Thread.ofPlatform().daemon().name("watch-parent").start(() -> awaitEnd(System.in));
-        }
-        try (var server = Server.open(configuration)) {
-            var stop = new Thread(() -> stop(server), "stop");
-            Runtime.getRuntime().addShutdownHook(stop);
-            try {
-                server.replica()
-                        .ifPresent(replica -> out.println(ready(configuration, server, replica)));
-                out.flush();
-                IdleHeap.start();
-                server.awaitEnd();
-            } finally {
-                remove(stop);
-            }
+        } else {
+            serve.run(main.settings(), out);
         }
         return ExitCode.OK.number();
     }
 
-    /// Removes the shutdown hook after the node has ended by itself, so that its own exit code
-    /// remains.
-    private static void remove(Thread stop) {
-        try {
-            Runtime.getRuntime().removeShutdownHook(stop);
-        } catch (IllegalStateException _) {
-            // The process is already stopping.
-        }
-    }
-
-    private Configuration configuration() throws IOException {
+    private Map<String, String> flags() {
         var flags = new TreeMap<String, String>();
         for (var setting : Setting.ALL) {
             String given = spec.findOption(setting.flag()).getValue();
@@ -144,47 +117,7 @@ final class ServeCommand implements Callable<Integer> {
                 flags.put(setting.key(), given);
             }
         }
-        try {
-            return Configuration.load(
-                    Path.of(""), Optional.ofNullable(file), main.settings(), flags);
-        } catch (WrongConfiguration wrong) {
-            throw new CommandFailed(ExitCode.USAGE, String.valueOf(wrong.getMessage()), wrong);
-        }
+        return flags;
     }
 
-    private static String ready(Configuration configuration, Server server, ReplicaId replica) {
-        var peers =
-                server.unjoinable()
-                        .map("no peers (%s)"::formatted)
-                        .orElseGet(() ->
-                                "peers at %s:%s"
-                                        .formatted(
-                                                configuration.text(Setting.PEER_HOST),
-                                                configuration.text(Setting.PEER_PORT)));
-        return "minidote %s: Redis at %s, %s, %s, replica %s, data in %s"
-                .formatted(
-                        Build.current().version(),
-                        Server.text(server.redis()),
-                        server.http(),
-                        peers,
-                        replica,
-                        configuration.get(Setting.DATA_DIR).toAbsolutePath().normalize());
-    }
-
-    /// An ordered stop succeeds, while the JVM would return 130 or 143 after a signal.
-    private static void stop(Server server) {
-        server.close();
-        Runtime.getRuntime().halt(ExitCode.OK.number());
-    }
-
-    /// The parent process holds the other end of this pipe. The system closes it however the parent
-    /// ends.
-    private static void awaitEnd(InputStream in) {
-        try {
-            in.transferTo(OutputStream.nullOutputStream());
-        } catch (IOException _) {
-            // The pipe is broken because the parent has ended.
-        }
-        Runtime.getRuntime().exit(ExitCode.OK.number());
-    }
 }
