@@ -76,7 +76,9 @@ public record ThreeReplicas() implements Measurement {
         bench.say("%s warms up", system.name());
         var time = bench.scale().warmUp().multipliedBy(3 * SERVERS);
         for (var until = Instant.now().plus(time); Instant.now().isBefore(until); ) {
-            var _ = increment(system, 1, bench.scale().requests(1));
+            for (var pipeline : PIPELINES) {
+ var _ = increment(system, pipeline, bench.scale().requests(pipeline) / 2);
+}
         }
     }
 

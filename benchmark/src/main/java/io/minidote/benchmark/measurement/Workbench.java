@@ -160,6 +160,7 @@ public final class Workbench implements AutoCloseable {
         for (var round = 1; round <= rounds; round++) {
             var ofRound = new ArrayList<List<Double>>();
             for (var system : systems) {
+                awaitQuiet(systems);
                 var measured = trial.run(system);
                 ofRound.add(measured);
                 say(
@@ -188,6 +189,16 @@ public final class Workbench implements AutoCloseable {
             rows.add(new Row(measurement.name(), quantities.get(q), figures));
         }
         return rows;
+    }
+
+    /// A snapshot that one round has begun must not take processor time from the next, which may be
+    /// that of another system. [Upkeep] measures the cost of snapshots.
+    private static void awaitQuiet(List<? extends Named> systems) throws IOException, InterruptedException {
+        for (var system : systems) {
+            if (system instanceof Started started) {
+                started.awaitQuiet();
+            }
+        }
     }
 
     private static String words(List<Quantity> quantities, List<Double> numbers) {

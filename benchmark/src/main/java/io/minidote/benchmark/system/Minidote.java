@@ -1,5 +1,7 @@
 package io.minidote.benchmark.system;
 
+import java.time.Instant;
+import java.time.Duration;
 import io.minidote.local.FreePorts;
 import io.minidote.local.LocalCluster;
 import io.minidote.local.NodePlace;
@@ -47,6 +49,8 @@ public record Minidote(String name, List<String> settings) implements Contender 
 
     private record Nodes(String name, LocalCluster cluster) implements Started {
 
+        private static final Duration LONGEST_SNAPSHOT = Duration.ofMinutes(5);
+
         @Override
         public List<Integer> ports() {
             return cluster.nodes().stream()
@@ -68,6 +72,21 @@ public record Minidote(String name, List<String> settings) implements Contender 
         @Override
         public void awaitServing() throws InterruptedException {
             cluster.awaitServing();
+        }
+
+        @Override
+        public void awaitQuiet() throws IOException, InterruptedException {
+            var until = Instant.now().plus(LONGEST_SNAPSHOT);
+            for (var i = 0; i < cluster.size(); i++) {
+                try (var connection = connect(i)) {
+                    while (Info.of(connection, "persistence", "rdb_bgsave_in_progress").equals("1")) {
+                        if (Instant.now().isAfter(until)) {
+                            throw new IOException(name + " does not finish its snapshot");
+                        }
+                        Thread.sleep(Duration.ofMillis(50));
+                    }
+                }
+            }
         }
 
         /// What the data takes, inside and outside the heap.

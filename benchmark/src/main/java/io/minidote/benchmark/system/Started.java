@@ -23,6 +23,9 @@ public interface Started extends Named, AutoCloseable {
     /// Waits until all of them serve, and have found each other.
     void awaitServing() throws IOException, InterruptedException;
 
+    /// Waits until none of them writes a snapshot.
+    default void awaitQuiet() throws IOException, InterruptedException {}
+
     /// What the first of them needs of its memory at this moment, in MiB, as it says itself.
     double liveMebibytes() throws IOException, InterruptedException;
 
