@@ -1,6 +1,5 @@
 package io.minidote.cli;
 
-import java.util.ArrayList;
 import io.minidote.local.Folders;
 import io.minidote.local.FreePorts;
 import io.minidote.local.NodePlace;
@@ -13,9 +12,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 
@@ -63,10 +62,15 @@ final class RehearseCommand implements Callable<Integer> {
                 "a@%s:%d,b@%s:%d"
                         .formatted(NodePlace.HOST, ports.get(0), NodePlace.HOST, ports.get(1));
         var args = new ArrayList<>(List.of("serve", Setting.FOUND.flag()));
-        args.addAll(List.of(Setting.DATA_DIR.flag(), folder.resolve("data").toAbsolutePath().toString()));
+        args.addAll(
+                List.of(
+                        Setting.DATA_DIR.flag(),
+                        folder.resolve("data").toAbsolutePath().toString()));
         args.addAll(List.of(Setting.REDIS_PORT.flag(), "0", Setting.HTTP_PORT.flag(), "0"));
         args.addAll(List.of(Setting.NODE_NAME.flag(), "a", Setting.NODES.flag(), nodes));
-        return Serve.parse(args.toArray(String[]::new)).orElseThrow().configuration(folder, Map.of());
+        return Serve.parse(args.toArray(String[]::new))
+                .orElseThrow()
+                .configuration(folder, Map.of());
     }
 
     private static void use(int port) throws IOException, InterruptedException {

@@ -1,6 +1,5 @@
 package io.minidote.cli;
 
-import java.util.Map;
 import io.minidote.clock.ReplicaId;
 import io.minidote.local.NodeProcess;
 import io.minidote.node.Configuration;
@@ -9,14 +8,14 @@ import io.minidote.node.WrongConfiguration;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.file.Path;
-import java.util.Optional;
-import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import java.io.PrintWriter;
+import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 
 /// One run of a node in this process, as [ServeCommand] describes it.
 ///

@@ -1,15 +1,11 @@
 package io.minidote.cli;
 
-import java.util.Map;
-import io.minidote.clock.ReplicaId;
 import io.minidote.local.NodeProcess;
 import io.minidote.node.Configuration;
 import io.minidote.node.Setting;
-import io.minidote.node.WrongConfiguration;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
@@ -119,5 +115,4 @@ final class ServeCommand implements Callable<Integer> {
         }
         return flags;
     }
-
 }

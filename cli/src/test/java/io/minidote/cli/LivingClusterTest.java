@@ -1,6 +1,5 @@
 package io.minidote.cli;
 
-import io.minidote.clock.ReplicaId;
 import static io.minidote.cli.Operator.member;
 import static io.minidote.cli.Operator.members;
 import static io.minidote.cli.Operator.replica;
@@ -9,6 +8,7 @@ import static io.minidote.cli.Operator.signal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.minidote.clock.ReplicaId;
 import io.minidote.local.FreePorts;
 import io.minidote.local.LocalCluster;
 import io.minidote.local.NodePlace;
@@ -127,7 +127,10 @@ class LivingClusterTest extends LivingCluster {
     private static void assertWhatIsAsideCanBeLookedAt(NodeProcess node, String replica)
             throws IOException {
         var id = ReplicaId.parse(replica).orElseThrow(); // its text has no leading zeros
-        var aside = node.place().data().resolve("aside/%s-%016x".formatted(id.name(), id.incarnation()));
+        var aside =
+                node.place()
+                        .data()
+                        .resolve("aside/%s-%016x".formatted(id.name(), id.incarnation()));
         var log = Said.by("inspect", "log", aside.toString());
         assertThat(log.exitCode()).as(log.err()).isEqualTo(0);
         assertThat(log.out()).contains(replica + ":", "nobody heard of it");

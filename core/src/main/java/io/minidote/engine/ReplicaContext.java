@@ -1,6 +1,5 @@
 package io.minidote.engine;
 
-import io.minidote.watch.ChangedObjects;
 import io.minidote.base.Durations;
 import io.minidote.base.Invariant;
 import io.minidote.broadcast.AntiEntropy;
@@ -39,6 +38,7 @@ import io.minidote.transfer.Donor;
 import io.minidote.transfer.StateFetcher;
 import io.minidote.transfer.TransferOutput;
 import io.minidote.watch.BlockedUpdates;
+import io.minidote.watch.ChangedObjects;
 import io.minidote.watch.KeyChangeFeed;
 import io.minidote.watch.Watches;
 import java.time.Duration;

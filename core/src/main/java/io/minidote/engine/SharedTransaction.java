@@ -1,6 +1,5 @@
 package io.minidote.engine;
 
-import io.minidote.watch.ChangedObjects;
 import io.minidote.clock.CausalWriter;
 import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
@@ -19,6 +18,7 @@ import io.minidote.replica.CallId;
 import io.minidote.replica.Intent;
 import io.minidote.replica.Response;
 import io.minidote.transaction.Transaction;
+import io.minidote.watch.ChangedObjects;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -130,8 +130,8 @@ final class SharedTransaction {
             case Intent.Outcome.Done(var result) -> {
                 if (!change.hasBuilder() && add(change, at)) {
                     if (!used.contains(key)) {
- used.add(key);
-}
+                        used.add(key);
+                    }
                     if (id instanceof BatchPart part) {
                         part.done(result);
                     } else {

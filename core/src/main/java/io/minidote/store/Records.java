@@ -188,7 +188,8 @@ final class Records {
 
     boolean hasKey(Header record, Bytes key) {
         return record.keyLength() == key.length()
-                && key.standsIn(blocks.chunk(record.address), blocks.offset(record.address) + HEADER);
+                && key.standsIn(
+                        blocks.chunk(record.address), blocks.offset(record.address) + HEADER);
     }
 
     Bytes key(int record) {

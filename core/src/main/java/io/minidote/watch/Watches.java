@@ -1,7 +1,5 @@
 package io.minidote.watch;
 
-import java.util.HashSet;
-import java.util.Set;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.Dot;
 import io.minidote.clock.VectorClock;
@@ -20,8 +18,10 @@ import io.minidote.transaction.Transaction;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
@@ -109,7 +109,8 @@ public final class Watches {
                 changed.add(object, !alike.isEmpty() && unchanged.contains(object));
             }
         }
-        return new WatchStep.Delivered(tagged.last(), tagged.first().counter() - 1, changed.build());
+        return new WatchStep.Delivered(
+                tagged.last(), tagged.first().counter() - 1, changed.build());
     }
 
     private static boolean isSame(Key<?, ?, ?> one, Key<?, ?, ?> other) {
@@ -131,7 +132,13 @@ public final class Watches {
                         shown = shown.with(step.last());
                         var objects = step.objects().all();
                         watches.forEach((number, watch) ->
-                                tell(number, watch, watch.among(step.last(), objects), shown, view.membership(), out));
+                                tell(
+                                        number,
+                                        watch,
+                                        watch.among(step.last(), objects),
+                                        shown,
+                                        view.membership(),
+                                        out));
                     }
                 }
                 case WatchStep.Announced(_, var announced) ->

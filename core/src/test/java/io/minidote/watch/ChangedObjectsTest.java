@@ -25,8 +25,10 @@ class ChangedObjectsTest {
         builder.add(string("", "b"), false);
         var changed = builder.build();
 
-        assertThat(changed.all()).containsExactly(string("", ""), set, string("shop", "a"), string("", "b"));
-        assertThat(changed.different()).containsExactly(string("", ""), string("shop", "a"), string("", "b"));
+        assertThat(changed.all())
+                .containsExactly(string("", ""), set, string("shop", "a"), string("", "b"));
+        assertThat(changed.different())
+                .containsExactly(string("", ""), string("shop", "a"), string("", "b"));
     }
 
     @Test

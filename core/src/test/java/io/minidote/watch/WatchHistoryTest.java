@@ -18,8 +18,7 @@ class WatchHistoryTest {
     private static final int MANY = 500;
 
     /// What each transaction takes: three names, and a byte or more for each of nine numbers.
-    private static final int LEAST_BYTES =
-            "shop".length() + "key 0".length() + "key".length() + 9;
+    private static final int LEAST_BYTES = "shop".length() + "key 0".length() + "key".length() + 9;
 
     private static final List<ReplicaId> REPLICAS =
             List.of(new ReplicaId("a", 1), new ReplicaId("b", 2));
@@ -32,7 +31,8 @@ class WatchHistoryTest {
         var objects = new ChangedObjects.Builder();
         objects.add(string, false);
         objects.add(set, number % 3 == 0);
-        return new WatchStep.Delivered(new Dot(REPLICAS.get(number % 2), counter), counter - 3, objects.build());
+        return new WatchStep.Delivered(
+                new Dot(REPLICAS.get(number % 2), counter), counter - 3, objects.build());
     }
 
     @Test

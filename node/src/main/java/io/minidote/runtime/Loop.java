@@ -134,7 +134,11 @@ public final class Loop implements Runnable {
         statusReader = new StatusReader(clock, gateway, this::inspected);
         capacities = new PeerCapacities(link);
         sender = new PeerSender(link, clock);
-        pacing = new Pacing(System.nanoTime(), nanos -> link.ifPresent(here -> here.pace(nanos)), gathering);
+        pacing =
+                new Pacing(
+                        System.nanoTime(),
+                        nanos -> link.ifPresent(here -> here.pace(nanos)),
+                        gathering);
     }
 
     // --- asked by any thread

@@ -1,12 +1,12 @@
 package io.minidote.storage;
 
-import java.util.Optional;
 import io.minidote.clock.ReplicaId;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /// One open segment: its file, its numbers of replicas, and the positions of their frames.

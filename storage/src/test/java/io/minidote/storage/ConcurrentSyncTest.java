@@ -6,10 +6,10 @@ import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.FutureTask;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 /// The writer and the thread of snapshots may sync the log at the same time.
@@ -30,11 +30,14 @@ class ConcurrentSyncTest extends LogScenario {
                         (_, method, arguments) -> {
                             if (method.getName().equals("sync") && failsNext.getAndSet(false)) {
                                 began.countDown();
-                                assertThat(mayFail.await(SOON.toSeconds(), TimeUnit.SECONDS)).isTrue();
+                                assertThat(mayFail.await(SOON.toSeconds(), TimeUnit.SECONDS))
+                                        .isTrue();
                                 throw new IOException("Input/output error");
                             }
                             var result = method.invoke(real, arguments);
-                            return result instanceof DiskFile file ? failing(DiskFile.class, file) : result;
+                            return result instanceof DiskFile file
+                                    ? failing(DiskFile.class, file)
+                                    : result;
                         }));
     }
 

@@ -77,8 +77,8 @@ public record ThreeReplicas() implements Measurement {
         var time = bench.scale().warmUp().multipliedBy(3 * SERVERS);
         for (var until = Instant.now().plus(time); Instant.now().isBefore(until); ) {
             for (var pipeline : PIPELINES) {
- var _ = increment(system, pipeline, bench.scale().requests(pipeline) / 2);
-}
+                var _ = increment(system, pipeline, bench.scale().requests(pipeline) / 2);
+            }
         }
     }
 

@@ -1,13 +1,13 @@
 package io.minidote.benchmark.system;
 
-import java.time.Instant;
-import java.time.Duration;
 import io.minidote.local.FreePorts;
 import io.minidote.local.LocalCluster;
 import io.minidote.local.NodePlace;
 import io.minidote.local.NodeProcess;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -79,7 +79,8 @@ public record Minidote(String name, List<String> settings) implements Contender 
             var until = Instant.now().plus(LONGEST_SNAPSHOT);
             for (var i = 0; i < cluster.size(); i++) {
                 try (var connection = connect(i)) {
-                    while (Info.of(connection, "persistence", "rdb_bgsave_in_progress").equals("1")) {
+                    while (Info.of(connection, "persistence", "rdb_bgsave_in_progress")
+                            .equals("1")) {
                         if (Instant.now().isAfter(until)) {
                             throw new IOException(name + " does not finish its snapshot");
                         }

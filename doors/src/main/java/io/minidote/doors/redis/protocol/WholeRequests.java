@@ -58,8 +58,8 @@ final class WholeRequests {
             words[i] = Bytes.from(bytes, at, size);
             at += size + 2;
             if (i == 0) {
- rememberName(words[0], bytes, from);
-}
+                rememberName(words[0], bytes, from);
+            }
         }
         in.skipBytes(at - start);
         return words;
@@ -132,5 +132,4 @@ final class WholeRequests {
     private static boolean endsLine(ByteBuffer bytes, int at) {
         return at + 2 <= bytes.limit() && bytes.getShort(at) == LINE_END;
     }
-
 }

@@ -50,6 +50,24 @@ class RequestDecoderTest {
         }
     }
 
+    /// The decoder recognises the name of the request before by its first and last bytes.
+    @Test
+    void namesThatDifferInOneLetterAreToldApart() {
+        var names = new ArrayList<String>();
+        for (var length = 0; length <= 14; length++) {
+            var name = "a".repeat(length);
+            names.addAll(List.of(name, name));
+            for (var i = 0; i < length; i++) {
+                names.addAll(List.of(name.substring(0, i) + "b" + name.substring(i + 1), name));
+            }
+        }
+        var stream = new StringBuilder();
+        names.forEach(name -> stream.append("*1\r\n$%d\r\n%s\r\n".formatted(name.length(), name)));
+
+        assertThat(requests(stream.toString().getBytes(StandardCharsets.UTF_8), 0, 0))
+                .isEqualTo(names.stream().map(List::of).toList());
+    }
+
     @Test
     void skipsAValueOverItsLimitAndGoesOn() {
         var decoder = new RequestDecoder(SMALL);
