@@ -201,7 +201,7 @@ public final class Bytes implements Comparable<Bytes>, Weighed {
         }
         var digits = digits();
         if (digits >= 0) {
-            return OptionalDouble.of(digits);
+            return OptionalDouble.of((double) digits);
         }
         var text = text();
         switch (text.toLowerCase(Locale.ROOT)) {

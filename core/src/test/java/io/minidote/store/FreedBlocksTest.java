@@ -39,7 +39,7 @@ class FreedBlocksTest {
                                     .filter(number -> number % 2 == KINDS.indexOf(kind))
                                     .boxed()
                                     .toList());
-            assertThat(taken).isSortedAccordingTo(Comparator.comparing(number -> -(number / 4)));
+            assertThat(taken).isSortedAccordingTo(Comparator.comparingInt(number -> -(number / 4)));
         }
     }
 }
