@@ -21,7 +21,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
@@ -101,7 +100,7 @@ public final class Watches {
     }
 
     private WatchStep.Delivered step(Tagged<Transaction> tagged, List<Key<?, ?, ?>> alike) {
-        var unchanged = alike.isEmpty() ? Set.of() : new HashSet<>(alike); // never iterated
+        var unchanged = new HashSet<>(alike); // never iterated
         var effects = tagged.payload().effects();
         for (var i = 0; i < effects.size(); i++) {
             var object = effects.get(i).key();
