@@ -9,10 +9,10 @@ import java.util.Optional;
 /// The id of an entry in a stream, as in Redis: a time and a sequence within it,
 /// `1526919030474-55`.
 ///
-/// While a replica is the only member, it counts the sequence from 0 within each millisecond, as
-/// Redis does. In a cluster of several members, the lowest bits of a sequence are a number that
-/// belongs to the replica, so that two members never generate the same id. A sequence stays below
-/// 2⁵³, because JavaScript clients calculate with it.
+/// While no other node can make updates, a replica counts the sequence from 0 within each
+/// millisecond, as Redis does. Otherwise the lowest bits of a sequence are a number that belongs to
+/// the replica, so that two replicas never generate the same id. A sequence stays below 2⁵³,
+/// because JavaScript clients calculate with it.
 ///
 /// @param millis since 1970; unsigned, as is the sequence
 public record StreamId(long millis, long sequence) implements Comparable<StreamId>, Weighed {
@@ -80,7 +80,7 @@ public record StreamId(long millis, long sequence) implements Comparable<StreamI
     /// The id of a new entry: greater than this one, which is the last known one, and not before
     /// `now`. Empty if all ids are used up.
     ///
-    /// @param isAlone whether `self` is the only member
+    /// @param isAlone whether no other node can be making updates
     public Optional<StreamId> generate(long now, ReplicaId self, boolean isAlone) {
         if (Long.compareUnsigned(now, millis) > 0) {
             return generateAt(now, self, isAlone);

@@ -6,6 +6,7 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.Key;
+import io.minidote.membership.Membership;
 import io.minidote.state.Bucket;
 import io.minidote.state.Location;
 import java.util.List;
@@ -36,8 +37,12 @@ interface BaseState {
     /// The types of the objects at a key that expire.
     List<DataType<?, ?, ?>> expiring(Location location);
 
+    Membership membership();
+
     /// The members that an operation may name.
-    SortedSet<ReplicaId> remaining();
+    default SortedSet<ReplicaId> remaining() {
+        return membership().remaining();
+    }
 
     /// Whether every member accepts the effects and states that this release added.
     boolean isUpgraded();

@@ -10,6 +10,7 @@ import io.minidote.crdt.DataTypes;
 import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.Prepared;
+import io.minidote.membership.Membership;
 import io.minidote.replica.Change;
 import io.minidote.replica.Intent;
 import io.minidote.replica.ReadMark;
@@ -23,7 +24,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedSet;
 
 /// An interactive transaction before its commit. Its operations run on the view that is kept for
 /// it, so that it sees its own changes. The commit runs [#intent], which repeats all of them.
@@ -70,8 +70,8 @@ public final class InteractiveTransaction implements Writing {
         }
 
         @Override
-        public SortedSet<ReplicaId> remaining() {
-            return view.membership().remaining();
+        public Membership membership() {
+            return view.membership();
         }
 
         @Override
@@ -147,8 +147,8 @@ public final class InteractiveTransaction implements Writing {
     }
 
     @Override
-    public SortedSet<ReplicaId> members() {
-        return builder.members();
+    public boolean isOnlyWriter() {
+        return builder.isOnlyWriter();
     }
 
     @Override

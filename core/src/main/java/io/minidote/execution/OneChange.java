@@ -29,7 +29,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SortedSet;
 import java.util.function.Supplier;
 
 /// The short path for an intent that changes one object, at a key that does not expire.
@@ -128,8 +127,8 @@ public final class OneChange implements Writing, TransactionDraft {
     }
 
     @Override
-    public SortedSet<ReplicaId> members() {
-        return state.remaining();
+    public boolean isOnlyWriter() {
+        return state.membership().isOnlyWriter(self());
     }
 
     @Override

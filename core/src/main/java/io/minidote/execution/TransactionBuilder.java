@@ -4,7 +4,6 @@ import io.minidote.base.Bytes;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
-import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
@@ -36,7 +35,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
@@ -167,8 +165,8 @@ public final class TransactionBuilder implements Writing, TransactionDraft {
     }
 
     @Override
-    public SortedSet<ReplicaId> members() {
-        return base.remaining();
+    public boolean isOnlyWriter() {
+        return base.membership().isOnlyWriter(first.replica());
     }
 
     @Override

@@ -40,7 +40,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.SortedSet;
 
 /// The working state: everything that this replica has applied, persisted or not. Only the thread
 /// that steps the replica uses it; clients read a [View] of it once that is on disk.
@@ -95,6 +94,7 @@ public final class WorkingState implements BaseState {
         index(view.objects());
     }
 
+    @Override
     public Membership membership() {
         return membership;
     }
@@ -182,11 +182,6 @@ public final class WorkingState implements BaseState {
     @Override
     public List<DataType<?, ?, ?>> expiring(Location location) {
         return objects.expiring(location);
-    }
-
-    @Override
-    public SortedSet<ReplicaId> remaining() {
-        return membership.remaining();
     }
 
     @Override

@@ -14,6 +14,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BinaryOperator;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /// The members of the cluster. Only delivered transactions and merges change it, so replicas that
 /// have delivered the same transactions agree on it.
@@ -101,6 +102,14 @@ public record Membership(
         var remaining = new TreeSet<>(joins.keySet());
         remaining.removeAll(leaving.keySet());
         return Collections.unmodifiableSortedSet(remaining);
+    }
+
+    /// Whether no other node can be making updates. A forgotten one can, unless it has ended: it
+    /// may even have forgotten this one, and be the only member on its side.
+    public boolean isOnlyWriter(ReplicaId self) {
+        return remaining().size() < 2
+                && Stream.concat(leaving.keySet().stream(), retired.keySet().stream())
+                        .allMatch(gone -> ended.contains(gone) || gone.name().equals(self.name()));
     }
 
     // --- what transactions change

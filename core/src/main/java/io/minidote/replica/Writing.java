@@ -3,7 +3,6 @@ package io.minidote.replica;
 import io.minidote.base.Bytes;
 import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
-import io.minidote.clock.ReplicaId;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.Key;
@@ -11,7 +10,6 @@ import io.minidote.crdt.Prepared;
 import io.minidote.state.Bucket;
 import io.minidote.transaction.Announcement;
 import java.util.List;
-import java.util.SortedSet;
 
 /// A transaction in the making, as its intent sees it: the state it is made on, with what it has
 /// done so far.
@@ -31,8 +29,8 @@ public interface Writing {
 
     Bucket bucket(Bytes bucket);
 
-    /// The members of the cluster, without those that are being forgotten.
-    SortedSet<ReplicaId> members();
+    /// Whether no other node can be making updates, as a member or after it was forgotten.
+    boolean isOnlyWriter();
 
     /// Publishes a message to subscribers at every replica, once the transaction is visible there.
     void announce(Announcement announcement);

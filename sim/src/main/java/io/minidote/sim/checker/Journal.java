@@ -35,7 +35,7 @@ public final class Journal {
                             .generate(
                                     writing.time().millis(),
                                     writing.next().replica(),
-                                    writing.members().size() < 2)
+                                    writing.isOnlyWriter())
                             .orElseThrow();
             writing.update(ENTRIES, new StreamOperation.Add(id, List.of(name, name)));
             return new Intent.Outcome.Done(id);

@@ -3,7 +3,6 @@ package io.minidote.doors.redis.command;
 import io.minidote.base.Bytes;
 import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
-import io.minidote.clock.ReplicaId;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.Key;
@@ -15,7 +14,6 @@ import io.minidote.replica.Writing;
 import io.minidote.state.Bucket;
 import io.minidote.transaction.Announcement;
 import java.util.List;
-import java.util.SortedSet;
 
 /// Runs commands inside a transaction. If a command fails after it has made some of its changes,
 /// the whole transaction fails, because no part of a command may remain.
@@ -103,8 +101,8 @@ public final class Attempt implements Writing {
     }
 
     @Override
-    public SortedSet<ReplicaId> members() {
-        return writing.members();
+    public boolean isOnlyWriter() {
+        return writing.isOnlyWriter();
     }
 
     @Override

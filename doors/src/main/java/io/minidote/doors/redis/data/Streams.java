@@ -235,7 +235,7 @@ public final class Streams {
 
     private static Optional<StreamId> id(Writing writing, Asked asked, StreamId last) {
         var self = writing.next().replica();
-        var isAlone = writing.members().size() < 2;
+        var isAlone = writing.isOnlyWriter();
         return switch (asked) {
             case Asked.Generated() -> last.generate(writing.time().millis(), self, isAlone);
             case Asked.Within(var millis) -> last.generateAt(millis, self, isAlone);
