@@ -399,7 +399,7 @@ public final class TransactionBuilder implements Writing, TransactionDraft {
     /// that it has written anew has no time to live.
     private void leaveOrFree(Location location) {
         var said = said(location);
-        if (said.isEmpty() && !base.lives(location)) {
+        if (said.isEmpty() && !base.lives(location) && (view.isEmpty() || !mayExpire(location))) {
             return; // nearly always
         }
         if (isLeftEmpty(location)) {
@@ -424,9 +424,13 @@ public final class TransactionBuilder implements Writing, TransactionDraft {
     }
 
     /// After a clock was set back, other replicas may have removed the content of a key and its
-    /// life as expired. Content that is added to the key needs the life again.
+    /// life as expired. Content that is added to the key needs the life again. If the removal has
+    /// arrived since an interactive transaction began, only its view has that life.
     private void renewLife(Location location) {
-        var due = base.get(location.expiry()).beside(base.get(location.string())).due();
+        var due =
+                base.lives(location)
+                        ? base.get(location.expiry()).beside(base.get(location.string())).due()
+                        : seen(location.expiry()).beside(seen(location.string())).due();
         if (due.isPresent()
                 && due.getAsLong() > time.millis()
                 && due.getAsLong() <= told.millis()) {
