@@ -174,7 +174,6 @@ public final class Session {
             var whole = batch.get();
             batch = Optional.empty();
             batchSize = whole.size();
-            whole.noteUse();
             client.updateEach(seen, deadline(), whole, whole);
             flushUpdates.run();
         }

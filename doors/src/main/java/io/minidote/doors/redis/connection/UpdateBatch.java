@@ -101,22 +101,6 @@ final class UpdateBatch implements Batch, Pending, Consumer<Response> {
         return last.isEmpty() ? user : Optional.empty();
     }
 
-    /// Records the use of the keys of plain requests. Each is a write to a random place, and the
-    /// processor waits for many of these at once.
-    void noteUse() {
-        if (user.isEmpty()) {
-            return;
-        }
-        var now = System.nanoTime();
-        var stats = connection.door().commandStats();
-        for (var intent : intents) {
-            if (intent instanceof PlainRequest request) {
-                var key = request.update().key();
-                stats.noteUse(key.bucket(), key.key(), connection.clientInfo(), now);
-            }
-        }
-    }
-
     // --- on the writer's thread
 
     @Override
