@@ -30,8 +30,8 @@ record Serve(Optional<Path> file, Map<String, String> flags, boolean stopWithPar
         flags = Map.copyOf(flags);
     }
 
-    /// Reads an ordinary command line without picocli, which would take a third of the start of an
-    /// empty node: the JVM's cache can't hold classes of its age.
+    /// Reads an ordinary command line without picocli, whose classes are not in the JVM's cache.
+    /// That saves a tenth of the start of an empty node.
     ///
     /// @return empty for other commands, help, other spellings and all errors
     static Optional<Serve> parse(String... args) {

@@ -80,12 +80,12 @@ public record StreamId(long millis, long sequence) implements Comparable<StreamI
     /// The id of a new entry: greater than this one, which is the last known one, and not before
     /// `now`. Empty if all ids are used up.
     ///
-    /// @param isAlone whether no other node can be making updates
-    public Optional<StreamId> generate(long now, ReplicaId self, boolean isAlone) {
+    /// @param isOnlyWriter whether no other node can be making updates
+    public Optional<StreamId> generate(long now, ReplicaId self, boolean isOnlyWriter) {
         if (Long.compareUnsigned(now, millis) > 0) {
-            return generateAt(now, self, isAlone);
+            return generateAt(now, self, isOnlyWriter);
         }
-        if (isAlone) {
+        if (isOnlyWriter) {
             return next();
         }
         return generateWithin(self)
@@ -97,13 +97,13 @@ public record StreamId(long millis, long sequence) implements Comparable<StreamI
 
     /// The id of a new entry in a millisecond that a client has chosen. It may be less than this
     /// one.
-    public Optional<StreamId> generateAt(long time, ReplicaId self, boolean isAlone) {
+    public Optional<StreamId> generateAt(long time, ReplicaId self, boolean isOnlyWriter) {
         var order = Long.compareUnsigned(time, millis);
         if (order == 0) {
-            return isAlone && sequence != -1 ? next() : generateWithin(self);
+            return isOnlyWriter && sequence != -1 ? next() : generateWithin(self);
         }
         var first = new StreamId(time, 0);
-        return order < 0 || isAlone ? Optional.of(first) : first.generateWithin(self);
+        return order < 0 || isOnlyWriter ? Optional.of(first) : first.generateWithin(self);
     }
 
     /// The next id of this millisecond that no other replica generates.

@@ -8,7 +8,7 @@ import java.util.Arrays;
 /// page. Finding a page takes the processor longer than loading the block.
 final class FreedBlocks {
 
-    /// So many are ordered in a fifth of a millisecond.
+    /// Maximum number of blocks that are ordered at a time. The writer waits meanwhile.
     private static final int MOST = 1 << 15;
 
     /// Blocks are ordered by this number of leading bits of their addresses.

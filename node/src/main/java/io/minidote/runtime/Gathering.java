@@ -14,11 +14,14 @@ import java.util.function.LongSupplier;
 /// Times are those of [System#nanoTime].
 final class Gathering {
 
+    /// The maximum number of yields before a turn.
+    private static final int MOST_YIELDS = 2;
+
     /// A program that only computes keeps the processor for longer than this, on average.
     private static final long LONG_YIELD_NANOS = Duration.ofMillis(1).toNanos();
 
     /// Time without yields after long ones.
-    private static final long REST_NANOS = Duration.ofMillis(200).toNanos();
+    private static final long OFF_NANOS = Duration.ofMillis(200).toNanos();
 
     /// Yields, and returns the duration.
     private final LongSupplier yielding;
@@ -29,11 +32,11 @@ final class Gathering {
     /// The number of requests for which a turn waits.
     private volatile int usual;
 
-    private long restsUntil;
+    private long offUntil;
 
     Gathering(long now, LongSupplier yielding) {
         this.yielding = yielding;
-        restsUntil = now;
+        offUntil = now;
     }
 
     /// Yields the processor of this thread, and returns the duration.
@@ -44,9 +47,11 @@ final class Gathering {
         return System.nanoTime() - began;
     }
 
-    /// Whether it may yield at all at present. For any thread.
-    boolean isOn() {
-        return usual > 0;
+    /// Whether it may yield at present. For any thread.
+    ///
+    /// @param earlier the number of yields before this turn
+    boolean mayYield(int earlier) {
+        return earlier < MOST_YIELDS && usual > 0;
     }
 
     /// Yields if some requests wait, but fewer than usual. For any thread.
@@ -66,8 +71,8 @@ final class Gathering {
     /// @param most the most requests in a turn of the last period; 0 if the replica is not busy
     void decide(long now, int most) {
         if (yieldNanos.getAndSet(0) > LONG_YIELD_NANOS * Math.max(1, yields.getAndSet(0))) {
-            restsUntil = now + REST_NANOS;
+            offUntil = now + OFF_NANOS;
         }
-        usual = now - restsUntil < 0 ? 0 : most;
+        usual = now - offUntil < 0 ? 0 : most;
     }
 }

@@ -53,9 +53,6 @@ public final class Loop implements Runnable {
     /// The maximum number of turns that it takes in a row.
     private static final int MOST_TURNS_HERE = 4;
 
-    /// The maximum number of yields before a turn.
-    private static final int MOST_YIELDS = 2;
-
     /// Time for which a replica that starts with data waits for the other members if it hears none.
     /// They need as long to notice that an earlier process of this node is silent.
     private static final Duration IDENTITY_CHECK = Duration.ofSeconds(3);
@@ -245,7 +242,7 @@ public final class Loop implements Runnable {
     /// @param yields the number of earlier calls before this turn
     /// @return whether it has yielded
     public boolean gather(int yields) {
-        return yields < MOST_YIELDS && gathering.isOn() && gathering.yieldsWith(mailbox.mailed());
+        return gathering.mayYield(yields) && gathering.yieldsWith(mailbox.mailed());
     }
 
     /// Takes a turn on the caller's thread if the mailbox has only a few brief inputs, and one of

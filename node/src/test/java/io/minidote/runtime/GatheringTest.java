@@ -25,6 +25,13 @@ class GatheringTest {
     }
 
     @Test
+    void aTurnWaitsForTwoYieldsAtMost() {
+        gathering.decide(0, 16);
+        assertThat(gathering.mayYield(1)).isTrue();
+        assertThat(gathering.mayYield(2)).isFalse();
+    }
+
+    @Test
     void longYieldsEndItForAWhile() {
         gathering.decide(0, 16);
         yieldNanos = 3 * MILLI;

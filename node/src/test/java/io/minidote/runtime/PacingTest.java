@@ -38,7 +38,7 @@ class PacingTest {
 
     private void assertNothingWaits() {
         assertThat(pause).isZero();
-        assertThat(gathering.isOn()).isFalse();
+        assertThat(gathering.mayYield(0)).isFalse();
         assertThat(pacing.expectsClients(now)).isFalse();
     }
 

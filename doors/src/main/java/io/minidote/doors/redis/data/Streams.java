@@ -235,10 +235,10 @@ public final class Streams {
 
     private static Optional<StreamId> id(Writing writing, Asked asked, StreamId last) {
         var self = writing.next().replica();
-        var isAlone = writing.isOnlyWriter();
+        var isOnlyWriter = writing.isOnlyWriter();
         return switch (asked) {
-            case Asked.Generated() -> last.generate(writing.time().millis(), self, isAlone);
-            case Asked.Within(var millis) -> last.generateAt(millis, self, isAlone);
+            case Asked.Generated() -> last.generate(writing.time().millis(), self, isOnlyWriter);
+            case Asked.Within(var millis) -> last.generateAt(millis, self, isOnlyWriter);
             case Asked.Exactly(var id) -> Optional.of(id);
         };
     }
