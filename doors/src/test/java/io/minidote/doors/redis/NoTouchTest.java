@@ -3,6 +3,7 @@ package io.minidote.doors.redis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -13,12 +14,14 @@ class NoTouchTest extends OneDoor {
     }
 
     @Test
-    void noTouchAppliesToExactlyTheUpdatesBehindItInAPipeline() throws IOException {
+    void noTouchAppliesToExactlyTheUpdatesBehindItInAPipeline() throws Exception {
         var replicas = Replicas.running("a");
         try (var door = open(replicas.node("a"));
                 var client = client(door)) {
             client.ask("MSET", "used", "1", "untouched", "1");
-            assertThat(client.ask("BLPOP", "empty", "2")).doesNotStartWith("-"); // time passes
+            for (var i = 0; i < 200 && idle(client, "untouched") < 2; i++) {
+                Thread.sleep(Duration.ofMillis(50)); // idle times are whole seconds
+            }
 
             client.say(
                     List.of(
