@@ -19,9 +19,7 @@ class NoTouchTest extends OneDoor {
         try (var door = open(replicas.node("a"));
                 var client = client(door)) {
             client.ask("MSET", "used", "1", "untouched", "1");
-            for (var i = 0; i < 200 && idle(client, "untouched") < 2; i++) {
-                Thread.sleep(Duration.ofMillis(50)); // idle times are whole seconds
-            }
+            Thread.sleep(Duration.ofSeconds(2)); // idle times are whole seconds
 
             client.say(
                     List.of(
