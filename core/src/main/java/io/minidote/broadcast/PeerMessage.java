@@ -53,9 +53,17 @@ public sealed interface PeerMessage {
     /// @param configured the names of all replicas the sender was configured with, itself included,
     ///   ascending: the lowest is the one it expects to found the cluster
     /// @param clock what the sender has
-    record Hello(Phase phase, List<String> configured, VectorClock clock) implements PeerMessage {
+    /// @param addressee the replica that a sender without a cluster has heard under the receiver's
+    ///   name, or the sender itself if it has heard none. The earlier release names no addressee
+    record Hello(
+            Phase phase, List<String> configured, VectorClock clock, Optional<ReplicaId> addressee)
+            implements PeerMessage {
         public Hello {
             configured = List.copyOf(configured);
+        }
+
+        public Hello(Phase phase, List<String> configured, VectorClock clock) {
+            this(phase, configured, clock, Optional.empty());
         }
     }
 

@@ -14,6 +14,7 @@ import io.minidote.clock.CausalWriter;
 import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
+import io.minidote.clock.VectorClock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -76,12 +77,12 @@ public final class PeerCodec {
         out.writeReplica(envelope.from());
         out.writeLong(envelope.cluster());
         switch (envelope.message()) {
-            case PeerMessage.Hello(var phase, var configured, var clock) -> {
+            case PeerMessage.Hello(var phase, var configured, var clock, var addressee) -> {
                 out.writeByte(HELLO);
                 out.writeByte(PHASES.indexOf(phase));
                 out.writeVarint(configured.size());
                 configured.forEach(out::writeText);
-                out.writeClock(clock);
+                out.writeClock(addressee.map(PeerCodec::asClock).orElse(clock));
             }
             case PeerMessage.AskToJoin(var brings) -> {
                 out.writeByte(ASK_TO_JOIN);
@@ -216,8 +217,7 @@ public final class PeerCodec {
                 from,
                 cluster,
                 switch (kind) {
-                    case HELLO ->
-                            new PeerMessage.Hello(readPhase(in), readTexts(in), in.readClock());
+                    case HELLO -> readHello(in);
                     case ASK_TO_JOIN -> new PeerMessage.AskToJoin(in.readClock());
                     case UPDATES -> readUpdates(in);
                     case DELIVERED ->
@@ -263,6 +263,25 @@ public final class PeerCodec {
                     case REFUSED -> new PeerMessage.Refused(in.readText());
                     default -> throw in.malformed(start, "a kind of message", "kind " + kind);
                 });
+    }
+
+    /// The addressee of a hello takes the place of the clock. The sender is empty, so it has no
+    /// clock, and the earlier release ignores that field.
+    private static VectorClock asClock(ReplicaId addressee) {
+        return VectorClock.EMPTY.with(addressee, 1);
+    }
+
+    private static PeerMessage.Hello readHello(CausalReader in) {
+        var phase = readPhase(in);
+        var configured = readTexts(in);
+        var clock = in.readClock();
+        return phase == Phase.EMPTY && clock.total() == 1
+                ? new PeerMessage.Hello(
+                        phase,
+                        configured,
+                        VectorClock.EMPTY,
+                        Optional.of(clock.replicas().getFirst()))
+                : new PeerMessage.Hello(phase, configured, clock);
     }
 
     private static PeerMessage.TimeOfDay readTimeOfDay(CausalReader in) {

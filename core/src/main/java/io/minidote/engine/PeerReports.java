@@ -5,6 +5,7 @@ import io.minidote.broadcast.Stability;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
+import io.minidote.membership.Release;
 import io.minidote.membership.Runs;
 import java.time.Duration;
 import java.time.Instant;
@@ -98,7 +99,8 @@ final class PeerReports {
                 new PeerMessage.Hello(
                         context.phase,
                         context.joinDecision.configured(),
-                        abridged(context.published().clock(), peer)));
+                        abridged(context.published().clock(), peer),
+                        addressee(peer)));
         if (context.membership().members().stream()
                 .anyMatch(member -> member.name().equals(peer) && context.accepts(member))) {
             context.send(peer, context.machineClocks.message());
@@ -107,6 +109,12 @@ final class PeerReports {
         if (hasData()) {
             context.send(peer, report(peer));
         }
+    }
+
+    private Optional<ReplicaId> addressee(String peer) {
+        return context.cluster() == 0 && context.settings.release() != Release.EARLIER
+                ? Optional.of(context.joinDecision.replicaOf(peer).orElse(context.self))
+                : Optional.empty();
     }
 
     /// Tells a member how many of its events this replica has, and its latest runs.

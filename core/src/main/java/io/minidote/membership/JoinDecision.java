@@ -21,7 +21,7 @@ import java.util.TreeSet;
 /// - *A peer is complete:* the replica asks it to broadcast its join, and is complete when that
 ///   join is delivered to it. The join comes after everything that the member had.
 /// - *All configured peers are empty:* the lowest name founds the cluster, if all of them expect
-///   that. A replica without peers founds at once.
+///   that. Their hellos must be addressed to it. A replica without peers founds at once.
 /// - *Only addresses are known:* the replica waits for a peer with data. If it knows how many
 ///   replicas to expect, it takes the first names it hears as its list of peers.
 /// - *It has started over:* a cluster exists, so it founds none, and no peer founds one with it.
@@ -138,7 +138,8 @@ public final class JoinDecision {
         }
         return before == null
                 || !before.from().equals(envelope.from())
-                || before.hello().phase() != hello.phase();
+                || before.hello().phase() != hello.phase()
+                || !isCurrent(before.hello()) && isCurrent(hello);
     }
 
     /// Whether a report was overtaken by a later one: a replica that has had data is never empty
@@ -147,6 +148,12 @@ public final class JoinDecision {
         return from.equals(before.from())
                 && phase == Phase.EMPTY
                 && before.hello().phase() != Phase.EMPTY;
+    }
+
+    /// Whether a hello may count for a founding. One with another addressee may be older than this
+    /// replica: its sender may have joined the cluster of an earlier replica of this name since.
+    private boolean isCurrent(PeerMessage.Hello hello) {
+        return hello.addressee().map(self::equals).orElse(true);
     }
 
     /// Records the greeting of a forgotten replica. This replica does not wait for an incomplete
@@ -181,6 +188,11 @@ public final class JoinDecision {
         return heard.values().stream()
                 .anyMatch(each ->
                         each.from().equals(replica) && each.hello().phase() == Phase.COMPLETE);
+    }
+
+    /// The replica that was heard last under a name.
+    public Optional<ReplicaId> replicaOf(String name) {
+        return Optional.ofNullable(heard.get(name)).map(Heard::from);
     }
 
     /// Whether `replica` itself has been heard lately.
@@ -257,9 +269,18 @@ public final class JoinDecision {
                                         configured, each.from().name(), each.hello().configured()));
             }
         }
-        return self.name().equals(configured.getFirst())
+        if (!self.name().equals(configured.getFirst())) {
+            return new Step.Wait("waiting for " + configured.getFirst() + " to found the cluster");
+        }
+        var unanswered =
+                heard.values().stream()
+                        .filter(each -> !isCurrent(each.hello()))
+                        .map(each -> each.from().name())
+                        .filter(configured::contains)
+                        .toList();
+        return unanswered.isEmpty()
                 ? new Step.FoundCluster()
-                : new Step.Wait("waiting for " + configured.getFirst() + " to found the cluster");
+                : new Step.Wait("waiting for an answer from " + String.join(", ", unanswered));
     }
 
     private String waitingForPeer() {

@@ -98,6 +98,26 @@ class PeerCodecTest {
         }
     }
 
+    @Test
+    void theAddresseeOfAHelloIsAClockToTheEarlierRelease() {
+        var names = List.of("a", "b");
+        var addressed =
+                new Envelope(
+                        A,
+                        0,
+                        new PeerMessage.Hello(
+                                Phase.EMPTY, names, VectorClock.EMPTY, Optional.of(B)));
+        var withClock =
+                new Envelope(
+                        A,
+                        0,
+                        new PeerMessage.Hello(Phase.EMPTY, names, VectorClock.EMPTY.with(B, 1)));
+
+        assertThat(PeerCodec.write(addressed)).isEqualTo(PeerCodec.write(withClock));
+        assertThat(PeerCodec.read(PeerCodec.write(addressed)))
+                .isEqualTo(new Decoded.Value<>(addressed));
+    }
+
     /// Version 8, for ever: peers of other builds send these bytes.
     @Test
     void goldenBytes() {

@@ -73,6 +73,40 @@ class JoinDecisionTest {
     }
 
     @Test
+    void aWipedReplicaFoundsNothingOnAHelloFromBeforeItsTime() {
+        var earlier = new Cluster("a", "b");
+        earlier.isolate("a");
+        var b = earlier.machine("b");
+        b.step(new Input.Connected("a"));
+        var toNobody = b.sent.get("a");
+        var empty = new PeerMessage.Hello(Phase.EMPTY, List.of("a", "b"), VectorClock.EMPTY);
+        b.step(new Input.Received(new Envelope(new ReplicaId("a", 99), 0, empty)));
+        var toPredecessor = b.sent.get("a");
+        assertThat(toPredecessor).isNotEqualTo(toNobody);
+
+        for (var delayed : List.of(toNobody, toPredecessor)) {
+            var wiped = new Cluster("a", "b");
+            wiped.isolate("b");
+            wiped.machine("a")
+                    .step(new Input.Received(new Envelope(new ReplicaId("b", 2), 0, delayed)));
+            wiped.settle();
+            assertThat(members(wiped, "a")).isEmpty();
+            assertThat(wiped.machine("a").notes).contains("waiting for an answer from b");
+        }
+    }
+
+    @Test
+    void aClusterIsFoundedWithAPeerOfTheEarlierRelease() {
+        var cluster = new Cluster("a", "b");
+        cluster.isolate("b");
+        var noAddressee = new PeerMessage.Hello(Phase.EMPTY, List.of("a", "b"), VectorClock.EMPTY);
+        cluster.machine("a")
+                .step(new Input.Received(new Envelope(new ReplicaId("b", 2), 0, noAddressee)));
+        cluster.settle();
+        assertThat(members(cluster, "a")).containsExactly("a");
+    }
+
+    @Test
     void noSecondClusterIsFoundedBecauseWordsOvertakeEachOther() {
         var complete = new PeerMessage.Hello(Phase.COMPLETE, List.of("a", "b"), VectorClock.EMPTY);
         var empty = new PeerMessage.Hello(Phase.EMPTY, List.of("a", "b"), VectorClock.EMPTY);
