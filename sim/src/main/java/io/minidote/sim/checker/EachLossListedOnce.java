@@ -91,11 +91,17 @@ final class EachLossListedOnce extends Checker {
                         lost.value());
             }
         }
-        for (var mine : known) {
+        // A replaced write hides no other, even if a clock that was ahead made it the newest.
+        var standing =
+                known.stream()
+                        .filter(each ->
+                                known.stream()
+                                        .noneMatch(other -> other.seen().contains(each.dot())))
+                        .toList();
+        for (var mine : standing) {
             if (mine.dot().replica().equals(at)
                     && mine.dot().counter() > since.getOrDefault(at, 0L)
-                    && known.stream().noneMatch(other -> other.seen().contains(mine.dot()))
-                    && known.stream().anyMatch(other -> beats(other, mine))) {
+                    && standing.stream().anyMatch(other -> beats(other, mine))) {
                 check(
                         listed.contains(mine.value().text()),
                         "%s does not list that it lost %s of %s",
