@@ -34,4 +34,19 @@ class NoTouchTest extends OneDoor {
             assertThat(idle(client, "used")).isLessThan(idle(client, "untouched"));
         }
     }
+
+    @Test
+    void askingAboutAKeyIsNoUse() throws Exception {
+        var replicas = Replicas.running("a");
+        try (var door = open(replicas.node("a"));
+                var client = client(door)) {
+            client.ask("SET", "key", "1");
+            Thread.sleep(Duration.ofSeconds(2)); // idle times are whole seconds
+
+            for (var question : List.of("ENCODING", "FREQ", "IDLETIME", "REFCOUNT")) {
+                client.ask("OBJECT", question, "key");
+                assertThat(idle(client, "key")).as(question).isGreaterThanOrEqualTo(2);
+            }
+        }
+    }
 }

@@ -84,6 +84,10 @@ public final class KeyUse {
                     "expiretime",
                     "pexpiretime",
                     "memory|usage",
+                    "object|encoding",
+                    "object|freq",
+                    "object|idletime",
+                    "object|refcount",
                     "debug|object" ->
                     false;
             default -> true;
