@@ -107,7 +107,11 @@ public abstract class LinkContract {
             within(() -> assertThat(a.send("b", filled(size))).isTrue());
         }
 
-        within(() -> assertThat(atB.received()).hasSize(sizes.size()));
+        // A failing assertion on the list itself would print all 64 MB, at each poll.
+        within(() -> {
+            var count = atB.received().size();
+            assertThat(count).isEqualTo(sizes.size());
+        });
         assertThat(atB.received()).isEqualTo(sizes.stream().map(LinkContract::filled).toList());
     }
 
