@@ -88,7 +88,10 @@ public final class FileDisk implements Disk {
     @Override
     public DiskFile create(String name, long size) throws IOException {
         var path = folder.resolve(name);
-        var file = new OpenFile(path, make(path, size), overwritesFreely(), store());
+        var file =
+                new SyncedInPieces(
+                        new OpenFile(path, make(path, size), overwritesFreely(), store()),
+                        System::nanoTime);
         try {
             var zeros = ByteBuffer.allocate((int) Math.min(size, ZEROS));
             for (var at = 0L; at < size; at += zeros.limit()) {
