@@ -197,14 +197,12 @@ public final class JoinDecision {
 
     /// Whether `replica` itself has been heard lately.
     public boolean hears(ReplicaId replica) {
-        var latest = heard.get(replica.name());
-        return latest != null && latest.from().equals(replica);
+        return replicaOf(replica.name()).filter(replica::equals).isPresent();
     }
 
     /// Whether another has been heard under the name of `replica`.
     public boolean hasSuccessor(ReplicaId replica) {
-        var latest = heard.get(replica.name());
-        return latest != null && !latest.from().equals(replica);
+        return replicaOf(replica.name()).isPresent() && !hears(replica);
     }
 
     /// The names of the reachable peers.

@@ -11,6 +11,7 @@ import io.minidote.membership.Seeds;
 import io.minidote.replica.Input;
 import io.minidote.replica.Settings;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /// Replicas that know where to look for others, but not their names.
@@ -93,6 +94,29 @@ class JoinDecisionTest {
             assertThat(members(wiped, "a")).isEmpty();
             assertThat(wiped.machine("a").notes).contains("waiting for an answer from b");
         }
+    }
+
+    @Test
+    void theAnswerOfTheLastListedPeerFoundsTheClusterAtOnce() {
+        var cluster = new Cluster("a", "b");
+        cluster.isolate("b");
+        var a = cluster.machine("a");
+        var b = new ReplicaId("b", 2);
+        var unlisted = new ReplicaId("x", 3);
+        a.step(emptyHello(unlisted, unlisted));
+        a.step(emptyHello(b, b));
+        assertThat(a.notes).contains("waiting for an answer from b");
+
+        a.step(emptyHello(b, a.id));
+
+        assertThat(a.notes).contains("founding the cluster");
+    }
+
+    private static Input emptyHello(ReplicaId from, ReplicaId addressee) {
+        var hello =
+                new PeerMessage.Hello(
+                        Phase.EMPTY, List.of("a", "b"), VectorClock.EMPTY, Optional.of(addressee));
+        return new Input.Received(new Envelope(from, 0, hello));
     }
 
     @Test

@@ -89,7 +89,7 @@ public final class FileDisk implements Disk {
     public DiskFile create(String name, long size) throws IOException {
         var path = folder.resolve(name);
         var file =
-                new SyncedInPieces(
+                new IncrementalSync(
                         new OpenFile(path, make(path, size), overwritesFreely(), store()),
                         System::nanoTime);
         try {

@@ -12,6 +12,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import jdk.jfr.Recording;
+import jdk.jfr.consumer.RecordingFile;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,6 +33,22 @@ class FileDiskTest extends DiskContract {
                         PosixFilePermissions.toString(
                                 Files.getPosixFilePermissions(folder.resolve("f"))))
                 .isEqualTo("rw-------");
+    }
+
+    @Test
+    void aLargeNewFileIsSyncedBeforeItsEnd() throws IOException {
+        var events = folder.resolve("events.jfr");
+        try (var recording = new Recording()) {
+            recording.enable("jdk.FileForce").withoutThreshold();
+            recording.start();
+            newDisk().create("large", 4 << 20).close();
+            recording.dump(events);
+        }
+
+        assertThat(RecordingFile.readAllEvents(events))
+                .filteredOn(
+                        sync -> folder.resolve("large").toString().equals(sync.getString("path")))
+                .hasSizeGreaterThan(1);
     }
 
     @Test

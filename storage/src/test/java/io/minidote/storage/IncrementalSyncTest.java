@@ -9,14 +9,14 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class SyncedInPiecesTest {
+class IncrementalSyncTest {
 
     private static final int MIB = 1 << 20;
 
     private final TimedFile disk = new TimedFile();
 
     @Test
-    void aQuickDiskNeverGetsMoreThanOnePieceAtOnce() throws IOException {
+    void aQuickDiskNeverGetsMoreThanOneMibAtOnce() throws IOException {
         write(5);
 
         assertThat(disk.mibAtSyncs).containsExactly(1, 2, 3, 4, 5);
@@ -39,7 +39,7 @@ class SyncedInPiecesTest {
     }
 
     private void write(int mib) throws IOException {
-        try (var file = new SyncedInPieces(disk, () -> disk.nanos)) {
+        try (var file = new IncrementalSync(disk, () -> disk.nanos)) {
             for (var at = 0L; at < (long) mib * MIB; at += MIB / 4) {
                 file.write(at, ByteBuffer.allocate(MIB / 4));
             }
@@ -77,7 +77,7 @@ class SyncedInPiecesTest {
                 throw new IOException("lost");
             }
             if (mibAtSyncs.size() < slowSyncs) {
-                nanos += 2 * SyncedInPieces.SLOW_SYNC.toNanos();
+                nanos += 2 * IncrementalSync.SLOW_SYNC.toNanos();
             }
             mibAtSyncs.add((int) (size / MIB));
         }

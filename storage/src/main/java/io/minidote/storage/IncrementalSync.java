@@ -5,24 +5,25 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 
-/// A new file that is synced after each piece, while it is written.
+/// A new file that is synced at intervals, while it is written.
 ///
 /// A sync of the log waits for all writes that the disk has received before it. With one sync at
 /// the end of a segment or a snapshot, clients would wait until the whole file is written.
-final class SyncedInPieces implements DiskFile {
+final class IncrementalSync implements DiskFile {
 
-    private static final long SMALLEST_PIECE = 1 << 20;
+    /// Bytes between two syncs on a quick disk.
+    private static final long SHORTEST_INTERVAL = 1 << 20;
 
-    /// After a slower sync the next piece is twice as large. On such a disk, many syncs would delay
-    /// the file until the log has no room.
+    /// After a slower sync the next interval is twice as long. On such a disk, many syncs would
+    /// delay the file until the log has no room.
     static final Duration SLOW_SYNC = Duration.ofMillis(20);
 
     private final DiskFile file;
     private final LongSupplier nanoTime;
-    private long piece = SMALLEST_PIECE;
+    private long interval = SHORTEST_INTERVAL;
     private long unsynced;
 
-    SyncedInPieces(DiskFile file, LongSupplier nanoTime) {
+    IncrementalSync(DiskFile file, LongSupplier nanoTime) {
         this.file = file;
         this.nanoTime = nanoTime;
     }
@@ -52,11 +53,11 @@ final class SyncedInPieces implements DiskFile {
     }
 
     private void syncIfDue() throws IOException {
-        if (unsynced >= piece) {
+        if (unsynced >= interval) {
             var began = nanoTime.getAsLong();
             sync();
             var isSlow = nanoTime.getAsLong() - began > SLOW_SYNC.toNanos();
-            piece = isSlow ? 2 * piece : SMALLEST_PIECE;
+            interval = isSlow ? 2 * interval : SHORTEST_INTERVAL;
         }
     }
 
