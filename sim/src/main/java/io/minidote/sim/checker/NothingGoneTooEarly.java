@@ -47,6 +47,12 @@ final class NothingGoneTooEarly extends Checker {
         boolean saw(Word other) {
             return seen.contains(other.dot);
         }
+
+        /// Of equal times, that of the greater replica is newer, as for assignments.
+        boolean isOlderThan(Content value) {
+            var order = time.compareTo(value.time());
+            return order < 0 || order == 0 && dot.replica().compareTo(value.dot().replica()) < 0;
+        }
     }
 
     /// Something was put there, or taken away.
@@ -220,7 +226,7 @@ final class NothingGoneTooEarly extends Checker {
                 words.stream()
                         .filter(word -> word.what().equals(what) && seen.contains(word.dot()))
                         .toList();
-        var since = what.kind() == Mortal.Kind.FIELD ? shown(what, seen) : HybridTime.ZERO;
+        var shown = shown(what, seen).filter(_ -> what.kind() == Mortal.Kind.FIELD);
         return known.stream()
                 .filter(word -> known.stream().noneMatch(other -> other.saw(word)))
                 .mapToLong(word ->
@@ -228,7 +234,7 @@ final class NothingGoneTooEarly extends Checker {
                             case Expiry.Operation.ExpireAt(var millis) -> millis;
                             case Expiry.Operation.Persist() -> Long.MAX_VALUE;
                             case Expiry.Operation.Give(var until, _) ->
-                                    word.time().compareTo(since) < 0 ? 0 : until;
+                                    shown.filter(word::isOlderThan).isPresent() ? 0 : until;
                             case Expiry.Operation.Reset _,
                                     Expiry.Operation.Free _,
                                     Expiry.Operation.Leave _ ->
@@ -238,8 +244,8 @@ final class NothingGoneTooEarly extends Checker {
                 .orElse(0);
     }
 
-    /// When the string in the field was put there: an older life is not about it.
-    private HybridTime shown(Mortal what, VectorClock seen) {
+    /// The assignment that wins in the field: an older life is not about it.
+    private Optional<Content> shown(Mortal what, VectorClock seen) {
         var known =
                 contents.stream()
                         .filter(value -> value.what().equals(what) && seen.contains(value.dot()))
@@ -248,9 +254,7 @@ final class NothingGoneTooEarly extends Checker {
                 .filter(Content::there)
                 .filter(value ->
                         known.stream().noneMatch(other -> other.seen().contains(value.dot())))
-                .map(Content::time)
-                .max(Comparator.naturalOrder())
-                .orElse(HybridTime.ZERO);
+                .max(Comparator.comparing(Content::time).thenComparing(Content::dot));
     }
 
     private void compare(Taken what, Word word) {
