@@ -1,53 +1,93 @@
 package io.minidote.store;
 
+import java.util.Arrays;
+
 /// A queue of numbers without an object for each.
+///
+/// A long queue consists of pages, so that it grows without a pause. During a snapshot it has
+/// millions of items, and copying them would stop all updates for tenths of a second.
 final class LongQueue {
 
     private static final int SMALLEST = 64;
 
-    private long[] items = new long[SMALLEST]; // a power of two
+    /// The items of a full page. It nearly fills a region of the heap, and the collector never
+    /// copies such an array.
+    static final int PAGE = 131_000;
 
+    /// All are full pages, unless there is only one.
+    private long[][] pages = {new long[SMALLEST]};
+
+    /// Positions, counted from the beginning of the first page.
     private int first;
-    private int last;
+
+    private int end;
+    private int capacity = SMALLEST;
 
     int size() {
-        return last - first;
+        return end - first;
     }
 
     boolean isEmpty() {
-        return first == last;
+        return first == end;
     }
 
     void add(long item) {
-        if (size() == items.length) {
-            resize(items.length * 2);
+        if (end == capacity) {
+            grow();
         }
-        items[last++ & items.length - 1] = item;
+        pages[end / PAGE][end % PAGE] = item;
+        end++;
     }
 
-    private void resize(int length) {
-        var moved = new long[length];
-        for (var i = 0; i < size(); i++) {
-            moved[first + i & length - 1] = get(i);
+    private void grow() {
+        if (capacity < PAGE) {
+            moveTo(Math.clamp(2L * size(), SMALLEST, PAGE));
+        } else {
+            pages = Arrays.copyOf(pages, pages.length + 1);
+            pages[pages.length - 1] = new long[PAGE];
+            capacity += PAGE;
         }
-        items = moved;
+    }
+
+    /// Moves all items to the beginning of a single page.
+    private void moveTo(int length) {
+        var page = new long[length];
+        for (var i = 0; i < size(); i++) {
+            page[i] = get(i);
+        }
+        pages = new long[][] {page};
+        end = size();
+        first = 0;
+        capacity = length;
     }
 
     /// The item at an index.
     long get(int index) {
-        return items[first + index & items.length - 1];
+        var position = first + index;
+        return pages[position / PAGE][position % PAGE];
     }
 
     /// Drops the first items.
     void drop(int count) {
         first += count;
-        if (items.length > 4 * SMALLEST && size() < items.length / 8) {
-            resize(items.length / 4);
+        if (capacity > 4 * SMALLEST && size() < Math.min(capacity, PAGE) / 8) {
+            moveTo(Math.max(SMALLEST, 2 * size()));
+        } else if (first >= PAGE) {
+            var unused = first / PAGE;
+            pages = Arrays.copyOfRange(pages, unused, pages.length);
+            first -= unused * PAGE;
+            end -= unused * PAGE;
+            capacity -= unused * PAGE;
         }
     }
 
     /// Drops the last items, so that `size` are left.
     void truncate(int size) {
-        last = first + size;
+        end = first + size;
+    }
+
+    /// The number of items for which it holds memory.
+    int capacity() {
+        return capacity;
     }
 }
