@@ -135,8 +135,8 @@ public final class LogWriter {
         return new Input.Room(room, cramped ? room : last);
     }
 
-    /// The bytes that the log can take for certain. Waits for a new segment only if hardly any are
-    /// left and the disk may have space.
+    /// The bytes that the log can take for certain. Waits for a new segment only if a turn may need
+    /// more, and the disk may have space.
     long room() throws IOException {
         var incarnation = current.get();
         if (archive.wantsRoomOfSpare()) {
@@ -149,11 +149,7 @@ public final class LogWriter {
             cramped = archive.isCramped(incarnation);
         }
         var room = incarnation.log().room();
-        var little =
-                Math.min(
-                        2 * options.transactionBytes() + incarnation.replica().waitingBytes(),
-                        options.segmentBytes());
-        if (room < little && !clock.now().isBefore(nextRoom)) {
+        if (room < neededRoom(incarnation) && !clock.now().isBefore(nextRoom)) {
             makeRoom(incarnation);
             if (diskFull) {
                 nextRoom = clock.now().plus(RETRY_ROOM);
@@ -161,6 +157,14 @@ public final class LogWriter {
             room = incarnation.log().room();
         }
         return room;
+    }
+
+    /// Room for the waiting transactions, the largest new one, and small ones before it. A new
+    /// segment has clearly more, so turns go on while the housekeeping writes the next spare.
+    private long neededRoom(Incarnation incarnation) {
+        var small = options.segmentBytes() / 8;
+        var needed = incarnation.replica().waitingBytes() + options.transactionBytes() + small;
+        return Math.min(needed, options.segmentBytes());
     }
 
     /// Writes the transactions of a turn, and syncs them with `log.sync = always`.

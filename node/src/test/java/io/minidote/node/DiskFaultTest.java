@@ -7,6 +7,7 @@ import static io.minidote.node.Nodes.elements;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import java.util.concurrent.CompletableFuture;
 import io.minidote.base.Bytes;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.AddWinsSet;
@@ -64,6 +65,23 @@ class DiskFaultTest {
             assertThat(elements(node)).hasSize(done + 1);
             await().atMost(LONG)
                     .until(() -> !Nodes.told(node, "status").contains("THE DISK IS FULL"));
+        }
+    }
+
+    @Test
+    void updatesGoOnWhileTheNextSpareIsWritten() throws IOException {
+        try (var node = open()) {
+            await().atMost(LONG).until(() -> storage.log().list().contains("spare"));
+            storage.mayCreate = new CompletableFuture<>();
+            try {
+                // A segment has room for 13 of them.
+                for (var i = 0; i < 16; i++) {
+                    added(node, i + PADDING);
+                }
+                assertThat(storage.log().list()).hasSize(2).doesNotContain("spare");
+            } finally {
+                storage.mayCreate.complete(null);
+            }
         }
     }
 

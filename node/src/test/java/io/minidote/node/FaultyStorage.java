@@ -1,5 +1,6 @@
 package io.minidote.node;
 
+import java.util.concurrent.CompletableFuture;
 import io.minidote.clock.ReplicaId;
 import io.minidote.runtime.NodeStorage;
 import io.minidote.storage.Disk;
@@ -28,6 +29,9 @@ final class FaultyStorage implements NodeStorage {
 
     /// Nothing is synced any more.
     volatile boolean broken;
+
+    /// No file is created until this is complete.
+    volatile CompletableFuture<Void> mayCreate = CompletableFuture.completedFuture(null);
 
     FaultyStorage(String name) {
         storage = new NodeStorage.InMemory(new ReplicaId(name, 1));
@@ -118,6 +122,7 @@ final class FaultyStorage implements NodeStorage {
 
         @Override
         public DiskFile create(String name, long size) throws IOException {
+            mayCreate.join();
             if (full || size > free()) {
                 throw new DiskFull(path(name), size);
             }
