@@ -297,7 +297,15 @@ public final class Archive {
     /// Whether the data must not grow: its next two snapshots would not fit beside the shortest
     /// log.
     boolean isCramped(Incarnation incarnation) throws IOException {
-        var available = incarnation.log().free() + snapshotBytes + written.get();
+        var log = incarnation.log();
+        var snapshots = snapshotBytes + written.get();
+        // Data in the room of a missing spare could leave the log without a next segment for good.
+        // A disk that never has room for two segments can only fill the first.
+        var besideTwoSegments = log.affordable(0) + snapshots;
+        var available = log.free() + snapshots;
+        if (besideTwoSegments > 0) {
+            available = Math.min(available, besideTwoSegments);
+        }
         return available < reserve + Math.max(reserve, newestBytes);
     }
 

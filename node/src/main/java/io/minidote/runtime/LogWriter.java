@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
@@ -52,6 +53,9 @@ public final class LogWriter {
 
     /// Set while the data must not grow although the log has room: see [Archive#isCramped].
     private volatile boolean cramped;
+
+    /// Whether the disk has been without room for a spare since the start.
+    private final AtomicBoolean hasLackedSpare = new AtomicBoolean();
 
     private final AtomicLong appendedBytes = new AtomicLong();
     private final LatencyHistogram syncs = new LatencyHistogram();
@@ -131,7 +135,7 @@ public final class LogWriter {
 
     /// The room as an input of the replica. On a full disk a part of it is reserved for removals.
     Input.Room roomInput(long room) {
-        var last = diskFull ? options.segmentBytes() / 4 : 0;
+        var last = diskFull ? removalRoom() : 0;
         return new Input.Room(room, cramped ? room : last);
     }
 
@@ -149,7 +153,7 @@ public final class LogWriter {
             cramped = archive.isCramped(incarnation);
         }
         var room = incarnation.log().room();
-        if (room < neededRoom(incarnation) && !clock.now().isBefore(nextRoom)) {
+        if (needsSpare(incarnation, room) && !clock.now().isBefore(nextRoom)) {
             makeRoom(incarnation);
             if (diskFull) {
                 nextRoom = clock.now().plus(RETRY_ROOM);
@@ -159,12 +163,15 @@ public final class LogWriter {
         return room;
     }
 
-    /// Room for the waiting transactions, the largest new one, and small ones before it. A new
-    /// segment has clearly more, so turns go on while the housekeeping writes the next spare.
-    private long neededRoom(Incarnation incarnation) {
-        var small = options.segmentBytes() / 8;
-        var needed = incarnation.replica().waitingBytes() + options.transactionBytes() + small;
-        return Math.min(needed, options.segmentBytes());
+    /// Whether a turn has to wait for the next segment. It needs room for the largest transaction
+    /// and some small ones. Until then the housekeeping has time to write the segment. On a nearly
+    /// full disk it asks earlier, so that no update takes the room of removals.
+    private boolean needsSpare(Incarnation incarnation, long room) throws IOException {
+        var segment = options.segmentBytes();
+        var largest = options.transactionBytes();
+        var needed = incarnation.replica().waitingBytes() + largest;
+        return room < Math.min(needed + largest, segment)
+                && (room < needed + segment / 8 || !incarnation.log().canGrow(reserve() + segment));
     }
 
     /// Writes the transactions of a turn, and syncs them with `log.sync = always`.
@@ -245,7 +252,7 @@ public final class LogWriter {
     }
 
     private void makeRoom(Incarnation incarnation) throws IOException {
-        var full = !incarnation.log().prepareSpare(reserve());
+        var full = !incarnation.log().prepareSpare(reserve()) && !restoreSpare(incarnation.log());
         if (full != diskFull) {
             diskFull = full;
             if (full) {
@@ -254,6 +261,17 @@ public final class LogWriter {
                 LOG.info("the disk has room again");
             }
         }
+    }
+
+    /// A start deletes the spare, which may have been the only room for removals. So the first one
+    /// may take the room of the next snapshot, which gets it back if it needs it.
+    private boolean restoreSpare(OperationLog log) throws IOException {
+        return !hasLackedSpare.getAndSet(true) && log.room() < removalRoom() && log.prepareSpare();
+    }
+
+    /// The bytes of the log that only removals may take on a full disk.
+    private long removalRoom() {
+        return options.segmentBytes() / 4;
     }
 
     private void sync(Incarnation incarnation) throws IOException {

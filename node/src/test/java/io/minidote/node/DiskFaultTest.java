@@ -7,7 +7,6 @@ import static io.minidote.node.Nodes.elements;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import java.util.concurrent.CompletableFuture;
 import io.minidote.base.Bytes;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.AddWinsSet;
@@ -20,7 +19,10 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class DiskFaultTest {
 
@@ -130,9 +132,11 @@ class DiskFaultTest {
         }
     }
 
-    @Test
-    void deletingIsTheWayBackFromAFullDiskAlsoAfterARestart() throws IOException {
-        storage.capacity = 1 << 20;
+    /// The size decides where in its segment the log ends, and whether it has a spare then.
+    @ParameterizedTest
+    @ValueSource(ints = {960, 1024, 1114})
+    void deletingIsTheWayBackFromAFullDiskAlsoAfterARestart(int kibibytes) throws IOException {
+        storage.capacity = kibibytes << 10;
         var done = new ArrayList<String>();
         try (var node = open()) {
             var since = System.nanoTime();
@@ -150,7 +154,7 @@ class DiskFaultTest {
             assertThat(Nodes.update(node, VectorClock.EMPTY, remove(done.getFirst())))
                     .isInstanceOf(Response.Updated.class);
             done.forEach(element -> surely(node, remove(element)));
-            replace(node, 100);
+            replace(node, 40);
         }
     }
 

@@ -1,6 +1,5 @@
 package io.minidote.node;
 
-import java.util.concurrent.CompletableFuture;
 import io.minidote.clock.ReplicaId;
 import io.minidote.runtime.NodeStorage;
 import io.minidote.storage.Disk;
@@ -12,6 +11,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /// The storage of a node whose disk can be filled up, and can break.
 final class FaultyStorage implements NodeStorage {
