@@ -61,6 +61,10 @@ public final class Mailbox {
     /// of the loop's thread.
     private static final int FEW = 200;
 
+    /// After a take of more than [#FEW] requests, this number of takes are left to the loop's
+    /// thread. Further requests are on their way then, and a thread in a turn would not read them.
+    static final int AFTER_MANY = 4;
+
     /// The same in bytes of messages.
     private static final int FEW_BYTES = 16 << 10;
 
@@ -92,6 +96,9 @@ public final class Mailbox {
 
     /// Whether requests passed messages in the latest [#take].
     private boolean overtook;
+
+    /// The remaining takes of [#AFTER_MANY].
+    private int leftToLoop;
 
     private long dropped;
 
@@ -156,11 +163,13 @@ public final class Mailbox {
         }
     }
 
-    /// Whether there are only a few requests, all of them brief, and a few small messages.
+    /// Whether there are only a few requests, all of them brief, and a few small messages, and the
+    /// latest takes had few requests too.
     boolean hasOnlyFewAndBrief() {
         lock.lock();
         try {
             return lasting == 0
+                    && leftToLoop == 0
                     && requests <= FEW
                     && bytes <= FEW_BYTES
                     && mailed + messages == mails.size();
@@ -295,6 +304,7 @@ public final class Mailbox {
             var taken = new ArrayList<Mail>(Math.min(most, mails.size()));
             var passed = new ArrayList<Mail>(0);
             var takenBytes = 0L;
+            var requestsBefore = requests;
             var left = (long) most * BRIEF_FOR_ONE;
             while (left > 0 && !mails.isEmpty()) {
                 if (mails.getFirst()
@@ -328,6 +338,7 @@ public final class Mailbox {
                 }
                 taken.add(mails.removeFirst());
             }
+            leftToLoop = requestsBefore - requests > FEW ? AFTER_MANY : Math.max(0, leftToLoop - 1);
             overtook = !passed.isEmpty();
             while (!passed.isEmpty()) {
                 mails.addFirst(passed.removeLast());

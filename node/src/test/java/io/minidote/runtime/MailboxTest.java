@@ -76,6 +76,22 @@ class MailboxTest {
         assertThat(mailbox.isUrgent()).isFalse();
     }
 
+    @Test
+    void afterManyRequestsTheNextTakesAreLeftToTheLoop() {
+        var large = new Mailbox(1_000, 1_000);
+        for (var i = 0; i < 300; i++) {
+            large.offer(update(true));
+        }
+        assertThat(large.take(300, 0)).hasSize(300);
+        for (var i = 0; i < Mailbox.AFTER_MANY; i++) {
+            large.offer(update(true));
+            assertThat(large.takeFewAndBrief()).isEmpty();
+            assertThat(large.take(10, 0)).hasSize(1);
+        }
+        large.offer(update(true));
+        assertThat(large.takeFewAndBrief()).hasSize(1);
+    }
+
     /// Idle members send nothing else: a turn for each would cost most of what they use.
     @Test
     void repeatedReportsWaitForTheNextTurn() {
