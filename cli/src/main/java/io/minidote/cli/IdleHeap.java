@@ -13,8 +13,12 @@ import java.time.Duration;
 final class IdleHeap {
     private static final Duration LOOK_EVERY = Duration.ofSeconds(1);
 
-    /// The node is idle after this number of quiet looks in a row.
-    static final int QUIET_LOOKS = 15;
+    /// The same for a heap that has shrunk: under load it would collect without a pause.
+    private static final Duration LOOK_OFTEN = Duration.ofMillis(200);
+
+    /// The node is idle after this number of quiet looks in a row. Growing again slows the first
+    /// requests, so a pause between two bursts must not count.
+    static final int QUIET_LOOKS = 30;
 
     /// A look is quiet if fewer bytes were allocated since the one before.
     static final long QUIET_BYTES = 2 << 20;
@@ -68,7 +72,7 @@ final class IdleHeap {
             var idle = new IdleHeap(jvm, jvm.share());
             while (true) {
                 idle.look(threads.getTotalThreadAllocatedBytes());
-                Thread.sleep(LOOK_EVERY);
+                Thread.sleep(idle.hasShrunk() ? LOOK_OFTEN : LOOK_EVERY);
             }
         } catch (InterruptedException | IllegalArgumentException _) {
             // The process ends, or this JVM lacks the options. The heap keeps its size.
@@ -80,7 +84,7 @@ final class IdleHeap {
         var isQuiet = total - allocated < QUIET_BYTES;
         allocated = total;
         if (!isQuiet) {
-            if (quietLooks == QUIET_LOOKS) {
+            if (hasShrunk()) {
                 grow();
             }
             quietLooks = 0;
@@ -92,6 +96,10 @@ final class IdleHeap {
                 heap.collect();
             }
         }
+    }
+
+    private boolean hasShrunk() {
+        return quietLooks == QUIET_LOOKS;
     }
 
     /// By itself the heap would grow only with its content.
