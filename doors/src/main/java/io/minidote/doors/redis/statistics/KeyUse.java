@@ -4,7 +4,6 @@ import io.minidote.base.Bytes;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Request;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
 
 /// The time and frequency of uses of keys at this door, for OBJECT and for eviction. From any
 /// thread.
@@ -25,6 +24,9 @@ public final class KeyUse {
 
     private static final int MOST = 255;
     private static final int GROWTH = 10;
+
+    /// A constant, because the division of [java.util.concurrent.TimeUnit] shows in each request.
+    private static final long NANOS_PER_SECOND = 1_000_000_000;
 
     private final long began;
 
@@ -117,7 +119,7 @@ public final class KeyUse {
     }
 
     private int since(long now) {
-        return (int) TimeUnit.NANOSECONDS.toSeconds(now - began);
+        return (int) ((now - began) / NANOS_PER_SECOND);
     }
 
     private static int place(Bytes bucket, Bytes key, int places) {
