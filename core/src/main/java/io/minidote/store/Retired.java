@@ -30,7 +30,7 @@ final class Retired {
 
     private static final int KEPT_PARTS = PARTS + 2;
 
-    private static final int MANY_UNLINKINGS = 1 << 18;
+    private static final int MANY_DELAYED = 1 << 18;
 
     private final Records records;
     private final Places places;
@@ -50,11 +50,11 @@ final class Retired {
     /// The records that were removed from their chains since the last collection.
     private final LongQueue unlinked = new LongQueue();
 
-    /// Number of records that were removed from their chains since no view was pinned.
-    private long unlinkings;
+    /// Number of records that were kept, or removed from their chains, since no view was pinned.
+    private long delayed;
 
     /// The number of them at which [#suspectsPins] is true next.
-    private long suspicious = MANY_UNLINKINGS;
+    private long suspicious = MANY_DELAYED;
 
     private volatile long reuses;
 
@@ -113,10 +113,10 @@ final class Retired {
     /// It is true ever more rarely while views stay pinned.
     boolean suspectsPins() {
         if (views.pinnedCount() == 0) {
-            unlinkings = 0;
-            suspicious = MANY_UNLINKINGS;
+            delayed = 0;
+            suspicious = MANY_DELAYED;
         }
-        if (unlinkings < suspicious) {
+        if (delayed < suspicious) {
             return false;
         }
         suspicious *= 2;
@@ -194,7 +194,10 @@ final class Retired {
         var until = until(facts);
         if (!views.isPinned(0, until)) {
             end(names, facts, endingPlace(names, facts), version);
-        } else if (views.isPinned(from, until)) {
+            return;
+        }
+        delayed++;
+        if (views.isPinned(from, until)) {
             keep(names, facts);
         } else {
             var record = record(names);
@@ -202,7 +205,6 @@ final class Retired {
             if (successor != 0 && records.previous(successor) == record) {
                 records.setPrevious(successor, records.previous(record));
             }
-            unlinkings++;
             unlinked.add(names);
             unlinked.add(facts);
             if ((facts & ENDED) != 0) {

@@ -278,6 +278,27 @@ class TableTest extends KeyMapContract {
         }
     }
 
+    /// In a large table hardly a key changes twice.
+    @Test
+    void aCollectionIsRequestedWhenAPinnedViewKeepsManyRecords() {
+        var requests = new AtomicInteger();
+        var table = table(Layout.OUTSIDE.telling(requests::incrementAndGet));
+        var keys = 300_000;
+        for (var i = 0; i < keys; i++) {
+            table.put(Bytes.of(i), Bytes.EMPTY);
+        }
+        var pinned = table.build();
+        for (var i = 0; i < keys; i++) {
+            table.put(Bytes.of(i), Bytes.of(1));
+            if (i % 100 == 0) {
+                table.build();
+                table.views().keepOnly(pinned.version());
+            }
+        }
+        assertThat(requests).hasValue(1);
+        assertThat(pinned.find(Bytes.of(1))).contains(Bytes.EMPTY);
+    }
+
     @Test
     void collectionsAreRequestedEverMoreRarelyWhileAViewStaysPinned() {
         var requests = new AtomicInteger();
