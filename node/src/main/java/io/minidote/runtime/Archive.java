@@ -220,6 +220,8 @@ public final class Archive {
                             }
                         },
                         saving);
+        // Until its view is known to be gone, each update has more work with the replaced record.
+        saving.execute(OldVersions::collect);
     }
 
     private void write(Incarnation incarnation, SavedState saved) throws IOException {
