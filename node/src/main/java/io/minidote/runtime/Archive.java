@@ -76,6 +76,7 @@ public final class Archive {
 
     private volatile long reserve;
     private volatile boolean givesUp;
+    private volatile boolean isEnding;
 
     /// Whether the snapshot in progress must be finished soon.
     private volatile boolean isUrgent = true;
@@ -220,8 +221,14 @@ public final class Archive {
                             }
                         },
                         saving);
-        // Until its view is known to be gone, each update has more work with the replaced record.
-        saving.execute(OldVersions::collect);
+        saving.execute(this::releaseView);
+    }
+
+    /// Until the view of a snapshot is known to be gone, updates take a quarter longer.
+    private void releaseView() {
+        if (!isEnding) {
+            OldVersions.collect();
+        }
     }
 
     private void write(Incarnation incarnation, SavedState saved) throws IOException {
@@ -404,8 +411,9 @@ public final class Archive {
         isUrgent = true;
     }
 
-    /// Waits until the snapshot in progress is finished, at most for this time.
+    /// Waits until the snapshot in progress is finished, at most for this time. The node stops.
     void await(Duration atMost) throws InterruptedException {
+        isEnding = true;
         isUrgent = true;
         try {
             saver.get(Math.max(0, atMost.toMillis()), TimeUnit.MILLISECONDS);
