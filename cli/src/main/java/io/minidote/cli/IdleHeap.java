@@ -5,6 +5,7 @@ import com.sun.management.ThreadMXBean;
 import java.lang.management.ManagementFactory;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
+import java.util.function.LongSupplier;
 
 /// Returns the free part of the heap to the system while the node is idle.
 ///
@@ -13,8 +14,9 @@ import java.time.Duration;
 final class IdleHeap {
     private static final Duration LOOK_EVERY = Duration.ofSeconds(1);
 
-    /// The same for a heap that has shrunk: under load it would collect without a pause.
-    private static final Duration LOOK_OFTEN = Duration.ofMillis(200);
+    /// A heap that has shrunk is checked this often between two looks. Under load it would collect
+    /// without a pause.
+    private static final int CHECKS = 5;
 
     /// The node is idle after this number of quiet looks in a row. Growing again slows the first
     /// requests, so a pause between two bursts must not count.
@@ -72,16 +74,37 @@ final class IdleHeap {
             var idle = new IdleHeap(jvm, jvm.share());
             while (true) {
                 idle.look(threads.getTotalThreadAllocatedBytes());
-                Thread.sleep(idle.hasShrunk() ? LOOK_OFTEN : LOOK_EVERY);
+                idle.awaitLook(threads::getTotalThreadAllocatedBytes, Thread::sleep);
             }
         } catch (InterruptedException | IllegalArgumentException _) {
             // The process ends, or this JVM lacks the options. The heap keeps its size.
         }
     }
 
+    interface Sleep {
+        void of(Duration time) throws InterruptedException;
+    }
+
+    /// Waits until the next look is due, or until a heap that has shrunk is no longer quiet.
+    ///
+    /// @param total the bytes that were allocated since the start
+    void awaitLook(LongSupplier total, Sleep sleep) throws InterruptedException {
+        if (!hasShrunk()) {
+            sleep.of(LOOK_EVERY);
+            return;
+        }
+        for (var i = 0; i < CHECKS && isQuiet(total.getAsLong()); i++) {
+            sleep.of(LOOK_EVERY.dividedBy(CHECKS));
+        }
+    }
+
+    private boolean isQuiet(long total) {
+        return total - allocated < QUIET_BYTES;
+    }
+
     /// @param total the bytes that were allocated since the start
     void look(long total) {
-        var isQuiet = total - allocated < QUIET_BYTES;
+        var isQuiet = isQuiet(total);
         allocated = total;
         if (!isQuiet) {
             if (hasShrunk()) {

@@ -55,6 +55,26 @@ class IdleHeapTest {
     }
 
     @Test
+    void aHeapThatHasShrunkNoticesLoadBeforeTheNextLook() throws InterruptedException {
+        assertThat(millisUntilLook(IdleHeap.QUIET_BYTES)).isEqualTo(1_000);
+        look(100, 0);
+        assertThat(millisUntilLook(0)).isEqualTo(1_000);
+        assertThat(millisUntilLook(IdleHeap.QUIET_BYTES / 2)).isEqualTo(400);
+    }
+
+    /// @param bytes allocated during each sleep
+    private long millisUntilLook(long bytes) throws InterruptedException {
+        var millis = new long[1];
+        idle.awaitLook(
+                () -> allocated,
+                time -> {
+                    millis[0] += time.toMillis();
+                    allocated += bytes;
+                });
+        return millis[0];
+    }
+
+    @Test
     void theHeapShrinksOnceAndGrowsAgainUnderLoad() {
         look(100, IdleHeap.QUIET_BYTES - 1);
         assertThat(heap.compactions).isEqualTo(IdleHeap.COMPACTIONS);
