@@ -221,11 +221,11 @@ public final class Archive {
                             }
                         },
                         saving);
-        saving.execute(this::releaseView);
+        saving.execute(this::requestCollection);
     }
 
     /// Until the view of a snapshot is known to be gone, updates take a quarter longer.
-    private void releaseView() {
+    private void requestCollection() {
         if (!isEnding) {
             OldVersions.collect();
         }

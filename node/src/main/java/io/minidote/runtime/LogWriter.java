@@ -263,8 +263,8 @@ public final class LogWriter {
         }
     }
 
-    /// A start deletes the spare, which may have been the only room for removals. So the first one
-    /// may take the room of the next snapshot, which gets it back if it needs it.
+    /// A start deletes the spare, which may have been the only room for removals. So the first
+    /// spare may take the room of the next snapshot, which gets it back if it needs it.
     private boolean restoreSpare(OperationLog log) throws IOException {
         return !hasLackedSpare.getAndSet(true) && log.room() < removalRoom() && log.prepareSpare();
     }

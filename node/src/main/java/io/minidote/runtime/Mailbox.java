@@ -65,7 +65,7 @@ public final class Mailbox {
     /// thread. Further requests are on their way then, and a thread in a turn would not read them.
     static final int AFTER_MANY = 4;
 
-    /// The same in bytes of messages.
+    /// The same as [#FEW], in bytes of messages.
     private static final int FEW_BYTES = 16 << 10;
 
     /// About the bytes that a frame takes in a message beside its own.
