@@ -158,8 +158,7 @@ abstract class TroubledPeers {
         }
     }
 
-    /// Both floods may take longer than a courier waits: nodes of tests encrypt without the
-    /// processor's instructions for it.
+    /// On a busy machine, both floods may take longer than a courier waits.
     private void awaitCatchUp() throws IOException {
         try (var ahead = one().connect().waiting(SOON);
                 var behind = troubled().connect().waiting(SOON)) {

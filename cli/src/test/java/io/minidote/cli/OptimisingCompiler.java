@@ -1,0 +1,27 @@
+package io.minidote.cli;
+
+import org.junit.jupiter.api.extension.AfterAllCallback;
+import org.junit.jupiter.api.extension.BeforeAllCallback;
+import org.junit.jupiter.api.extension.ExtensionContext;
+
+/// Starts the nodes of a test class with the JVM's optimising compiler, which `pom.xml` turns off.
+///
+/// Only that compiler uses the processor's instructions for AES. Without them, a busy machine
+/// encrypts less than 3 MB a second.
+final class OptimisingCompiler implements BeforeAllCallback, AfterAllCallback {
+
+    private static final String OPTIONS = "minidote.installation.options";
+
+    private String options = "";
+
+    @Override
+    public void beforeAll(ExtensionContext context) {
+        options = System.getProperty(OPTIONS, "");
+        System.clearProperty(OPTIONS);
+    }
+
+    @Override
+    public void afterAll(ExtensionContext context) {
+        System.setProperty(OPTIONS, options);
+    }
+}
