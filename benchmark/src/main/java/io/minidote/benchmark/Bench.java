@@ -4,6 +4,7 @@ import io.minidote.benchmark.measurement.Aging;
 import io.minidote.benchmark.measurement.ClosedLoopThroughput;
 import io.minidote.benchmark.measurement.Connections;
 import io.minidote.benchmark.measurement.Counters;
+import io.minidote.benchmark.measurement.Healing;
 import io.minidote.benchmark.measurement.HttpPort;
 import io.minidote.benchmark.measurement.Keys;
 import io.minidote.benchmark.measurement.Lag;
@@ -53,6 +54,7 @@ public final class Bench {
                     new Security(),
                     new ThreeReplicas(),
                     new Lag(),
+                    new Healing(),
                     new Counters(),
                     new Memory(),
                     new StartUp(),

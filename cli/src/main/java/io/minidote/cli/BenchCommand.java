@@ -36,8 +36,9 @@ import picocli.CommandLine.Spec;
             "  security    GET and INCR by a user with rules, and by TLS",
             "  replicas    INCR at three replicas at once, beside a Redis with two replicas",
             "  lag         until an update is visible elsewhere, idle and under load",
+            "  healing     two replicas that have each missed a million updates",
             "  counters    increments at three replicas, beside Pekko and Hazelcast",
-            "  memory      a million strings, counters, members of a set",
+            "  memory      a million strings, counters, members of a set; no keys",
             "  start       with a million keys on disk",
             "  metadata    bytes of an update for its dependencies, simulated",
             "  parts       reads of the view, codec, data types, log, by themselves",
@@ -108,7 +109,9 @@ final class BenchCommand implements Callable<Integer> {
     @Option(
             names = "--pairs",
             paramLabel = "N",
-            description = "Number of rounds of each system (default: 5; quick: 1).")
+            description =
+                    "Number of rounds of each system (default: 5; quick: 1). Throughput without a"
+                            + " pipeline and latency at half load get three times as many.")
     private @Nullable Integer pairs;
 
     @Option(

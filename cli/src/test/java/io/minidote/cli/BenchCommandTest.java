@@ -39,14 +39,15 @@ class BenchCommandTest {
                         "bench",
                         "--quick",
                         "--only",
-                        "replicas,metadata",
+                        "replicas,healing,metadata",
                         "--folder",
                         results.toString(),
                         "--markdown",
                         page.toString());
         assertThat(said.exitCode()).as(said.toString()).isEqualTo(0);
         assertThat(said.out())
-                .contains("INCR -P 64, accepted", "3 replicas, all write")
+                .contains(
+                        "INCR -P 64, accepted", "5,000 missed increments", "3 replicas, all write")
                 .containsAnyOf("Redis always", "apt install redis-server");
         assertThat(results.resolve("bench.csv")).content().contains(",Minidote,1,");
         assertThat(results.resolve("data")).doesNotExist();

@@ -35,6 +35,7 @@ public record Memory() implements Measurement {
             quantities.add(new Quantity(work + ", resident at once", "MiB", Map.of()));
             quantities.add(quantity(work + ", resident after a minute"));
         }
+        quantities.add(new Quantity("no keys, resident after a minute", "MiB", Map.of()));
         return bench.takeTurns(
                 this,
                 quantities,
@@ -47,12 +48,12 @@ public record Memory() implements Measurement {
         return new Quantity(work, "MiB", Map.of(Redis.ALWAYS.name(), new Target.AtMost(2.0)));
     }
 
-    /// Each kind of data has a server of its own, and their minutes overlap.
+    /// Each kind of data has a server of its own, and one more stays empty. Their minutes overlap.
     private static List<Double> measure(Workbench bench, Contender contender)
             throws IOException, InterruptedException {
         record Filled(Started system, double resident, Instant at) {}
         try (var group =
-                Group.start(bench, Collections.nCopies(Fill.values().length, contender), 1)) {
+                Group.start(bench, Collections.nCopies(Fill.values().length + 1, contender), 1)) {
             var filled = new ArrayList<Filled>();
             for (var fill : Fill.values()) {
                 var system = group.systems().get(filled.size());
@@ -68,6 +69,7 @@ public record Memory() implements Measurement {
                 var idle = resident(each.system());
                 numbers.addAll(List.of(each.system().liveMebibytes(), each.resident(), idle));
             }
+            numbers.add(resident(group.systems().getLast()));
             return numbers;
         }
     }

@@ -72,6 +72,7 @@ public record PacedLatency() implements Measurement {
                                     quantity(command, percent, rate, 50),
                                     quantity(command, percent, rate, 99)),
                             bench.scale().warmUp(),
+                            percent == HALF ? bench.manyRounds() : bench.rounds(),
                             systems,
                             system -> {
                                 var latencies =

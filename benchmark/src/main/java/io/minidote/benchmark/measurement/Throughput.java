@@ -67,6 +67,7 @@ public record Throughput() implements Measurement {
                 this,
                 List.of(quantity(command, pipeline)),
                 bench.scale().warmUp(),
+                pipeline == 1 ? bench.manyRounds() : bench.rounds(),
                 systems,
                 system -> List.of(RedisBenchmark.run(system.port(), load).perSecond() / 1_000));
     }

@@ -57,6 +57,12 @@ public final class Workbench implements AutoCloseable {
         return rounds;
     }
 
+    /// The number of rounds for work at which two rounds of one system differ more than the
+    /// systems.
+    int manyRounds() {
+        return 3 * rounds;
+    }
+
     Scale scale() {
         return scale;
     }
@@ -148,6 +154,18 @@ public final class Workbench implements AutoCloseable {
             Measurement measurement,
             List<Quantity> quantities,
             Duration warmUp,
+            List<S> systems,
+            Trial<S> trial)
+            throws IOException, InterruptedException {
+        return takeTurns(measurement, quantities, warmUp, rounds, systems, trial);
+    }
+
+    /// The same with a given number of rounds.
+    <S extends Named> List<Row> takeTurns(
+            Measurement measurement,
+            List<Quantity> quantities,
+            Duration warmUp,
+            int rounds,
             List<S> systems,
             Trial<S> trial)
             throws IOException, InterruptedException {

@@ -22,11 +22,15 @@ public enum Fill {
         return "member:%012d".formatted(number);
     }
 
+    /// The key of a counter, by its number. Its increment is that number plus one.
+    public static String counter(int number) {
+        return "counter:%012d".formatted(number);
+    }
+
     private List<String> request(int i) {
         return switch (this) {
             case STRINGS -> List.of("SET", "key:%012d".formatted(i), "%064d".formatted(i));
-            case COUNTERS ->
-                    List.of("INCRBY", "counter:%012d".formatted(i), Integer.toString(i + 1));
+            case COUNTERS -> List.of("INCRBY", counter(i), Integer.toString(i + 1));
             case SET -> List.of("SADD", MEMBERS, member(i));
         };
     }
