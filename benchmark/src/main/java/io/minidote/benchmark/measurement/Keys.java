@@ -4,13 +4,17 @@ import io.minidote.benchmark.report.Chart;
 import io.minidote.benchmark.report.Numbers;
 import io.minidote.benchmark.report.Quantity;
 import io.minidote.benchmark.report.Row;
+import io.minidote.benchmark.report.Scale;
 import io.minidote.benchmark.system.Minidote;
+import io.minidote.benchmark.system.Named;
 import io.minidote.benchmark.system.Redis;
 import io.minidote.benchmark.system.RedisBenchmark;
 import io.minidote.benchmark.system.RedisBenchmark.Command;
 import io.minidote.benchmark.system.RedisBenchmark.Load;
+import io.minidote.benchmark.system.Started;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,39 +36,64 @@ public record Keys() implements Measurement {
         return RedisBenchmark.missing();
     }
 
+    /// The servers of one system: one for each number of keys, in the order of the scale.
+    private record Servers(String name, List<Started> bySize) implements Named {}
+
     @Override
     public List<Row> measure(Workbench bench) throws IOException, InterruptedException {
-        var rows = new ArrayList<Row>();
-        for (var keys : bench.scale().sizes()) {
-            try (var group = Group.start(bench, bench.present(new Minidote(), Redis.ALWAYS), 1)) {
-                for (var system : group.systems()) {
-                    bench.say("%s, %s gets %s keys", name(), system.name(), Numbers.count(keys));
-                    RedisBenchmark.run(
-                            system.port(), new Load(Command.SET, CLIENTS, 64, 2 * keys, keys));
-                }
-                for (var command : COMMANDS) {
-                    rows.addAll(measure(bench, group, command, keys));
-                }
+        var sizes = bench.scale().sizes();
+        var contenders =
+                bench.present(new Minidote(), Redis.ALWAYS).stream()
+                        .flatMap(contender -> Collections.nCopies(sizes.size(), contender).stream())
+                        .toList();
+        try (var group = Group.start(bench, contenders, 1)) {
+            var systems = new ArrayList<Servers>();
+            for (var from = 0; from < contenders.size(); from += sizes.size()) {
+                systems.add(fill(bench, group.systems().subList(from, from + sizes.size())));
             }
+            var rows = new ArrayList<Row>();
+            for (var command : COMMANDS) {
+                rows.addAll(
+                        bench.takeTurns(
+                                this,
+                                sizes.stream().map(keys -> quantity(command, keys)).toList(),
+                                bench.scale().warmUp().multipliedBy(sizes.size()),
+                                systems,
+                                servers -> rates(bench.scale(), group, servers, command)));
+            }
+            return rows;
         }
-        return rows;
     }
 
-    private List<Row> measure(Workbench bench, Group group, Command command, int keys)
+    private Servers fill(Workbench bench, List<Started> bySize)
             throws IOException, InterruptedException {
-        var load = new Load(command, CLIENTS, PIPELINE, bench.scale().requests(PIPELINE), keys);
-        return bench.takeTurns(
-                this,
-                List.of(
-                        new Quantity(
-                                "%s -P %d, %s keys"
-                                        .formatted(command, PIPELINE, Numbers.count(keys)),
-                                "thousand/s",
-                                keys,
-                                Map.of())),
-                bench.scale().warmUp(),
-                group.systems(),
-                system -> List.of(RedisBenchmark.run(system.port(), load).perSecond() / 1_000));
+        for (var i = 0; i < bySize.size(); i++) {
+            var server = bySize.get(i);
+            int keys = bench.scale().sizes().get(i);
+            bench.say("%s, %s gets %s keys", name(), server.name(), Numbers.count(keys));
+            RedisBenchmark.run(server.port(), new Load(Command.SET, CLIENTS, 64, 2 * keys, keys));
+        }
+        return new Servers(bySize.getFirst().name(), bySize);
+    }
+
+    private static Quantity quantity(Command command, int keys) {
+        var work = "%s -P %d, %s keys".formatted(command, PIPELINE, Numbers.count(keys));
+        return new Quantity(work, "thousand/s", keys, Map.of());
+    }
+
+    /// One round has all numbers of keys, so a change of the machine's speed affects them alike.
+    private static List<Double> rates(Scale scale, Group all, Servers servers, Command command)
+            throws IOException, InterruptedException {
+        var rates = new ArrayList<Double>();
+        for (var i = 0; i < servers.bySize().size(); i++) {
+            for (var server : all.systems()) {
+                server.awaitQuiet();
+            }
+            var keys = scale.sizes().get(i);
+            var load = new Load(command, CLIENTS, PIPELINE, scale.requests(PIPELINE), keys);
+            rates.add(RedisBenchmark.run(servers.bySize().get(i).port(), load).perSecond() / 1_000);
+        }
+        return rates;
     }
 
     @Override
