@@ -3,6 +3,7 @@ package io.minidote.benchmark.measurement;
 import io.minidote.benchmark.report.Quantity;
 import io.minidote.benchmark.report.Row;
 import io.minidote.benchmark.report.Target;
+import io.minidote.benchmark.system.Fill;
 import io.minidote.benchmark.system.Minidote;
 import io.minidote.benchmark.system.Redis;
 import io.minidote.benchmark.system.RedisBenchmark;
@@ -130,7 +131,7 @@ public record ThreeReplicas() implements Measurement {
     private static long total(Started system, int server) throws IOException {
         try (var connection = system.connect(server)) {
             for (var i = 0; i < COUNTERS; i++) {
-                connection.send("GET", "counter:%012d".formatted(i));
+                connection.send("GET", Fill.counter(i));
             }
             connection.flush();
             var total = 0L;
