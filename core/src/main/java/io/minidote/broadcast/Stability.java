@@ -87,8 +87,11 @@ public final class Stability {
 
     private VectorClock stable;
 
-    /// The members whose reports were compared last; nothing once one of them reports progress.
-    private Optional<List<ReplicaId>> settled = Optional.empty();
+    /// The members whose reports were compared last.
+    private List<ReplicaId> compared = List.of();
+
+    /// Whether a report has shown progress since then.
+    private boolean hasProgress;
 
     /// The time that all members have reached by their counted reports.
     private HybridTime time = HybridTime.ZERO;
@@ -174,9 +177,13 @@ public final class Stability {
                 }
             }
         }
-        if (!members.isEmpty() && !isSettled(members)) {
-            settled = Optional.of(List.copyOf(members));
-            var all = members.iterator();
+        if (!areCompared(members)) {
+            compared = List.copyOf(members);
+            hasProgress = true;
+        }
+        if (hasProgress && !compared.isEmpty()) {
+            hasProgress = false;
+            var all = compared.iterator();
             var first = of(all.next());
             var floor = first.floor();
             time = first.time();
@@ -195,17 +202,17 @@ public final class Stability {
         var now = before.and(report);
         counted.put(from, now);
         if (!now.floor().equals(before.floor()) || !now.time().equals(before.time())) {
-            settled = Optional.empty();
+            hasProgress = true;
         }
     }
 
     /// Whether no member has reported progress since the last comparison: the usual case with many
     /// members.
-    private boolean isSettled(Collection<ReplicaId> members) {
-        if (settled.isEmpty() || settled.get().size() != members.size()) {
+    private boolean areCompared(Collection<ReplicaId> members) {
+        if (compared.size() != members.size()) {
             return false;
         }
-        var before = settled.get().iterator();
+        var before = compared.iterator();
         for (var member : members) {
             if (!member.equals(before.next())) {
                 return false;

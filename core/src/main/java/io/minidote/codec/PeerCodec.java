@@ -63,12 +63,14 @@ public final class PeerCodec {
 
     /// Bytes of the frames in a message, so that the buffer need not grow.
     private static int size(PeerMessage message) {
-        return message instanceof PeerMessage.Updates(_, var frames, _)
-                ? frames.stream()
-                        .mapToInt(frame -> frame.bytes().length() + 32)
-                        .filter(bytes -> bytes <= ByteWriter.LARGE)
-                        .sum()
-                : 0;
+        var size = 0;
+        if (message instanceof PeerMessage.Updates(_, var frames, _)) {
+            for (var frame : frames) {
+                var bytes = frame.bytes().length() + 32;
+                size += bytes <= ByteWriter.LARGE ? bytes : 0;
+            }
+        }
+        return size;
     }
 
     public static Bytes write(Envelope envelope) {

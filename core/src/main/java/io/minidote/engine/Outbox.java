@@ -43,7 +43,7 @@ final class Outbox {
     /// Actions that were held and may leave.
     private List<Action> released = new ArrayList<>();
 
-    /// Own transactions that are appended but not persisted.
+    /// Own transactions that are appended, but not given to anti-entropy yet.
     private final Deque<Unsent> unsent = new ArrayDeque<>();
 
     /// The number of frames appended to the log, and of those that survive a crash: `persisted ≤
@@ -110,7 +110,7 @@ final class Outbox {
         persisted++;
     }
 
-    /// True if nothing waits for the disk.
+    /// True if nothing waits for the disk, or for the end of a [PushPause].
     boolean isEmpty() {
         return held.isEmpty() && holding.isEmpty() && unsent.isEmpty();
     }
@@ -137,6 +137,15 @@ final class Outbox {
     void append(OwnFrame own) {
         append(own.whole());
         unsent.add(new Unsent(appended, own));
+    }
+
+    /// The length of the transactions that [#takeSendable] would return.
+    long sendableBytes() {
+        var bytes = 0L;
+        for (var next : unsent) {
+            bytes += next.untilPersisted() <= persisted ? next.own().whole().bytes().length() : 0;
+        }
+        return bytes;
     }
 
     /// Counts a merged state as one append.

@@ -262,12 +262,16 @@ final class PeerReports {
                 || !context.published().time().equals(reportedTime);
     }
 
+    /// Whether [#reportIfDue] would send a report.
+    boolean isDue() {
+        var much = received >= context.settings.limits().windowBytes() / 4;
+        return (much || !context.steadyTime.isBefore(nextReport)) && hasNews() && hasData();
+    }
+
     /// Reports to all peers if the clock has changed, and the interval is over or much has arrived.
     void reportIfDue() {
-        var limits = context.settings.limits();
-        var much = received >= limits.windowBytes() / 4;
-        if (hasNews() && (much || !context.steadyTime.isBefore(nextReport)) && hasData()) {
-            nextReport = context.steadyTime.plus(limits.reportEvery());
+        if (isDue()) {
+            nextReport = context.steadyTime.plus(context.settings.limits().reportEvery());
             received = 0;
             reported = context.published().clock();
             reportedStable = context.stability.stable();

@@ -66,6 +66,7 @@ public final class Replica {
     private final ExpiryCollector expiryCollector;
     private final Acknowledgements acknowledgements;
 
+    private final PushPause pushPause = new PushPause();
     private boolean captureWanted;
 
     /// Requests of clients for which the log may have no room in this step, in order. Empty when
@@ -161,6 +162,13 @@ public final class Replica {
             }
             context.begin();
             expiryCollector.made(context.published());
+        } else if (onlyReleases(inputs)) {
+            for (var input : inputs) {
+                handle(input);
+            }
+            context.outbox.endBatch();
+            release();
+            return context.outbox.drain();
         }
         for (var from = 0; from < inputs.size(); from += TOGETHER) {
             var some = inputs.subList(from, Math.min(from + TOGETHER, inputs.size()));
@@ -177,6 +185,15 @@ public final class Replica {
         endBatch();
         release();
         return context.outbox.drain();
+    }
+
+    /// Whether the inputs are only the log's answer to the step before. They change nothing in the
+    /// working state, so there is no new view, and nothing new for the handlers.
+    private boolean onlyReleases(List<Input> inputs) {
+        return inputs.size() == 2
+                && inputs.getFirst() instanceof Input.Persisted
+                && inputs.getLast() instanceof Input.Room
+                && postponed.isEmpty();
     }
 
     /// Fetches the keys of updates that came one by one, or nearly so.
@@ -257,6 +274,7 @@ public final class Replica {
             case Input.Watch watch -> clientRequests.await(watch);
             case Input.Unwatch(var watch) -> context.watches.remove(watch);
             case Input.Notify(var wanted) -> context.keyChangeFeed.want(wanted);
+            case Input.Pace(var pause) -> pushPause.setLength(pause);
             case Input.Acknowledge request -> acknowledgements.add(request);
             case Input.Inspect(var id) -> context.reply(id, new Response.Inspected(status()));
             case Input.Connected(var peer) -> peerReports.connected(peer);
@@ -432,9 +450,19 @@ public final class Replica {
         }
         context.outbox.flush();
         clientRequests.afterPublish();
-        context.outbox.takeSendable().forEach(context.antiEntropy()::persisted);
-        context.antiEntropy().pump();
+        push();
         peerReports.reportIfDue();
+    }
+
+    /// Sends persisted transactions to the peers. A report ends the pause: it is a message anyway.
+    private void push() {
+        if (pushPause.isOver(context.steadyTime, context.outbox) || peerReports.isDue()) {
+            for (var own : context.outbox.takeSendable()) {
+                context.antiEntropy().persisted(own);
+                pushPause.pushed(context.steadyTime);
+            }
+        }
+        context.antiEntropy().pump();
     }
 
     private Status status() {

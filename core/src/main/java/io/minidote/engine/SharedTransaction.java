@@ -77,6 +77,9 @@ final class SharedTransaction {
 
     private Optional<Open> open = Optional.empty();
 
+    /// See [Batch#beginPlain]. Empty after an intent, and after the end of the transaction.
+    private Optional<Object> plainRun = Optional.empty();
+
     private final UsedKeys used = new UsedKeys(ENOUGH_KEYS);
 
     private final ChangedObjects.Builder changed = new ChangedObjects.Builder();
@@ -116,6 +119,7 @@ final class SharedTransaction {
     ///
     /// @return what the update expects before it can be answered, if that is so
     Optional<Intent.Outcome.Expects> update(CallId id, Intent intent) {
+        plainRun = Optional.empty();
         var key = intent.firstKey().orElseThrow().key();
         if (!intent.onlyLooks() && used.contains(key) || isFull()) {
             end();
@@ -162,7 +166,11 @@ final class SharedTransaction {
             return from;
         }
         var at = open();
-        if (!batch.beginPlain(new OneChange(context.state, at.stamp(), at.now(), newBuilder))) {
+        if (plainRun.isEmpty()) {
+            plainRun = Optional.of(new Object());
+        }
+        var reading = new OneChange(context.state, at.stamp(), at.now(), newBuilder);
+        if (!batch.beginPlain(reading, plainRun.get())) {
             return from;
         }
         var next = from;
@@ -206,14 +214,17 @@ final class SharedTransaction {
 
     /// Answers updates that came together, after the commit of those that are in the open
     /// transaction.
-    void answer(CallId id, List<Object> results) {
+    void answer(CallId id, Object[] results) {
         if (open.isPresent()) {
-            open.get()
-                    .answers()
-                    .add(new Answer(id, clock -> new Response.UpdatedEach(clock, results)));
+            open.get().answers().add(new Answer(id, clock -> updatedEach(clock, results)));
         } else {
-            context.reply(id, new Response.UpdatedEach(clock(), results));
+            context.reply(id, updatedEach(clock(), results));
         }
+    }
+
+    /// The response takes the list of `List.of` as it is, and would copy any other twice.
+    private static Response updatedEach(VectorClock clock, Object[] results) {
+        return new Response.UpdatedEach(clock, List.of(results));
     }
 
     /// The clock of replies.
@@ -280,6 +291,7 @@ final class SharedTransaction {
         }
         var at = open.get();
         open = Optional.empty();
+        plainRun = Optional.empty();
         used.clear();
         context.state.settle(VectorClock.EMPTY);
         if (at.frame().count() > 0) {

@@ -141,7 +141,7 @@ final class Writer {
                 update(part, batch.intent(i)).ifPresent(what -> part.done(what.otherwise()));
             }
         }
-        shared.answer(updates.id(), list);
+        shared.answer(updates.id(), results);
     }
 
     /// Commits the open shared transaction, if there is one.

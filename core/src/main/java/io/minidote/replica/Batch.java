@@ -29,7 +29,9 @@ public interface Batch {
     /// checks of their intents, such as the rights of a user.
     ///
     /// @param writing only for reading
-    default boolean beginPlain(Writing writing) {
+    /// @param run the same object as in the previous call, for any batch, if the writer has only
+    ///   applied plain forms since
+    default boolean beginPlain(Writing writing, Object run) {
         return true;
     }
 

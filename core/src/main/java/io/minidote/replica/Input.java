@@ -49,8 +49,7 @@ public sealed interface Input {
     /// Runs intents in their order, each as an update by itself. They are answered together, when
     /// the changes of all are on disk.
     ///
-    /// @param intents each is about one key, brief, and does not wait for objects
-    /// @param bytes the sum of their [Intent#bytes]
+    /// @param batch each of its intents is about one key, brief, and does not wait for objects
     record Updates(CallId id, VectorClock atLeast, Instant deadline, Batch batch)
             implements SessionRequest {}
 
@@ -95,6 +94,9 @@ public sealed interface Input {
 
     /// Begins or ends the reports of changes of all keys.
     record Notify(boolean wanted) implements Input {}
+
+    /// Sets the pause between two pushes of own transactions to the peers. It begins with zero.
+    record Pace(Duration pause) implements Input {}
 
     /// Removes a member that will not return.
     ///

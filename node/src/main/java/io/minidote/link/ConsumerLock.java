@@ -31,11 +31,15 @@ public final class ConsumerLock {
     }
 
     /// Waits until woken, or until the time is over. The caller holds the lock.
-    public void await(long nanos) throws InterruptedException {
+    ///
+    /// @return whether it was woken
+    public boolean await(long nanos) throws InterruptedException {
         var left = nanos;
         while (!woken && left > 0) {
             left = signal.awaitNanos(left);
         }
+        var wasWoken = woken;
         woken = false;
+        return wasWoken;
     }
 }

@@ -89,11 +89,6 @@ public final class CuttableLink implements Link {
     }
 
     @Override
-    public void pace(long pauseNanos) {
-        link.pace(pauseNanos);
-    }
-
-    @Override
     public boolean isNameInUse() {
         return link.isNameInUse();
     }

@@ -25,10 +25,6 @@ public interface Link extends AutoCloseable {
     /// @throws IllegalArgumentException when the message is larger than [LinkOptions#maxMessage]
     boolean send(String peer, Bytes message);
 
-    /// From now on the link may pause for this time after it has sent all messages to a peer, so
-    /// that the next ones leave together. It begins with 0.
-    default void pace(long pauseNanos) {}
-
     LinkStatus status();
 
     /// Whether a peer has recently refused this node because it hears another process under its

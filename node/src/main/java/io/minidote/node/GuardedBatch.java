@@ -30,8 +30,8 @@ record GuardedBatch(Batch batch) implements Batch {
     }
 
     @Override
-    public boolean beginPlain(Writing writing) {
-        return batch.beginPlain(writing);
+    public boolean beginPlain(Writing writing, Object run) {
+        return batch.beginPlain(writing, run);
     }
 
     @Override

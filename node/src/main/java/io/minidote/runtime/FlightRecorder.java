@@ -81,6 +81,7 @@ final class FlightRecorder {
                     Entry.of("watch", what.size(), "kinds of objects from", clock);
             case Input.Unwatch(var watch) -> Entry.of("unwatch", watch);
             case Input.Notify(var wanted) -> Entry.of("notify", wanted);
+            case Input.Pace(var pause) -> Entry.of("pace", pause);
             case Input.Acknowledge asked ->
                     Entry.of("acknowledge", asked.members(), "times", asked.clock());
             case Input.Inspect _ -> Entry.of("inspect");

@@ -20,6 +20,9 @@ final class Gathering {
     /// A program that only computes keeps the processor for longer than this, on average.
     private static final long LONG_YIELD_NANOS = Duration.ofMillis(1).toNanos();
 
+    /// A yield counts with this time at most: a single stall of the machine is no such program.
+    private static final long LONGEST_YIELD_NANOS = 4 * LONG_YIELD_NANOS;
+
     /// Time without yields after long ones.
     private static final long OFF_NANOS = Duration.ofMillis(200).toNanos();
 
@@ -61,7 +64,7 @@ final class Gathering {
         if (waiting == 0 || waiting >= usual) {
             return false;
         }
-        yieldNanos.addAndGet(yielding.getAsLong());
+        yieldNanos.addAndGet(Math.min(yielding.getAsLong(), LONGEST_YIELD_NANOS));
         yields.incrementAndGet();
         return true;
     }

@@ -32,11 +32,14 @@ public final class LogWriter {
 
     private static final Duration PRUNE_EVERY = Duration.ofSeconds(10);
 
-    /// How often the disk is looked at while the log grows.
+    /// How often the disk is looked at while the log grows quickly.
     private static final Duration LOOK_OFTEN = Duration.ofMillis(50);
 
-    /// The same while nothing is appended, be it because the disk is full.
+    /// The same while little is appended, be it because the disk is full.
     private static final Duration LOOK_SELDOM = Duration.ofMillis(200);
+
+    /// The log grows quickly if it fills a segment within this number of looks.
+    private static final int QUICK_GROWTH = 128;
 
     private final RuntimeOptions options;
     private final SteadyClock clock;
@@ -208,7 +211,8 @@ public final class LogWriter {
 
     private void lookAfterSpare() {
         var appended = appendedBytes.get();
-        var grows = appended != appendedAtLook && !diskFull();
+        var grows =
+                appended - appendedAtLook > options.segmentBytes() / QUICK_GROWTH && !diskFull();
         appendedAtLook = appended;
         var again = grows ? LOOK_OFTEN : LOOK_SELDOM;
         var _ =

@@ -76,7 +76,7 @@ public final class Loop implements Runnable {
     private final PeerCapacities capacities;
     private final PeerSender sender;
     private final Gathering gathering = new Gathering(System.nanoTime(), Gathering::yieldProcessor);
-    private final Pacing pacing;
+    private final Pacing pacing = new Pacing(System.nanoTime(), gathering);
     private final MessageQuota quota = new MessageQuota();
 
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
@@ -99,6 +99,9 @@ public final class Loop implements Runnable {
     /// Whether a thread other than the loop's holds it.
     private volatile boolean helped;
 
+    /// The begin of the latest turn, by [System#nanoTime].
+    private volatile long turnBegan = System.nanoTime();
+
     // Only the thread that takes a turn uses the rest.
 
     private Optional<String> renewing = Optional.empty();
@@ -106,6 +109,9 @@ public final class Loop implements Runnable {
 
     /// Whether the loop's own thread sleeps for [#REST].
     private boolean resting;
+
+    /// The latest pause of [#pacing] that the replica has been told.
+    private long toldPause;
 
     public Loop(
             RuntimeOptions options,
@@ -131,11 +137,6 @@ public final class Loop implements Runnable {
         statusReader = new StatusReader(clock, gateway, this::inspected);
         capacities = new PeerCapacities(link);
         sender = new PeerSender(link, clock);
-        pacing =
-                new Pacing(
-                        System.nanoTime(),
-                        nanos -> link.ifPresent(here -> here.pace(nanos)),
-                        gathering);
     }
 
     // --- asked by any thread
@@ -226,12 +227,18 @@ public final class Loop implements Runnable {
         }
     }
 
+    /// Waits for mail, or until no thread has begun a turn for a while. Each turn tells the replica
+    /// the time; a further one would only take the next requests from the thread that has read
+    /// them.
     private void awaitMail() throws InterruptedException {
         resting = mayRest();
-        var pause = resting ? REST : TICK;
+        var pause = (resting ? REST : TICK).toNanos();
         turnLock.unlock();
         try {
-            mailbox.await(pause.toNanos());
+            var left = pause;
+            while (left > 0 && !mailbox.await(left)) {
+                left = turnBegan + pause - System.nanoTime();
+            }
         } finally {
             turnLock.lock();
         }
@@ -249,7 +256,7 @@ public final class Loop implements Runnable {
     /// them is urgent. Wakes the loop's thread instead if that is taking a turn, if there is more
     /// to do, or if syncs are slow.
     public void turnHere() {
-        if (!mailbox.isUrgent()) {
+        if (!pacing.isUrgent(mailbox, System.nanoTime())) {
             return;
         }
         for (var turns = 0; turns < MOST_TURNS_HERE && mayTurnHere(); turns++) {
@@ -272,7 +279,7 @@ public final class Loop implements Runnable {
                 helped = false;
                 turnLock.unlock();
             }
-            if (!mailbox.isUrgent()) {
+            if (!pacing.isUrgent(mailbox, System.nanoTime())) {
                 return;
             }
         }
@@ -314,6 +321,7 @@ public final class Loop implements Runnable {
     /// The first step of an incarnation. Room comes first: a lone replica founds at once.
     private void begin() throws IOException {
         archive.begin(incarnation, writer.appendedBytes());
+        toldPause = 0;
         var inputs = new ArrayList<Input>();
         inputs.add(new Input.Room(incarnation.log().room()));
         inputs.add(new Input.Tick(clock.now(), Instant.now()));
@@ -334,10 +342,15 @@ public final class Loop implements Runnable {
 
     private void turn(long room, List<Mailbox.Mail> mails) throws IOException {
         var began = System.nanoTime();
+        turnBegan = began;
         var now = clock.now();
         var inputs = new ArrayList<Input>(mails.size() + 4);
         inputs.add(new Input.Tick(now, Instant.now()));
         inputs.add(writer.roomInput(room));
+        if (pacing.pauseNanos() != toldPause) {
+            toldPause = pacing.pauseNanos();
+            inputs.add(new Input.Pace(Duration.ofNanos(toldPause)));
+        }
         if (link.isPresent() && !incarnation.replica().serves()) {
             inputs.add(new Input.NameInUse(link.get().isNameInUse()));
         }
@@ -551,6 +564,7 @@ public final class Loop implements Runnable {
         while (mailbox.requests() > 0 && clock.now().isBefore(until)) {
             turn();
         }
+        perform(step(List.of(new Input.Pace(Duration.ZERO))));
         // A turn answers all that it takes; the remaining requests wait for their clocks.
         gateway.shut(STOPPED);
         answerAll(new Response.Stopped(STOPPED));

@@ -163,6 +163,16 @@ public final class Mailbox {
         }
     }
 
+    /// Whether there is a request, or an input from the node itself.
+    boolean hasMoreThanMessages() {
+        lock.lock();
+        try {
+            return mails.size() > messages;
+        } finally {
+            lock.unlock();
+        }
+    }
+
     /// Whether there are only a few requests, all of them brief, and a few small messages, and the
     /// latest takes had few requests too.
     boolean hasOnlyFewAndBrief() {
@@ -280,10 +290,12 @@ public final class Mailbox {
     }
 
     /// Waits until there is something to take, but no longer than this.
-    void await(long nanos) throws InterruptedException {
+    ///
+    /// @return false if the time is over
+    boolean await(long nanos) throws InterruptedException {
         lock.lockInterruptibly();
         try {
-            lock.await(nanos);
+            return lock.await(nanos);
         } finally {
             lock.unlock();
         }

@@ -3,12 +3,11 @@ package io.minidote.runtime;
 import io.minidote.broadcast.PeerMessage;
 import java.time.Duration;
 import java.util.List;
-import java.util.function.LongConsumer;
 
 /// Decides how long messages between busy replicas may wait for further ones.
 ///
 /// Each message costs both nodes system calls and a wake-up, and the receiver a turn with a sync.
-/// So while many clients write here and peers write too, the messages of a few turns leave
+/// So while many clients write here and peers write too, the transactions of a few turns leave
 /// together, and messages of peers join the next turn of clients. Otherwise nothing waits: a node
 /// with time to spare would only show updates later.
 ///
@@ -17,16 +16,15 @@ final class Pacing {
     /// Each decision rests on the turns of this time.
     private static final long PERIOD_NANOS = Duration.ofMillis(50).toNanos();
 
-    private static final long LONGEST_PAUSE_NANOS = Duration.ofMillis(10).toNanos();
+    private static final long LONGEST_PAUSE_NANOS = Duration.ofMillis(20).toNanos();
 
-    /// Number of turns of clients whose messages leave together.
+    /// Number of turns of clients whose transactions leave together.
     private static final int TURNS_TOGETHER = 8;
 
     /// With fewer requests in a turn, a client may wait for each update to arrive at a peer. A
     /// pipeline counts once.
     private static final int MANY_REQUESTS = 4;
 
-    private final LongConsumer link;
     private final Gathering gathering;
 
     private volatile long clientsExpectedUntil;
@@ -39,13 +37,12 @@ final class Pacing {
     private int turnsOfClients;
     private int requests;
     private int mostRequests;
-    private int messagesWithUpdates;
+    private int transactionsOfPeers;
 
-    /// @param link is told the pause between two sends to a peer
     /// @param gathering is told the most requests in a turn while the replica is busy
-    Pacing(long now, LongConsumer link, Gathering gathering) {
+    Pacing(long now, Gathering gathering) {
         this.gathering = gathering;
-        this.link = link;
+
         decidedAt = now;
         clientsExpectedUntil = now;
     }
@@ -55,15 +52,26 @@ final class Pacing {
         return now - clientsExpectedUntil < 0;
     }
 
+    /// Whether the mailbox has something that needs a turn. While clients are expected, messages of
+    /// peers don't: a turn of their own would cost a sync, and delay the replies of the turn
+    /// before. For any thread.
+    boolean isUrgent(Mailbox mailbox, long now) {
+        return expectsClients(now) ? mailbox.hasMoreThanMessages() : mailbox.isUrgent();
+    }
+
+    /// The pause between two pushes of own transactions to the peers.
+    long pauseNanos() {
+        return pauseNanos;
+    }
+
     /// Counts a turn.
     void count(long began, long ended, List<Mailbox.Mail> mails) {
         var before = requests;
         for (var mail : mails) {
             if (mail instanceof Mailbox.Mail.Request) {
                 requests++;
-            } else if (mail instanceof Mailbox.Mail.Message message
-                    && hasUpdates(message.input().envelope().message())) {
-                messagesWithUpdates++;
+            } else if (mail instanceof Mailbox.Mail.Message message) {
+                transactionsOfPeers += transactions(message.input().envelope().message());
             }
         }
         if (requests > before) {
@@ -77,8 +85,12 @@ final class Pacing {
         }
     }
 
-    private static boolean hasUpdates(PeerMessage message) {
-        return message instanceof PeerMessage.Updates || message instanceof PeerMessage.Brief;
+    private static int transactions(PeerMessage message) {
+        return switch (message) {
+            case PeerMessage.Updates updates -> updates.frames().size();
+            case PeerMessage.Brief brief -> brief.frames().size();
+            default -> 0;
+        };
     }
 
     private void decide(long now) {
@@ -87,20 +99,20 @@ final class Pacing {
                 isBusy(period)
                         ? Math.min(TURNS_TOGETHER * period / turnsOfClients, LONGEST_PAUSE_NANOS)
                         : 0;
-        link.accept(pauseNanos);
+
         gathering.decide(now, pauseNanos > 0 ? mostRequests : 0);
         decidedAt = now;
         nanosInTurns = 0;
         turnsOfClients = 0;
         requests = 0;
         mostRequests = 0;
-        messagesWithUpdates = 0;
+        transactionsOfPeers = 0;
     }
 
     private boolean isBusy(long period) {
         return turnsOfClients > 0
                 && nanosInTurns >= period / 4
                 && requests >= MANY_REQUESTS * turnsOfClients
-                && 2 * messagesWithUpdates >= turnsOfClients;
+                && 2 * transactionsOfPeers >= turnsOfClients;
     }
 }

@@ -32,6 +32,17 @@ class GatheringTest {
     }
 
     @Test
+    void oneStallDoesNotEndIt() {
+        gathering.decide(0, 16);
+        for (var i = 0; i < 10; i++) {
+            yieldNanos = i == 0 ? 30 * MILLI : MILLI / 2;
+            assertThat(gathering.yieldsWith(8)).isTrue();
+        }
+        gathering.decide(50 * MILLI, 16);
+        assertThat(gathering.yieldsWith(8)).isTrue();
+    }
+
+    @Test
     void longYieldsEndItForAWhile() {
         gathering.decide(0, 16);
         yieldNanos = 3 * MILLI;

@@ -2,8 +2,11 @@ package io.minidote.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.minidote.base.Bytes;
 import io.minidote.broadcast.Envelope;
+import io.minidote.broadcast.Frame;
 import io.minidote.broadcast.PeerMessage;
+import io.minidote.clock.Dot;
 import io.minidote.clock.ReplicaId;
 import io.minidote.replica.CallId;
 import io.minidote.replica.Input;
@@ -17,12 +20,14 @@ class PacingTest {
     private static final ReplicaId PEER = new ReplicaId("b", 1);
     private static final Mailbox.Mail REQUEST =
             new Mailbox.Mail.Request(new Input.Inspect(new CallId() {}), 1, true);
-    private static final PeerMessage UPDATES = new PeerMessage.Updates(PEER, List.of(), false);
+    private static final PeerMessage UPDATES =
+            new PeerMessage.Updates(
+                    PEER, List.of(new Frame(new Dot(PEER, 1), 1, Bytes.EMPTY)), false);
 
     private long now;
-    private long pause = -1;
+
     private final Gathering gathering = new Gathering(0, () -> 0);
-    private final Pacing pacing = new Pacing(0, nanos -> pause = nanos, gathering);
+    private final Pacing pacing = new Pacing(0, gathering);
 
     /// Takes turns for 200 ms, each with some requests and one message.
     private void turns(long every, long duration, int requests, PeerMessage message) {
@@ -37,7 +42,7 @@ class PacingTest {
     }
 
     private void assertNothingWaits() {
-        assertThat(pause).isZero();
+        assertThat(pacing.pauseNanos()).isZero();
         assertThat(gathering.mayYield(0)).isFalse();
         assertThat(pacing.expectsClients(now)).isFalse();
     }
@@ -45,7 +50,7 @@ class PacingTest {
     @Test
     void busyReplicasSendEightTurnsTogether() {
         turns(MILLI / 4, MILLI / 8, 10, UPDATES);
-        assertThat(pause).isEqualTo(2 * MILLI);
+        assertThat(pacing.pauseNanos()).isEqualTo(2 * MILLI);
         assertThat(gathering.yieldsWith(9)).isTrue();
         assertThat(gathering.yieldsWith(10)).isFalse();
         assertThat(pacing.expectsClients(now + MILLI)).isTrue();
@@ -53,9 +58,21 @@ class PacingTest {
     }
 
     @Test
+    void messagesOfPeersNeedNoTurnWhileClientsAreExpected() {
+        turns(MILLI / 4, MILLI / 8, 10, UPDATES);
+        var mailbox = new Mailbox(100, 100);
+        mailbox.offer(new Input.Received(new Envelope(PEER, 1, UPDATES)), 1);
+        assertThat(pacing.isUrgent(mailbox, now)).isFalse();
+        assertThat(pacing.isUrgent(mailbox, now + 2 * MILLI)).isTrue();
+
+        mailbox.offer(new Input.Inspect(new CallId() {}));
+        assertThat(pacing.isUrgent(mailbox, now)).isTrue();
+    }
+
+    @Test
     void thePauseHasALimitOnSlowDisks() {
         turns(20 * MILLI, 20 * MILLI, 10, UPDATES);
-        assertThat(pause).isEqualTo(10 * MILLI);
+        assertThat(pacing.pauseNanos()).isEqualTo(20 * MILLI);
     }
 
     @Test

@@ -7,6 +7,7 @@ import io.minidote.broadcast.Limits;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.codec.StateChunks;
+import io.minidote.membership.Release;
 import io.minidote.membership.Seeds;
 import io.minidote.replica.Action;
 import io.minidote.replica.CallId;
@@ -129,6 +130,10 @@ final class RunningNode {
         chance = node.chance();
         disk = new NodeDisk(node, settings.release(), log, snapshots, heads, this::take);
         revisits = new Revisits(run, self, log, snapshots);
+        if (settings.release() != Release.EARLIER && chance.percent(30)) {
+            run.tally.add(Count.PUSHES_PACED);
+            inbox.add(new Input.Pace(Duration.ofMillis(chance.between(1, 20))));
+        }
     }
 
     /// Starts from the data on the disk.

@@ -60,6 +60,7 @@ public record ThreeReplicas() implements Measurement {
                                         quantity(work + ", accepted"),
                                         quantity(work + ", until visible at all three")),
                                 bench.scale().warmUp(),
+                                pipeline == 1 ? bench.manyRounds() : bench.rounds(),
                                 group.systems(),
                                 system ->
                                         increment(

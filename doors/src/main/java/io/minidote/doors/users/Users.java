@@ -10,9 +10,11 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,6 +46,10 @@ public final class Users implements AutoCloseable {
 
     /// `default` before any change: asked for by each new connection.
     private final Optional<User> standard;
+
+    /// The clients of a user share its identity, and with it the look-up of its rights in each
+    /// view.
+    private final Map<Bytes, Identity> identities = new ConcurrentHashMap<>();
 
     private final Logins logins = new Logins();
     private final DenialLog denials = new DenialLog();
@@ -98,7 +104,7 @@ public final class Users implements AutoCloseable {
 
     /// A client that has logged in as this user.
     public Identity identity(Bytes name) {
-        return new Identity(this, name);
+        return identities.computeIfAbsent(name, _ -> new Identity(this, name));
     }
 
     // --- users

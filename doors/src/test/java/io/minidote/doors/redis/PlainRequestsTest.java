@@ -184,6 +184,33 @@ class PlainRequestsTest extends OneDoor {
         }
     }
 
+    /// Updates of a user that follow each other share one check.
+    @Test
+    void aRightThatEndsBetweenTwoUpdatesIsNoticed() throws IOException {
+        try (var door = open(node);
+                var admin = client(door);
+                var early = client(door);
+                var late = client(door)) {
+            fillTable(admin);
+            admin.ask("ACL", "SETUSER", "u", "on", "nopass", "~*", "+@all");
+            assertThat(early.ask("AUTH", "u", "any")).isEqualTo("+OK");
+            assertThat(late.ask("AUTH", "u", "any")).isEqualTo("+OK");
+            node.stopDisk();
+            var before = node.updates();
+            early.say("INCR", "m");
+            awaitUpdates(before + 1);
+            admin.say("ACL", "SETUSER", "u", "-incr");
+            awaitUpdates(before + 2);
+            late.say("INCR", "n");
+            awaitUpdates(before + 3);
+            node.flush();
+            node.startDisk();
+            assertThat(early.answer()).isEqualTo(":1");
+            assertThat(admin.answer()).isEqualTo("+OK");
+            assertThat(late.answer()).startsWith("-NOPERM");
+        }
+    }
+
     @Test
     void aMonitorAndTheSlowLogSeeEachUpdate() throws IOException {
         try (var door = open(node);

@@ -171,8 +171,8 @@ public final class Replicas {
         }
 
         @Override
-        public boolean beginPlain(Writing writing) {
-            return batch.beginPlain(writing);
+        public boolean beginPlain(Writing writing, Object run) {
+            return batch.beginPlain(writing, run);
         }
 
         @Override

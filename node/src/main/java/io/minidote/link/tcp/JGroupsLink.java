@@ -66,7 +66,6 @@ public final class JGroupsLink implements Link {
     private @Nullable Thread watching;
     private @Nullable Thread seeking;
     private @Nullable Thread renewing;
-    private volatile long pauseNanos;
 
     public JGroupsLink(LinkOptions options) {
         this(options, Lookup.SYSTEM);
@@ -112,7 +111,7 @@ public final class JGroupsLink implements Link {
     private void begin(Peer peer) {
         synchronized (speaking) {
             if (closed.getCount() > 0 && !speaking.containsKey(peer)) {
-                var outbound = new Outbound(self, peer, peers, lookup, refusals, () -> pauseNanos);
+                var outbound = new Outbound(self, peer, peers, lookup, refusals);
                 var name = "link-%s-to-%s".formatted(self.name(), peer.name);
                 // A virtual thread would wake its carrier and the thread of its timer for each
                 // message.
@@ -150,11 +149,6 @@ public final class JGroupsLink implements Link {
             return false;
         }
         return peer.sendQueue.offer(message);
-    }
-
-    @Override
-    public void pace(long pauseNanos) {
-        this.pauseNanos = pauseNanos;
     }
 
     @Override

@@ -7,7 +7,6 @@ import io.minidote.link.SendQueue;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,25 +38,15 @@ final class Outbound implements Runnable {
     private final Lookup lookup;
     private final Refusals refusals;
 
-    /// See [io.minidote.link.Link#pace].
-    private final LongSupplier pauseNanos;
-
     /// The connection in use, or the last one.
     private volatile @Nullable PeerClient line;
 
-    Outbound(
-            LocalPeer self,
-            Peer peer,
-            Peers peers,
-            Lookup lookup,
-            Refusals refusals,
-            LongSupplier pauseNanos) {
+    Outbound(LocalPeer self, Peer peer, Peers peers, Lookup lookup, Refusals refusals) {
         this.self = self;
         this.peer = peer;
         this.peers = peers;
         this.lookup = lookup;
         this.refusals = refusals;
-        this.pauseNanos = pauseNanos;
     }
 
     @Override
@@ -151,23 +140,15 @@ final class Outbound implements Runnable {
                 continue;
             }
             try {
-                say(open, messages);
+                var bytes = length(messages);
+                say(open, messages, bytes);
                 saidAt = System.nanoTime();
                 peer.sent.addAndGet(messages.size());
-                peer.sentBytes.addAndGet(messages.stream().mapToLong(Bytes::length).sum());
+                peer.sentBytes.addAndGet(bytes);
             } catch (Exception broken) {
                 peer.lost.addAndGet(messages.size());
                 throw broken;
             }
-            gather();
-        }
-    }
-
-    /// Lets further messages gather, unless they would fill a frame already.
-    private void gather() throws InterruptedException {
-        var pause = pauseNanos.getAsLong();
-        if (pause > 0 && peer.sendQueue.bytes() < BATCH) {
-            peer.sendQueue.pause(pause);
         }
     }
 
@@ -191,11 +172,19 @@ final class Outbound implements Runnable {
         return heard;
     }
 
-    private void say(PeerClient open, List<Bytes> messages) throws Exception {
+    private static int length(List<Bytes> messages) {
+        var bytes = 0;
+        for (var message : messages) {
+            bytes += message.length();
+        }
+        return bytes;
+    }
+
+    /// @param bytes the length of all messages
+    private void say(PeerClient open, List<Bytes> messages, int bytes) throws Exception {
         var first = messages.getFirst();
         if (first.length() <= BATCH - SendQueue.OVERHEAD) {
-            var size = messages.stream().mapToInt(message -> message.length() + 5).sum();
-            open.say(new LinkFrame.Messages(messages), size + 5);
+            open.say(new LinkFrame.Messages(messages), bytes + 5 * messages.size() + 5);
             return;
         }
         var beatAt = System.nanoTime();

@@ -25,7 +25,6 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -79,29 +78,6 @@ class JGroupsLinkTest extends DiscoveryContract {
         within(() -> assertThat(b.status().strangers()).isEqualTo(hostile.size()));
         within(() -> assertThat(atB.received()).isEqualTo(sent));
         assertThat(atB.hints()).containsExactly("+a");
-    }
-
-    @Test
-    void pacedMessagesWaitAndKeepTheirOrder() throws Exception {
-        var atA = new Recorder();
-        var atB = new Recorder();
-        address("b");
-        var a = start("a", atA, "b");
-        start("b", atB, "a");
-        within(() -> assertThat(atA.hints()).containsExactly("+b"));
-        var pause = Duration.ofMillis(300);
-        a.pace(pause.toNanos());
-
-        var sent = new ArrayList<Bytes>();
-        var began = System.nanoTime();
-        for (var i = 0; i < 5; i++) {
-            numbered(3).forEach(message -> say(a, sent, message));
-            within(() -> assertThat(atB.received()).isEqualTo(sent));
-        }
-
-        // The first round need not wait, and news of the connection may end one pause.
-        assertThat(Duration.ofNanos(System.nanoTime() - began))
-                .isGreaterThan(pause.multipliedBy(3));
     }
 
     @Test

@@ -88,9 +88,12 @@ public final class PatientClient {
     }
 
     private void ask(Consumer<Response> answer, Question question) {
-        unsent.add(new Unsent(question, answer));
-        if (unsent.size() == 1) {
-            send();
+        var next = new Unsent(question, answer);
+        if (!unsent.isEmpty()) {
+            unsent.add(next);
+        } else if (!line.admits(this) || !isTaken(next)) {
+            unsent.add(next);
+            joinLine();
         }
     }
 
@@ -102,10 +105,14 @@ public final class PatientClient {
             unsent.removeFirst();
         }
         if (!unsent.isEmpty()) {
-            line.join(this);
-            if (line.isFirst(this)) {
-                retryLater();
-            }
+            joinLine();
+        }
+    }
+
+    private void joinLine() {
+        line.join(this);
+        if (line.isFirst(this)) {
+            retryLater();
         }
     }
 

@@ -76,6 +76,9 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Co
     /// watched keys, a blocked request, subscriptions.
     private final OutputBudget.Share unfinished;
 
+    /// The begin of the latest round that could begin requests, by [System#nanoTime].
+    private long roundBegan = System.nanoTime();
+
     /// Whether the client has ended its input.
     private boolean ended;
 
@@ -204,6 +207,11 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Co
         return closing;
     }
 
+    /// About the time at which the current request began, by [System#nanoTime].
+    long roundBegan() {
+        return roundBegan;
+    }
+
     /// Whether more has been received than the current request.
     boolean hasMoreInput() {
         return in.isReadable();
@@ -294,7 +302,8 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Co
     public void channelRead(ChannelHandlerContext context, Object message) {
         var more = (ByteBuf) message;
         door.counters().bytesIn.add(more.readableBytes());
-        clientInfo.heardAt = System.nanoTime();
+        roundBegan = System.nanoTime();
+        clientInfo.heardAt = roundBegan;
         outgoing.beginRound();
         if (closing) {
             more.release();
@@ -340,6 +349,7 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Co
                 return;
             }
             var _ = session.unblock(Answer.NO_ARRAY);
+            roundBegan = System.nanoTime();
             read();
             settle();
         }
@@ -371,10 +381,11 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Co
             outgoing.beginRound();
             outgoing.writeMessages();
             replyQueue.answerReady();
-            if (!closing) {
+            if (!closing && (replyQueue.isHolding() || hasInput())) {
+                roundBegan = System.nanoTime();
                 replyQueue.resume();
+                read();
             }
-            read();
             settle();
         } catch (RuntimeException | OutOfMemoryError broken) { // the latter for direct buffers
             fail(broken);
@@ -387,9 +398,18 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Co
         close();
     }
 
+    /// Whether bytes or the end of the input wait to be read.
+    private boolean hasInput() {
+        return in.isReadable() || ended;
+    }
+
     /// Begins the received requests, as far as they may begin.
     private void read() {
-        while (!closing && replyQueue.isOpen() && !replyQueue.isFull() && outgoing.hasRoom()) {
+        while (hasInput()
+                && !closing
+                && replyQueue.isOpen()
+                && !replyQueue.isFull()
+                && outgoing.hasRoom()) {
             decoder.trust(login.hasEntered());
             if (decoder.isBetween() && gets.answer(in)) {
                 continue;

@@ -75,6 +75,8 @@ public final class DoorContext implements ScriptContext {
     private final RunningScript runningScript;
 
     private final Users users;
+    private final Deadlines deadlines;
+    private final PlainRun plainRun = new PlainRun();
 
     private final OutputBudget output;
     private final OutputBudget input;
@@ -104,6 +106,7 @@ public final class DoorContext implements ScriptContext {
         commandStats = new CommandStats(commands, use, monitors, replica);
         users = new Users(CommandCategories.known(commands.all()));
         users.password(options.password());
+        deadlines = new Deadlines(options.sessionTimeout());
         runningScript = new RunningScript(options.scripts().timeout());
         output = new OutputBudget(options.limits().output(), System::nanoTime);
         input = new OutputBudget(options.limits().input());
@@ -117,6 +120,14 @@ public final class DoorContext implements ScriptContext {
     /// The door that received a request.
     public static DoorContext of(Request request) {
         return (DoorContext) request.door();
+    }
+
+    Deadlines deadlines() {
+        return deadlines;
+    }
+
+    PlainRun plainRun() {
+        return plainRun;
     }
 
     // --- connections

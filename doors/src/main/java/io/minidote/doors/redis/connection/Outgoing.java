@@ -50,6 +50,7 @@ public final class Outgoing {
     private final DoorContext door;
     private final Channel channel;
     private final RespWriter writer;
+    private final KeptBuffer kept;
 
     /// Encoded replies that are not flushed yet.
     private ByteBuf out = Unpooled.EMPTY_BUFFER;
@@ -76,6 +77,7 @@ public final class Outgoing {
         this.channel = channel;
         door = connection.door();
         writer = new RespWriter(door.options().limits().clientOutput());
+        kept = new KeptBuffer(channel, door.options().tls().isPresent());
         untaken = door.output().share(this::closeForOutput);
     }
 
@@ -90,6 +92,7 @@ public final class Outgoing {
     void release() {
         out.release();
         out = Unpooled.EMPTY_BUFFER;
+        kept.release();
     }
 
     /// The bytes that the client has not taken. From any thread.
@@ -199,7 +202,8 @@ public final class Outgoing {
 
     private ByteBuf buffer() {
         if (out == Unpooled.EMPTY_BUFFER) {
-            out = channel.alloc().ioBuffer(FIRST_OUT);
+            var free = kept.take();
+            out = free.isPresent() ? free.get() : channel.alloc().ioBuffer(FIRST_OUT);
         }
         return out;
     }
@@ -238,8 +242,13 @@ public final class Outgoing {
         if (out.isReadable()) {
             var full = out;
             out = Unpooled.EMPTY_BUFFER;
-            untaken.waits(full.readableBytes());
-            sendAll(full);
+            var bytes = full.readableBytes();
+            if (kept.send(full)) {
+                door.counters().bytesOut.add(bytes);
+            } else {
+                untaken.waits(bytes);
+                sendAll(full);
+            }
         }
     }
 

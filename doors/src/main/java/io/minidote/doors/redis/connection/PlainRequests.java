@@ -19,9 +19,6 @@ final class PlainRequests {
     private final Connection connection;
     private final DoorContext door;
 
-    /// The time of the latest check, by [System#nanoTime].
-    private long checkedAt;
-
     private Bytes latestName = Bytes.EMPTY;
     private Optional<Command> latest = Optional.empty();
 
@@ -59,14 +56,14 @@ final class PlainRequests {
         }
         var clientInfo = connection.clientInfo();
         clientInfo.began(command.name());
-        door.commandStats().noteUse(bucket, words[1], clientInfo, checkedAt);
+        door.commandStats().noteUse(bucket, words[1], clientInfo, connection.roundBegan());
         session.update(command, words, update.get(), user.get());
         return true;
     }
 
     /// The client's user, if an update only has to be applied and counted.
     private Optional<User> check() {
-        checkedAt = System.nanoTime();
+
         var transaction = connection.transaction();
         var isPlain =
                 !transaction.isQueueing()

@@ -122,6 +122,10 @@ public final class ReplyQueue {
         connection.wake();
     }
 
+    boolean isHolding() {
+        return held.isPresent();
+    }
+
     /// Begins the held request if its condition is met.
     void resume() {
         if (held.isPresent() && held.get().ready().getAsBoolean()) {

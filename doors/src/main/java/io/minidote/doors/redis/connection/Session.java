@@ -35,9 +35,6 @@ import java.util.function.UnaryOperator;
 /// loop.
 public final class Session {
 
-    /// Requests within this time share a deadline.
-    private static final long DEADLINE_NANOS = 1_000_000;
-
     private final Connection connection;
     private final PatientClient client;
     private final ReplyQueue replyQueue;
@@ -57,9 +54,6 @@ public final class Session {
 
     /// Covers the latest update of this client.
     private VectorClock wrote = VectorClock.EMPTY;
-
-    private Instant deadline = Instant.EPOCH;
-    private long deadlineMade = System.nanoTime() - 2 * DEADLINE_NANOS;
 
     /// The updates that will be sent together.
     private Optional<UpdateBatch> batch = Optional.empty();
@@ -174,7 +168,8 @@ public final class Session {
             var whole = batch.get();
             batch = Optional.empty();
             batchSize = whole.size();
-            client.updateEach(seen, deadline(), whole, whole);
+            var deadline = connection.door().deadlines().of(connection.roundBegan());
+            client.updateEach(seen, deadline, whole, whole);
             flushUpdates.run();
         }
     }
@@ -417,13 +412,7 @@ public final class Session {
         return connection.door().options().sessionTimeout();
     }
 
-    /// Requests that are read together share a deadline.
     private Instant deadline() {
-        var now = System.nanoTime();
-        if (now - deadlineMade > DEADLINE_NANOS) {
-            deadline = Instant.now().plus(patience());
-            deadlineMade = now;
-        }
-        return deadline;
+        return connection.door().deadlines().of(System.nanoTime());
     }
 }

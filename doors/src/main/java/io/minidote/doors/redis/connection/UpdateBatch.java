@@ -7,7 +7,6 @@ import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.protocol.ShortReplies;
 import io.minidote.doors.users.User;
-import io.minidote.doors.users.UserData;
 import io.minidote.replica.Batch;
 import io.minidote.replica.Intent;
 import io.minidote.replica.Response;
@@ -42,9 +41,6 @@ final class UpdateBatch implements Batch, Pending, Consumer<Response> {
 
     /// The user whose rights were checked for the plain requests.
     private Optional<User> user = Optional.empty();
-
-    /// When the writer began with plain updates, by [System#nanoTime].
-    private long began;
 
     private volatile @Nullable Response response;
 
@@ -126,18 +122,21 @@ final class UpdateBatch implements Batch, Pending, Consumer<Response> {
     }
 
     @Override
-    public boolean beginPlain(Writing writing) {
-        began = System.nanoTime();
+    public boolean beginPlain(Writing writing, Object run) {
+
         return gate.begin()
                 && !connection.door().commandStats().timesEachUpdate()
-                && connection.login().isStill(user.orElseThrow(), UserData.of(writing));
+                && connection
+                        .door()
+                        .plainRun()
+                        .begin(run, writing, connection.login(), user.orElseThrow());
     }
 
     /// Counts the calls, each with the same share of the time.
     @Override
     @SuppressWarnings("ReferenceEquality") // each command exists once
     public void endPlain(int from, int to) {
-        var nanos = (System.nanoTime() - began) / Math.max(1, to - from);
+        var nanos = connection.door().plainRun().end() / Math.max(1, to - from);
         var first = from;
         for (var next = from + 1; next <= to; next++) {
             if (next == to || command(next) != command(first)) {
