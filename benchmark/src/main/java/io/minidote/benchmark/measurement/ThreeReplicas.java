@@ -51,6 +51,7 @@ public record ThreeReplicas() implements Measurement {
         var contenders = bench.present(new Minidote(), Redis.ALWAYS);
         try (var group = Group.start(bench, contenders, SERVERS)) {
             warmUp(bench, group.systems().getFirst());
+            warmUpWithoutPipeline(bench, group.systems().getFirst());
             for (var pipeline : PIPELINES) {
                 var work = pipeline == 1 ? "INCR, no pipeline" : "INCR -P " + pipeline;
                 rows.addAll(
@@ -81,6 +82,16 @@ public record ThreeReplicas() implements Measurement {
             for (var pipeline : PIPELINES) {
                 var _ = increment(system, pipeline, bench.scale().requests(pipeline) / 2);
             }
+        }
+    }
+
+    /// Without a pipeline, much code runs once for each sync or message, a few hundred times a
+    /// second. The JVM compiles it for about a million requests.
+    private static void warmUpWithoutPipeline(Workbench bench, Started system)
+            throws IOException, InterruptedException {
+        var time = bench.scale().warmUp().multipliedBy(6 * SERVERS);
+        for (var until = Instant.now().plus(time); Instant.now().isBefore(until); ) {
+            var _ = increment(system, 1, bench.scale().requests(1));
         }
     }
 
