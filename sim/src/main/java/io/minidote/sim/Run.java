@@ -16,7 +16,15 @@ final class Run {
     /// Whether the nodes begin with the earlier release, and are upgraded one by one.
     final boolean isMixed;
 
+    /// Whether the nodes pause between two pushes to their peers, as busy ones do.
+    final boolean isPaced;
+
     Run(List<Checker> checkers, boolean isMixed) {
+        this(checkers, isMixed, false);
+    }
+
+    Run(List<Checker> checkers, boolean isMixed, boolean isPaced) {
+        this.isPaced = isPaced;
         this.isMixed = isMixed;
         this.checkers = checkers;
     }

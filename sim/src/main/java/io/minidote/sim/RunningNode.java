@@ -130,7 +130,7 @@ final class RunningNode {
         chance = node.chance();
         disk = new NodeDisk(node, settings.release(), log, snapshots, heads, this::take);
         revisits = new Revisits(run, self, log, snapshots);
-        if (settings.release() != Release.EARLIER && chance.percent(30)) {
+        if (run.isPaced && settings.release() != Release.EARLIER) {
             run.tally.add(Count.PUSHES_PACED);
             inbox.add(new Input.Pace(Duration.ofMillis(chance.between(1, 20))));
         }

@@ -38,6 +38,10 @@ public final class Simulation {
     /// Number of seeds of which one has nodes of two releases.
     private static final int MIXED_EVERY = 5;
 
+    /// From this seed on, every third one has nodes that pause between pushes. Tests depend on the
+    /// exact runs of lower seeds.
+    static final long PACED_FROM = 10_000_000;
+
     private static final String NO_PROMISE = "no promise, but";
 
     private final SimulationOptions options;
@@ -56,7 +60,8 @@ public final class Simulation {
         this.options = options;
         var chance = new Chance(options.seed());
         var damage = new Chance(~options.seed());
-        run = new Run(checkers, options.seed() % MIXED_EVERY == 0);
+        var isPaced = options.seed() >= PACED_FROM && options.seed() % 3 == 0;
+        run = new Run(checkers, options.seed() % MIXED_EVERY == 0, isPaced);
         var network = new Network(run, chance.split(), damage.split(), maker);
         nodes = new Nodes(options.replicas(), run, network, chance.split(), maker);
         operator = new Operator(run, nodes, chance.split());

@@ -23,6 +23,10 @@ class SimulationTest {
             runs.add(new SimulationOptions(seed, replicas, 1_600 * replicas));
         }
 
+        for (var i = 0; i < 30; i++) {
+            runs.add(SimulationOptions.of(Simulation.PACED_FROM + i));
+        }
+
         var tally = new Tally();
         for (var result : results(runs)) {
             assertThat(result.failure()).as(result.report()).isEmpty();
