@@ -183,18 +183,14 @@ class ClusterStatusTest extends ClusterScenario {
     @Test
     void theStatusShowsTheLagOfEachMember() throws IOException {
         try (var nodes = new Nodes(folder, "a", "b", "c").openAll()) {
+            awaitNoLag(nodes.get("a"), "c");
+            awaitNoLag(nodes.get("c"), "a");
             told(nodes.get("c"), "cut", "a");
             told(nodes.get("c"), "cut", "b");
             added(nodes.get("a"), "one");
             added(nodes.get("a"), "two");
             added(nodes.get("c"), "three");
-            await().atMost(LONG)
-                    .untilAsserted(() -> {
-                        assertThat(member(nodes.get("a"), "b").get("lacks_updates").longValue())
-                                .isZero();
-                        assertThat(member(nodes.get("a"), "b").get("lag_seconds").doubleValue())
-                                .isZero();
-                    });
+            awaitNoLag(nodes.get("a"), "b");
             var c = member(nodes.get("a"), "c");
             assertThat(c.get("lacks_updates").longValue()).isEqualTo(2);
             assertThat(c.get("lag_seconds").doubleValue()).isPositive();
@@ -204,5 +200,15 @@ class ClusterStatusTest extends ClusterScenario {
             told(nodes.get("c"), "heal", "all");
             awaitSame(nodes, "one", "three", "two");
         }
+    }
+
+    /// A peer serves before it reports. Until then, the admissions of members count as its lag.
+    private static void awaitNoLag(Node node, String peer) {
+        await().atMost(LONG)
+                .untilAsserted(() -> {
+                    var member = member(node, peer);
+                    assertThat(member.path("lacks_updates").asLong(-1)).isZero();
+                    assertThat(member.path("lag_seconds").asDouble(-1)).isZero();
+                });
     }
 }
