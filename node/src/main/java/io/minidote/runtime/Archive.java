@@ -23,7 +23,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,16 +44,14 @@ public final class Archive {
     private final RuntimeOptions options;
     private final BiConsumer<Incarnation, Throwable> failed;
     private final ExecutorService saving;
+    private final SteadyClock clock;
+    private final SnapshotPace pace = new SnapshotPace();
 
     /// Time until the next attempt after a snapshot for which there was no room.
     private static final Duration RETRY_SNAPSHOT = Duration.ofSeconds(5);
 
     /// Size of the log at which the next snapshot is due, in sizes of the newest one.
     private static final long LOG_TO_SNAPSHOT = 2;
-
-    /// Time that the thread rests for each unit of work on a snapshot that is not urgent: clients
-    /// need the processors more.
-    private static final int PAUSE = 2;
 
     private volatile boolean capturing;
 
@@ -78,9 +75,6 @@ public final class Archive {
     private volatile boolean givesUp;
     private volatile boolean isEnding;
 
-    /// Whether the snapshot in progress must be finished soon.
-    private volatile boolean isUrgent = true;
-
     private volatile Optional<Instant> savedAt = Optional.empty();
 
     /// Number of transactions in the newest snapshot.
@@ -96,13 +90,14 @@ public final class Archive {
 
     /// @param failed receives errors that stop the node, with the incarnation in which they
     ///   occurred
-    Archive(RuntimeOptions options, Instant now, BiConsumer<Incarnation, Throwable> failed) {
+    Archive(RuntimeOptions options, SteadyClock clock, BiConsumer<Incarnation, Throwable> failed) {
         this.options = options;
+        this.clock = clock;
         this.failed = failed;
         saving =
                 Executors.newSingleThreadExecutor(
                         Thread.ofPlatform().daemon().name(options.thread("snapshot")).factory());
-        nextAt = now.plus(options.snapshotEvery());
+        nextAt = clock.now().plus(options.snapshotEvery());
     }
 
     // --- asked by any thread
@@ -179,7 +174,9 @@ public final class Archive {
             return false;
         }
         capturing = true;
-        isUrgent = early;
+        if (!early) {
+            pace.relax();
+        }
         pressed = false;
         nextAt = now.plus(options.snapshotEvery());
         return true;
@@ -208,16 +205,20 @@ public final class Archive {
                                 LOG.warn("no room for a snapshot: {}", full.getMessage());
                                 lacksRoom.set(true);
                                 bytesAtSnapshot = before;
-                                nextTry = Instant.now().plus(RETRY_SNAPSHOT);
+                                nextTry = clock.now().plus(RETRY_SNAPSHOT);
                             } catch (CancellationException givenUp) {
-                                LOG.warn("gave up a snapshot: shutdown.timeout is over");
+                                if (isEnding) {
+                                    LOG.warn("gave up a snapshot: shutdown.timeout is over");
+                                } else {
+                                    LOG.info("gave up a snapshot that is no longer needed");
+                                }
                             } catch (Throwable broken) { // the node must hear of anything
                                 failed.accept(incarnation, broken);
                             } finally {
                                 tried = true;
                                 written.set(0);
+                                pace.hurry();
                                 capturing = false;
-                                isUrgent = true;
                             }
                         },
                         saving);
@@ -249,11 +250,10 @@ public final class Archive {
 
             @Override
             public Bytes next() {
+                // The work includes writing the chunk before.
+                pace.restAfter(System.nanoTime() - workBegan);
                 if (givesUp) {
                     throw new CancellationException();
-                }
-                if (!isUrgent) { // the work includes writing the chunk before
-                    LockSupport.parkNanos(PAUSE * (System.nanoTime() - workBegan));
                 }
                 workBegan = System.nanoTime();
                 var chunk = chunks.next();
@@ -405,16 +405,16 @@ public final class Archive {
     /// Abandons the snapshot in progress.
     void giveUp() {
         givesUp = true;
+        pace.hurry();
         saver.join();
         givesUp = false;
         capturing = false;
-        isUrgent = true;
     }
 
     /// Waits until the snapshot in progress is finished, at most for this time. The node stops.
     void await(Duration atMost) throws InterruptedException {
         isEnding = true;
-        isUrgent = true;
+        pace.hurry();
         try {
             saver.get(Math.max(0, atMost.toMillis()), TimeUnit.MILLISECONDS);
         } catch (TimeoutException tooLong) {
@@ -427,6 +427,7 @@ public final class Archive {
     /// Abandons the snapshot in progress, and writes no more.
     void close() {
         givesUp = true;
+        pace.hurry();
         saving.shutdown();
     }
 }

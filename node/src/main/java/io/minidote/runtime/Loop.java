@@ -78,6 +78,7 @@ public final class Loop implements Runnable {
     private final Gathering gathering = new Gathering(System.nanoTime(), Gathering::yieldProcessor);
     private final Pacing pacing = new Pacing(System.nanoTime(), gathering);
     private final MessageQuota quota = new MessageQuota();
+    private final LongTurns longTurns = new LongTurns(LOG::warn);
 
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
@@ -129,7 +130,7 @@ public final class Loop implements Runnable {
         this.incarnation = first;
         this.onSetAside = onSetAside;
         gateway = new ClientGateway(new ByteBudget(options.queueBytes()));
-        archive = new Archive(options, clock.now(), this::failUnlessOver);
+        archive = new Archive(options, clock, this::failUnlessOver);
         writer =
                 new LogWriter(
                         options, clock, archive, gateway, () -> incarnation, this::failUnlessOver);
@@ -371,10 +372,13 @@ public final class Loop implements Runnable {
             inputs.add(new Input.Capture());
         }
         var actions = step(inputs);
-        quota.stepped(mails, System.nanoTime() - began);
+        var stepped = System.nanoTime();
+        quota.stepped(mails, stepped - began);
         perform(actions);
         gateway.endTurn();
-        pacing.count(began, System.nanoTime(), mails);
+        var finished = System.nanoTime();
+        pacing.count(began, finished, mails);
+        longTurns.count(began, stepped, finished, actions);
         if (renewing.isPresent()) {
             renew();
         } else if (startingOver.isPresent()) {
