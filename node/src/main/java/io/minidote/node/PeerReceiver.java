@@ -11,7 +11,6 @@ import io.minidote.link.PeerAddress;
 import io.minidote.link.Standing;
 import io.minidote.replica.Input;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,8 +34,8 @@ final class PeerReceiver implements Link.Receiver {
     /// By the names of the peers.
     private final Map<String, RepeatedReports> reports = new ConcurrentHashMap<>();
 
-    /// The disconnected peers by name, with the time of the disconnection.
-    private final Map<String, Instant> disconnected = new ConcurrentHashMap<>();
+    /// The disconnected peers by name, with the [System#nanoTime] of the disconnection.
+    private final Map<String, Long> disconnected = new ConcurrentHashMap<>();
 
     PeerReceiver(NodeRuntime node, KnownPeers knownPeers) {
         this.node = node;
@@ -59,14 +58,14 @@ final class PeerReceiver implements Link.Receiver {
         node.subscribers().connected(peer);
     }
 
-    private static String secondsSince(Instant then) {
-        return Duration.between(then, Instant.now()).toSeconds() + " s";
+    private static String secondsSince(long then) {
+        return Duration.ofNanos(System.nanoTime() - then).toSeconds() + " s";
     }
 
     /// Logs a warning, unless the peer has left the cluster or this node is stopping.
     @Override
     public void disconnected(String peer) {
-        disconnected.put(peer, Instant.now());
+        disconnected.put(peer, System.nanoTime());
         var isMember =
                 node.view().membership().remaining().stream()
                         .anyMatch(member -> member.name().equals(peer));
