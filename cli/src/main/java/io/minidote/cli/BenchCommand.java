@@ -110,8 +110,8 @@ final class BenchCommand implements Callable<Integer> {
             names = "--pairs",
             paramLabel = "N",
             description =
-                    "Number of rounds of each system (default: 5; quick: 1). Throughput without a"
-                            + " pipeline and latency at half load get three times as many.")
+                    "Number of rounds of each system (default: 5; quick: 1). Rows whose rounds differ"
+                            + " most get at least 6 or 12, unless the run is quick.")
     private @Nullable Integer pairs;
 
     @Option(

@@ -57,7 +57,8 @@ public record ClosedLoopThroughput() implements Measurement {
     private List<Row> measure(Workbench bench, List<Started> systems, Command command, int pipeline)
             throws IOException, InterruptedException {
         var scale = bench.scale();
-        var load = new Load(command, CLIENTS, pipeline, scale.requests(pipeline), scale.keys());
+        var requests = Throughput.requests(scale, pipeline);
+        var load = new Load(command, CLIENTS, pipeline, requests, scale.keys());
         var quantity =
                 new Quantity(
                         pipeline == 1
@@ -69,6 +70,7 @@ public record ClosedLoopThroughput() implements Measurement {
                 this,
                 List.of(quantity),
                 scale.warmUp(),
+                Throughput.rounds(bench, pipeline),
                 systems,
                 system -> List.of(ClosedLoop.run(system.port(), load) / 1_000));
     }

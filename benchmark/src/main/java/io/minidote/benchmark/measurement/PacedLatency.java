@@ -30,6 +30,9 @@ public record PacedLatency() implements Measurement {
     /// What the target is about.
     private static final int HALF = 50;
 
+    /// At half load.
+    private static final int LEAST_ROUNDS = 6;
+
     private static final List<Integer> PERCENTS = List.of(10, 25, HALF, 75, 90);
 
     @Override
@@ -72,7 +75,7 @@ public record PacedLatency() implements Measurement {
                                     quantity(command, percent, rate, 50),
                                     quantity(command, percent, rate, 99)),
                             bench.scale().warmUp(),
-                            percent == HALF ? bench.manyRounds() : bench.rounds(),
+                            percent == HALF ? bench.roundsAtLeast(LEAST_ROUNDS) : bench.rounds(),
                             systems,
                             system -> {
                                 var latencies =

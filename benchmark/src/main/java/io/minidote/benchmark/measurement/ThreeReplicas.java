@@ -32,6 +32,7 @@ public record ThreeReplicas() implements Measurement {
     private static final int CLIENTS = 48;
 
     private static final int COUNTERS = 1_000;
+    private static final int LEAST_ROUNDS = 12;
     private static final List<Integer> PIPELINES = List.of(1, 16, 64);
     private static final Duration PATIENCE = Duration.ofMinutes(2);
 
@@ -61,7 +62,7 @@ public record ThreeReplicas() implements Measurement {
                                         quantity(work + ", accepted"),
                                         quantity(work + ", until visible at all three")),
                                 bench.scale().warmUp(),
-                                pipeline == 1 ? bench.manyRounds() : bench.rounds(),
+                                bench.roundsAtLeast(LEAST_ROUNDS),
                                 group.systems(),
                                 system ->
                                         increment(

@@ -2,6 +2,7 @@ package io.minidote.benchmark.measurement;
 
 import io.minidote.benchmark.report.Quantity;
 import io.minidote.benchmark.report.Row;
+import io.minidote.benchmark.report.Scale;
 import io.minidote.benchmark.report.Target;
 import io.minidote.benchmark.system.Minidote;
 import io.minidote.benchmark.system.Redis;
@@ -62,14 +63,24 @@ public record Throughput() implements Measurement {
     private List<Row> measure(Workbench bench, List<Started> systems, Command command, int pipeline)
             throws IOException, InterruptedException {
         var scale = bench.scale();
-        var load = new Load(command, CLIENTS, pipeline, scale.requests(pipeline), scale.keys());
+        var load = new Load(command, CLIENTS, pipeline, requests(scale, pipeline), scale.keys());
         return bench.takeTurns(
                 this,
                 List.of(quantity(command, pipeline)),
                 bench.scale().warmUp(),
-                pipeline == 1 ? bench.manyRounds() : bench.rounds(),
+                rounds(bench, pipeline),
                 systems,
                 system -> List.of(RedisBenchmark.run(system.port(), load).perSecond() / 1_000));
+    }
+
+    /// Rounds are short and many, because the speed of a shared machine changes within seconds.
+    static int requests(Scale scale, int pipeline) {
+        return scale.requests(pipeline) / 2;
+    }
+
+    /// Without a pipeline the systems are closer to each other, and need more rounds.
+    static int rounds(Workbench bench, int pipeline) {
+        return bench.roundsAtLeast(pipeline == 1 ? 12 : 6);
     }
 
     private static Quantity quantity(Command command, int pipeline) {

@@ -58,9 +58,9 @@ public final class Workbench implements AutoCloseable {
     }
 
     /// The number of rounds for work at which two rounds of one system differ more than the
-    /// systems.
-    int manyRounds() {
-        return 3 * rounds;
+    /// systems. A quick run has no minimum.
+    int roundsAtLeast(int least) {
+        return scale.equals(Scale.QUICK) ? rounds : Math.max(rounds, least);
     }
 
     Scale scale() {
