@@ -1,8 +1,11 @@
 package io.minidote.execution;
 
+import io.minidote.base.Bytes;
+import io.minidote.clock.CausalWriter;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Crdt;
+import io.minidote.crdt.DataType;
 import io.minidote.crdt.Deletions;
 import io.minidote.crdt.DotFun;
 import io.minidote.crdt.RecursiveResetMap;
@@ -81,7 +84,7 @@ final class StateMerge {
                 !gone.isEmpty() && Slot.expires(type) && gone.contains(Location.of(other.key()));
         var there = isGone ? type.empty() : other.state();
         var here = state.get(other.key());
-        if (here != there) {
+        if (here != there && !areEqualAndPacked(type, here, there)) {
             var merged =
                     theirs.clock().covers(mine) ? there : here.merge(mine, there, theirs.clock());
             state.put(other.key(), merged);
@@ -93,6 +96,21 @@ final class StateMerge {
                                         other.key(), name, map, deletion, theirs.clock()));
             }
         }
+    }
+
+    /// Most objects are equal on both sides. Comparing the bytes of packed ones is much faster than
+    /// decoding, merging and packing them, and updates wait for a merge.
+    private static <S extends Crdt<S, O, E>, O, E> boolean areEqualAndPacked(
+            DataType<S, O, E> type, S one, S other) {
+        return type.isPacked(one)
+                && type.isPacked(other)
+                && bytes(type, one).equals(bytes(type, other));
+    }
+
+    private static <S extends Crdt<S, O, E>, O, E> Bytes bytes(DataType<S, O, E> type, S state) {
+        var out = new CausalWriter();
+        type.writeState(state, out);
+        return out.toBytes();
     }
 
     /// The keys with a deletion that the other side does not know.
