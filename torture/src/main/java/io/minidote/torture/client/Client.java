@@ -120,7 +120,6 @@ public final class Client implements Runnable {
             talk = Optional.of(new Talk(seat.node(), conversation));
             switch (conversation.goOnFrom(clock)) {
                 case Answer.Done _ -> {
-                    inVain = 0;
                     return;
                 }
                 case Answer.Refused(var why) -> {
@@ -134,6 +133,10 @@ public final class Client implements Runnable {
         } catch (IOException unheard) {
             asked(seat.node(), invoked, "no connection: " + unheard.getMessage());
         }
+        tryElsewhere();
+    }
+
+    private void tryElsewhere() throws InterruptedException {
         getUp();
         inVain++;
         if (inVain > MOST_IN_VAIN) {
@@ -154,6 +157,7 @@ public final class Client implements Runnable {
                         workload.saw(members);
                     }
                 }
+                inVain = 0;
                 clock = newer;
                 if (newer.isEmpty()) {
                     getUp();
@@ -194,8 +198,7 @@ public final class Client implements Runnable {
             throws IOException, InterruptedException {
         recorder.refused(why);
         record(here, invoked, Outcome.FAILED, Ask.changes(asks));
-        getUp();
-        Thread.sleep(AFTER_A_REFUSAL);
+        tryElsewhere();
     }
 
     private void record(Talk here, long invoked, Outcome outcome, List<Operation> operations)
