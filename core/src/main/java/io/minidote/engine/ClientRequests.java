@@ -244,7 +244,7 @@ final class ClientRequests {
 
     /// Continues the requests whose clock the published view covers by now.
     void afterPublish() {
-        if (!context.hasEnded) {
+        if (!context.hasEnded && !context.hasAnnouncedLeave()) {
             waitingForPublished.ready(context.published().clock()).forEach(this::proceed);
         }
         context.hasOldView = !open.isEmpty() || waitingForPublished.size() > 0;

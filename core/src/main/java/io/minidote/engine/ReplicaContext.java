@@ -196,7 +196,14 @@ final class ReplicaContext {
     boolean isReadable() {
         return phase == Phase.COMPLETE
                 && !hasEnded
+                && !hasAnnouncedLeave()
                 && (identityCheck.isPassed() || !identityCheck.isNameInUse());
+    }
+
+    /// Whether this replica has begun its own forgetting. That event may never reach a member. So
+    /// no client may get a clock with it: all members would refuse that clock.
+    boolean hasAnnouncedLeave() {
+        return leave.isPresent() && membership().isForgotten(self);
     }
 
     Handovers handovers() {
@@ -380,6 +387,9 @@ final class ReplicaContext {
     // --- progress and messages
 
     String progress() {
+        if (hasAnnouncedLeave()) {
+            return "leaving the cluster";
+        }
         if (!identityCheck.isPassed()) {
             return identityCheck.progress();
         }

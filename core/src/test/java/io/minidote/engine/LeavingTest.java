@@ -2,6 +2,7 @@ package io.minidote.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.minidote.clock.VectorClock;
 import io.minidote.engine.Cluster.Asked;
 import io.minidote.replica.Input;
 import io.minidote.replica.Response;
@@ -61,5 +62,27 @@ class LeavingTest extends RemovalScenario {
         assertThat(refusal(b.answer("leave")))
                 .isEqualTo("this replica comes back as a new one: not everything is yet with a#1");
         assertThat(b.startOver).isTrue();
+    }
+
+    /// No member may ever get the last event, and all would then refuse a clock that has it.
+    @Test
+    void aReplicaThatHasAnnouncedItsLeaveGivesOutNoClock() {
+        var cluster = Cluster.running("a", "b");
+        var b = cluster.machine("b");
+        b.holdDisk = true;
+        var written = ((Response.Updated) cluster.machine("a").update(increment(1))).clock();
+        cluster.settle();
+        var deadline = cluster.now.plusSeconds(2);
+        b.step(new Input.Await(new Asked("before"), written, deadline));
+        b.step(new Input.Leave(new Asked("leave"), deadline));
+        cluster.isolate("b");
+        b.holdDisk = false;
+        b.persist();
+        assertThat(membership(b).isForgotten(b.id)).isTrue();
+        b.step(new Input.Await(new Asked("read"), VectorClock.EMPTY, deadline));
+        b.step(new Input.Open(new Asked("begin"), VectorClock.EMPTY, deadline));
+        assertThat(b.answer("read")).isEqualTo(new Response.Loading("leaving the cluster"));
+        assertThat(b.answer("begin")).isInstanceOf(Response.Loading.class);
+        assertThat(b.replies).doesNotContainKey(new Asked("before"));
     }
 }

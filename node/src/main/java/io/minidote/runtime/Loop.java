@@ -472,6 +472,12 @@ public final class Loop implements Runnable {
     }
 
     private void publish(View newest) {
+        if (newest.membership().isForgotten(storage.replica())) {
+            // Its clock may have an event that no member will get. Readers take no lock, so
+            // shutting them out is not enough.
+            gateway.shut("leaving the cluster");
+            return;
+        }
         gateway.show(newest);
         if (gateway.serving() instanceof Serving.NotYet(var progress)) {
             showServing(progress);

@@ -86,6 +86,20 @@ class MembersGoTest {
     }
 
     @Test
+    void aNodeShowsNoClockWithTheAnnouncementOfItsLeave() throws IOException {
+        try (var nodes = new Nodes(folder, "a", "b").openAll()) {
+            var a = nodes.get("a");
+            var self = a.storage().replica();
+            added(a, "from a");
+            told(a, "leave");
+            assertThat(nodes.get("b").view().membership().isForgotten(self)).isTrue();
+            assertThat(a.view().clock().get(self))
+                    .isLessThan(nodes.get("b").view().clock().get(self));
+            assertThat(a.serving()).isInstanceOf(Serving.NotYet.class);
+        }
+    }
+
+    @Test
     void aDeadMemberIsForgottenWhenNoMemberHearsIt() throws IOException {
         try (var nodes = new Nodes(folder, "a", "b", "c").openAll()) {
             var a = nodes.get("a");
