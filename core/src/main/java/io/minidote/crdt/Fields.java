@@ -392,6 +392,11 @@ record Fields(
         return with(field, get(field).withoutUndone(origins, known));
     }
 
+    /// The fields with metadata that waits for an event in `stable`.
+    Set<Field<?, ?, ?>> awaiting(VectorClock stable) {
+        return waits.due(stable);
+    }
+
     DotSet awaitsStability() {
         return waits.firsts();
     }

@@ -88,28 +88,39 @@ public record RecursiveResetMap(Fields fields)
             }
         }
 
-        /// The fields whose strings are changed.
+        /// The fields whose strings or times to live are changed.
         default List<Bytes> strings() {
             return switch (this) {
                 case Update(var effect) ->
-                        effect.field().type() == StringValue.TYPE
-                                ? List.of(effect.field().key())
-                                : List.of();
-                case Remove(var resets) ->
-                        resets.stream()
-                                .map(Field.Effect::field)
-                                .filter(field ->
-                                        field.type() == StringValue.TYPE
-                                                || field.type() == Deletions.TYPE)
-                                .map(Field::key)
-                                .toList();
+                        isAboutString(effect.field()) ? List.of(effect.field().key()) : List.of();
+                case Remove(var resets) -> names(resets.stream().map(Field.Effect::field));
             };
         }
+    }
+
+    private static boolean isAboutString(Field<?, ?, ?> field) {
+        return field.type() == StringValue.TYPE
+                || field.type() == Expiry.TYPE
+                || field.type() == Deletions.TYPE;
+    }
+
+    private static List<Bytes> names(Stream<Field<?, ?, ?>> fields) {
+        return fields.filter(RecursiveResetMap::isAboutString).map(Field::key).distinct().toList();
     }
 
     /// The object in a field; the type's empty object if there is none.
     public <S extends Crdt<S, O, E>, O, E> S get(Field<S, O, E> field) {
         return fields.seen(field);
+    }
+
+    /// Whether a field has a string or its metadata, such as the life that a removal has left.
+    public boolean holdsString(Bytes name) {
+        return fields.string(name) != StringValue.EMPTY || !fields.lives(name).lives().isEmpty();
+    }
+
+    /// The strings with metadata that may be dropped once the events in `stable` are stable.
+    public List<Bytes> stringsAwaiting(VectorClock stable) {
+        return names(fields.awaiting(stable).stream());
     }
 
     // --- expiry

@@ -1,11 +1,15 @@
 package io.minidote.engine;
 
+import io.minidote.base.Bytes;
 import io.minidote.base.Durations;
 import io.minidote.broadcast.PeerMessage.Phase;
 import io.minidote.broadcast.Stability;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
+import io.minidote.crdt.Expiry;
+import io.minidote.crdt.Field;
+import io.minidote.crdt.RecursiveResetMap;
 import io.minidote.execution.Expired;
 import io.minidote.execution.ExpiryIndex;
 import io.minidote.execution.NewNames;
@@ -21,6 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedSet;
+import java.util.stream.LongStream;
 
 /// Removes expired content, once no replica can extend its life.
 ///
@@ -48,6 +53,9 @@ import java.util.SortedSet;
 /// other silent ones, and those that the group sent to it before the reports, and none of these has
 /// the key. Later events of the group reach it only when its time has passed the expiry, too. If it
 /// has written to the same key itself, the removal has not seen that, and the value stays.
+///
+/// The life that a deletion has left is kept until its end, too. A returning member receives the
+/// key before the deletion, and its write in between needs that life.
 ///
 /// So a user who is active at the silent side stays logged in: the session existed before, and is
 /// kept. At most the keys that existed when the members became silent are kept.
@@ -132,6 +140,7 @@ final class ExpiryCollector {
                                             reached.time().millis(),
                                             context.stability.time().millis())));
             if (expired.isEmpty() && more) {
+                more = false;
                 expired =
                         reached.island()
                                 .flatMap(then ->
@@ -144,7 +153,7 @@ final class ExpiryCollector {
                                                                         then.millis(),
                                                                         latest.millis())))))
                                 .orElse(List.of());
-                more = !expired.isEmpty();
+                more |= !expired.isEmpty();
             }
             if (!expired.isEmpty()) {
                 writer.collect(expired);
@@ -188,9 +197,14 @@ final class ExpiryCollector {
         var names = context.state.newNames();
         names.keep(known);
         var expired = new ArrayList<Expired>();
+        expiryIndex.keys().resumeUpTo(time);
         for (var location : expiryIndex.keys().upTo(time, most)) {
+            var end = end(location);
             if (!names.isNew(NewNames.name(location), known)) {
                 expiryIndex.keys().defer(location);
+            } else if (end > time) {
+                expiryIndex.keys().defer(location, end);
+                more = true;
             } else if (isKnown(location, island.stable())) {
                 expired.add(new Expired(location, Optional.empty()));
             }
@@ -203,14 +217,30 @@ final class ExpiryCollector {
                             time,
                             island.stable(),
                             field -> isNew || names.isNew(NewNames.field(location, field), known));
-            if (fields.isEmpty()) {
-                expiryIndex.maps().defer(location, map, time);
+            var ended = fields.stream().filter(field -> end(map, field) <= time).toList();
+            if (ended.isEmpty()) {
+                var ends = fields.stream().mapToLong(field -> end(map, field));
+                expiryIndex
+                        .maps()
+                        .defer(
+                                location,
+                                LongStream.concat(ends, map.dueAfter(time).stream()).min());
             }
-            fields.stream()
+            ended.stream()
                     .limit(most - expired.size())
                     .forEach(field -> expired.add(new Expired(location, Optional.of(field))));
         }
         return expired;
+    }
+
+    /// The end of a key's life, also if a removal has left it; 0 if it has no end.
+    private long end(Location location) {
+        var state = context.state;
+        return state.get(location.expiry()).beside(state.get(location.string())).due().orElse(0);
+    }
+
+    private static long end(RecursiveResetMap map, Bytes field) {
+        return map.get(new Field<>(field, Expiry.TYPE)).due().orElse(0);
     }
 
     /// The most that silent members can know: the events sent to them, and all events of replicas
@@ -298,7 +328,7 @@ final class ExpiryCollector {
         return hasCome(keys.after(shown.millis()), now)
                 || hasCome(fields.next(), now)
                 || now - shown.millis() > context.settings.expiring().delay().toMillis()
-                        && !(keys.upTo(now, 1).isEmpty() && fields.upTo(now, 1).isEmpty());
+                        && (keys.isAnyDue(now) || !fields.upTo(now, 1).isEmpty());
     }
 
     /// True if nothing expires within `soon`, and nothing expired can be removed.
@@ -307,7 +337,7 @@ final class ExpiryCollector {
             return true;
         }
         var then = context.expiryTime().millis() + soon.toMillis();
-        return expiryIndex.keys().upTo(then, 1).isEmpty()
+        return !expiryIndex.keys().isAnyDue(then)
                 && expiryIndex.maps().upTo(then, 1).isEmpty()
                 && !hasCome(expiryIndex.maps().next(), then);
     }

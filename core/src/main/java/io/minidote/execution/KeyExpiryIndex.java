@@ -24,6 +24,9 @@ public final class KeyExpiryIndex {
     /// Expired keys that can't be removed while a member is silent; they are not in [#locations].
     private final Set<Location> deferred = new LinkedHashSet<>();
 
+    /// Those of [#deferred] that are deferred only until a time, by that time.
+    private final NavigableMap<Long, List<Location>> deferredUntil = new TreeMap<>();
+
     public boolean isEmpty() {
         return times.isEmpty();
     }
@@ -43,6 +46,9 @@ public final class KeyExpiryIndex {
 
     void remove(Location location) {
         Optional.ofNullable(times.remove(location)).ifPresent(old -> remove(location, old));
+        if (deferred.isEmpty()) {
+            deferredUntil.clear();
+        }
     }
 
     /// Ignores an expired key until its time changes, or until [#resume].
@@ -51,13 +57,33 @@ public final class KeyExpiryIndex {
         deferred.add(location);
     }
 
+    /// Like [#defer(Location)], and [#resumeUpTo] resumes the key at `millis`.
+    public void defer(Location location, long millis) {
+        defer(location);
+        deferredUntil.computeIfAbsent(millis, _ -> new ArrayList<>(1)).add(location);
+    }
+
     public void resume() {
-        for (var location : deferred) {
-            locations
-                    .computeIfAbsent(times.get(location), _ -> new LinkedHashSet<>(2))
-                    .add(location);
-        }
+        deferred.forEach(this::restore);
         deferred.clear();
+        deferredUntil.clear();
+    }
+
+    /// Resumes the keys that were deferred until `millis` or earlier.
+    public void resumeUpTo(long millis) {
+        var due = deferredUntil.headMap(millis, true);
+        for (var here : due.values()) {
+            for (var location : here) {
+                if (deferred.remove(location)) {
+                    restore(location);
+                }
+            }
+        }
+        due.clear();
+    }
+
+    private void restore(Location location) {
+        locations.computeIfAbsent(times.get(location), _ -> new LinkedHashSet<>(2)).add(location);
     }
 
     private void remove(Location location, long millis) {
@@ -76,6 +102,12 @@ public final class KeyExpiryIndex {
         locations.clear();
         times.clear();
         deferred.clear();
+        deferredUntil.clear();
+    }
+
+    /// Whether a key expires up to `millis`, or is deferred only until then.
+    public boolean isAnyDue(long millis) {
+        return locations.floorKey(millis) != null || deferredUntil.floorKey(millis) != null;
     }
 
     /// The next expiry after `millis`.

@@ -47,12 +47,12 @@ public final class MapExpiryIndex {
                 millis -> deadlines.put(location, millis), () -> deadlines.remove(location));
     }
 
-    /// Ignores the fields of a map that have expired by `millis`, until the map changes or until
-    /// [#resume].
-    public void defer(Location location, RecursiveResetMap map, long millis) {
+    /// Ignores the expired fields of a map until the map changes, or until [#resume].
+    ///
+    /// @param until the time at which the map is due again, if there is one
+    public void defer(Location location, OptionalLong until) {
         deferred.add(location);
-        map.dueAfter(millis)
-                .ifPresentOrElse(next -> first.put(location, next), () -> first.defer(location));
+        until.ifPresentOrElse(millis -> first.put(location, millis), () -> first.defer(location));
     }
 
     public void resume(Function<Location, RecursiveResetMap> maps) {

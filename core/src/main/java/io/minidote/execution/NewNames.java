@@ -3,10 +3,8 @@ package io.minidote.execution;
 import io.minidote.base.Bytes;
 import io.minidote.base.LongSet;
 import io.minidote.clock.VectorClock;
-import io.minidote.crdt.Field;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.RecursiveResetMap;
-import io.minidote.crdt.StringValue;
 import io.minidote.state.Location;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,6 +14,8 @@ import java.util.List;
 ///
 /// The objects at a key can't show that: if a client overwrites a value, the new one has new dots,
 /// and a silent member may still use the old one under the same name.
+///
+/// A name exists while it has any object, also if that is only the life that a removal has left.
 ///
 /// Names are kept as hashes of 64 bits. Their number is bounded by the names that exist, and those
 /// that existed when the member became silent.
@@ -100,15 +100,24 @@ public final class NewNames {
             RecursiveResetMap.Effect effect,
             RecursiveResetMap before,
             RecursiveResetMap after) {
-        if (before == RecursiveResetMap.EMPTY
-                || before.hasAsMany(after) && effect instanceof RecursiveResetMap.Effect.Update
-                || has(name(Location.of(key)))) {
+        var replaces = before.hasAsMany(after) && effect instanceof RecursiveResetMap.Effect.Update;
+        if (before != RecursiveResetMap.EMPTY && !replaces) {
+            noteFields(key, effect.strings(), before, after);
+        }
+    }
+
+    /// The same for some strings of a map.
+    void noteFields(
+            Key<?, ?, ?> key,
+            List<Bytes> strings,
+            RecursiveResetMap before,
+            RecursiveResetMap after) {
+        if (has(name(Location.of(key)))) {
             return;
         }
-        for (var string : effect.strings()) {
-            var at = new Field<>(string, StringValue.TYPE);
-            var was = before.get(at) != StringValue.EMPTY;
-            var is = after.get(at) != StringValue.EMPTY;
+        for (var string : strings) {
+            var was = before.holdsString(string);
+            var is = after.holdsString(string);
             if (is && !was) {
                 appears(field(Location.of(key), string));
             } else if (was && !is) {

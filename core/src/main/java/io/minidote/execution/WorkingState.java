@@ -510,6 +510,10 @@ public final class WorkingState implements BaseState {
         var before = get(key);
         var after = before.withoutUndone(origins, known);
         if (after != before) {
+            if (before instanceof RecursiveResetMap map) {
+                newNames.noteFields(
+                        key, map.stringsAwaiting(known), map, (RecursiveResetMap) after);
+            }
             put(key, after);
         }
     }

@@ -14,6 +14,7 @@ import io.minidote.engine.Cluster.Machine;
 import io.minidote.replica.Action;
 import io.minidote.replica.Change;
 import io.minidote.replica.Input;
+import io.minidote.state.Location;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,6 +26,9 @@ import org.junit.jupiter.api.Test;
 class ExpiringWhileSilentTest {
 
     private static final Bytes BUCKET = Bytes.of("0");
+    private static final Key<
+                    RecursiveResetMap, RecursiveResetMap.Operation, RecursiveResetMap.Effect>
+            MAP = new Key<>(BUCKET, Bytes.of("map"), RecursiveResetMap.TYPE);
     private static final int SESSIONS = 50;
 
     private Cluster cluster;
@@ -59,9 +63,7 @@ class ExpiringWhileSilentTest {
     }
 
     private static Change<?, ?, ?> inMap(String field, Field.Change<?, ?, ?> change) {
-        return new Change<>(
-                new Key<>(BUCKET, Bytes.of("map"), RecursiveResetMap.TYPE),
-                new RecursiveResetMap.Operation.Update(change));
+        return new Change<>(MAP, new RecursiveResetMap.Operation.Update(change));
     }
 
     private static Change<?, ?, ?> setField(String field) {
@@ -78,6 +80,28 @@ class ExpiringWhileSilentTest {
                         .change(
                                 new Expiry.Operation.ExpireAt(
                                         cluster.now.toEpochMilli() + millis)));
+    }
+
+    private static Change<?, ?, ?> increment(String key) {
+        return new Change<>(string(key), new StringValue.Operation.Increment(1));
+    }
+
+    private static Change<?, ?, ?> incrementField(String field) {
+        return inMap(
+                field,
+                new Field<>(Bytes.of(field), StringValue.TYPE)
+                        .change(new StringValue.Operation.Increment(1)));
+    }
+
+    private static Change<?, ?, ?> deleteField(String field) {
+        return new Change<>(
+                MAP,
+                new RecursiveResetMap.Operation.Remove(
+                        List.of(new Field<>(Bytes.of(field), StringValue.TYPE))));
+    }
+
+    private static boolean hasField(Machine machine, String field) {
+        return machine.view.read(MAP).get(new Field<>(Bytes.of(field), StringValue.TYPE)).exists();
     }
 
     private void pass(long millis) {
@@ -184,9 +208,64 @@ class ExpiringWhileSilentTest {
         c.update(expireFieldIn("session", 100_000));
         pass(50_000);
         join();
-        var map = new Key<>(BUCKET, Bytes.of("map"), RecursiveResetMap.TYPE);
-        assertThat(a.view.read(map).size()).isEqualTo(1);
-        assertThat(c.view.read(map).size()).isEqualTo(1);
+        assertThat(a.view.read(MAP).size()).isEqualTo(1);
+        assertThat(c.view.read(MAP).size()).isEqualTo(1);
+    }
+
+    /// Found by seed 13008029.
+    @Test
+    void aFieldThatIsRemovedAndWrittenAgainIsNotNew() {
+        a.update(incrementField("visits"), expireFieldIn("visits", 100_000));
+        pass(1_000);
+        part();
+        c.update(incrementField("visits"));
+        pass(10_000);
+        a.update(deleteField("visits"));
+        pass(10_000);
+        a.update(incrementField("visits"), expireFieldIn("visits", 3_000));
+        pass(20_000);
+        join();
+        pass(100_000);
+
+        assertThat(hasField(a, "visits")).isFalse();
+        assertThat(hasField(c, "visits")).isFalse();
+    }
+
+    /// A returning member receives the creation before the deletion, and may write in between. Its
+    /// write needs the life that the deletion has left.
+    @Test
+    void theLifeOfADeletedKeyStaysUntilItsEnd() {
+        part();
+        a.update(increment("visits"), expireIn("visits", 60_000));
+        pass(1_000);
+        a.update(delete("visits"));
+        pass(30_000);
+        assertThat(a.view.objects().get(new Location(BUCKET, Bytes.of("visits")).expiry()).due())
+                .isPresent();
+
+        pass(45_000);
+        assertThat(a.view.objects().weight()).isZero();
+    }
+
+    @Test
+    void theLifeOfADeletedFieldStaysUntilItsEnd() {
+        a.update(setField("old"));
+        pass(500);
+        part();
+        var weight = a.view.objects().weight();
+        a.update(incrementField("visits"), expireFieldIn("visits", 60_000));
+        pass(1_000);
+        a.update(deleteField("visits"));
+        pass(30_000);
+        assertThat(
+                        a.view.objects()
+                                .get(MAP)
+                                .get(new Field<>(Bytes.of("visits"), Expiry.TYPE))
+                                .due())
+                .isPresent();
+
+        pass(45_000);
+        assertThat(a.view.objects().weight()).isEqualTo(weight);
     }
 
     /// What a sends to c after the cut may have arrived, as far as a can tell.
