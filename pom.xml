@@ -32,19 +32,19 @@
         <module>core</module>
         <module>lua</module>
         <module>storage</module>
-        <module>history</module>
-        <module>sim</module>
+        <module>tools/history</module>
+        <module>tools/sim</module>
         <module>node</module>
         <module>doors</module>
         <module>http</module>
-        <module>testing</module>
-        <module>spring</module>
-        <module>bom</module>
-        <module>local</module>
-        <module>torture</module>
-        <module>benchmark</module>
+        <module>addons/testing</module>
+        <module>addons/spring</module>
+        <module>addons/bom</module>
+        <module>tools/local</module>
+        <module>tools/torture</module>
+        <module>tools/benchmark</module>
         <module>cli</module>
-        <module>benchmark-programs</module>
+        <module>tools/benchmark-programs</module>
     </modules>
 
     <properties>

@@ -134,7 +134,7 @@ class LayersTest {
 
     private static List<Path> files(String folder, String end) throws IOException {
         var found = new ArrayList<Path>();
-        try (var modules = Files.list(ROOT)) {
+        try (var modules = Files.walk(ROOT, 2)) {
             for (var module : modules.sorted().toList()) {
                 var root = module.resolve(folder);
                 if (Files.isDirectory(root)) {

@@ -33,7 +33,7 @@ class SecurityPageTest {
     /// The texts of all test classes of a name; two modules may have one each.
     private static List<String> tests(String name) throws IOException {
         var texts = new ArrayList<String>();
-        try (var modules = Files.list(ROOT)) {
+        try (var modules = Files.walk(ROOT, 2)) {
             for (var module : modules.map(each -> each.resolve("src/test/java")).toList()) {
                 if (Files.isDirectory(module)) {
                     try (var files = Files.walk(module)) {

@@ -37,7 +37,7 @@ class JavaPageTest {
     void theVersionsForProgramsAreThoseOfThisBuild() throws IOException {
         var version = Pattern.compile("<artifactId>[\\w-]+</artifactId>\\s*<version>([^<]+)");
         var build = version.matcher(Files.readString(Path.of("../pom.xml")));
-        var program = version.matcher(Files.readString(Path.of("../bom/pom.xml")));
+        var program = version.matcher(Files.readString(Path.of("../addons/bom/pom.xml")));
         var page = version.matcher(Files.readString(PAGE));
         assertThat(build.find() && program.find() && page.find()).isTrue();
         assertThat(program.group(1)).isEqualTo(build.group(1));

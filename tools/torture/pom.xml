@@ -7,10 +7,11 @@
         <groupId>io.minidote</groupId>
         <artifactId>minidote</artifactId>
         <version>0.1.0-SNAPSHOT</version>
+        <relativePath>../../pom.xml</relativePath>
     </parent>
-    <artifactId>minidote-benchmark</artifactId>
-    <name>Minidote benchmark</name>
-    <description>Measures Minidote beside other systems.</description>
+    <artifactId>minidote-torture</artifactId>
+    <name>Minidote torture</name>
+    <description>A cluster of processes under faults, and what held.</description>
 
     <dependencies>
         <dependency>
@@ -23,11 +24,7 @@
         </dependency>
         <dependency>
             <groupId>io.minidote</groupId>
-            <artifactId>minidote-sim</artifactId>
-        </dependency>
-        <dependency>
-            <groupId>tools.jackson.core</groupId>
-            <artifactId>jackson-core</artifactId>
+            <artifactId>minidote-history</artifactId>
         </dependency>
     </dependencies>
 </project>

@@ -7,12 +7,25 @@
         <groupId>io.minidote</groupId>
         <artifactId>minidote</artifactId>
         <version>0.1.0-SNAPSHOT</version>
+        <relativePath>../../pom.xml</relativePath>
     </parent>
-    <artifactId>minidote-history</artifactId>
-    <name>Minidote history</name>
-    <description>What clients saw of a database, as data, and judges that know nothing else of it.</description>
+    <artifactId>minidote-benchmark</artifactId>
+    <name>Minidote benchmark</name>
+    <description>Measures Minidote beside other systems.</description>
 
     <dependencies>
+        <dependency>
+            <groupId>io.minidote</groupId>
+            <artifactId>minidote-local</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>io.minidote</groupId>
+            <artifactId>minidote-node</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>io.minidote</groupId>
+            <artifactId>minidote-sim</artifactId>
+        </dependency>
         <dependency>
             <groupId>tools.jackson.core</groupId>
             <artifactId>jackson-core</artifactId>

@@ -7,6 +7,7 @@
         <groupId>io.minidote</groupId>
         <artifactId>minidote</artifactId>
         <version>0.1.0-SNAPSHOT</version>
+        <relativePath>../../pom.xml</relativePath>
     </parent>
     <artifactId>minidote-spring-boot-starter</artifactId>
     <name>Minidote spring</name>

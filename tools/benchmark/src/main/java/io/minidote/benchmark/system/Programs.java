@@ -42,11 +42,11 @@ public final class Programs {
                 ? Optional.empty()
                 : Optional.of(
                         "the module 'benchmark-programs' is not built (in the folder of the sources:"
-                                + " mvn -pl benchmark-programs -am -Dmaven.test.skip=true package)");
+                                + " mvn -pl tools/benchmark-programs -am -Dmaven.test.skip=true package)");
     }
 
     private static Path jar() {
-        return Path.of(System.getProperty(PROPERTY, "benchmark-programs/target/programs"), JAR);
+        return Path.of(System.getProperty(PROPERTY, "tools/benchmark-programs/target/programs"), JAR);
     }
 
     /// Starts one of them.

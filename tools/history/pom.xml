@@ -7,8 +7,16 @@
         <groupId>io.minidote</groupId>
         <artifactId>minidote</artifactId>
         <version>0.1.0-SNAPSHOT</version>
+        <relativePath>../../pom.xml</relativePath>
     </parent>
-    <artifactId>minidote-local</artifactId>
-    <name>Minidote local</name>
-    <description>Starts nodes as processes on this machine, and talks to them.</description>
+    <artifactId>minidote-history</artifactId>
+    <name>Minidote history</name>
+    <description>What clients saw of a database, as data, and judges that know nothing else of it.</description>
+
+    <dependencies>
+        <dependency>
+            <groupId>tools.jackson.core</groupId>
+            <artifactId>jackson-core</artifactId>
+        </dependency>
+    </dependencies>
 </project>
