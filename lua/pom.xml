@@ -11,4 +11,24 @@
     <artifactId>minidote-lua</artifactId>
     <name>Minidote lua</name>
     <description>Lua 5.1 as Redis runs it: an interpreter with limits, which knows nothing of Minidote.</description>
+
+    <profiles>
+        <profile>
+            <!-- A build without tests, such as the launcher's, has no jars of tests to depend on. -->
+            <id>tests</id>
+            <activation>
+                <property>
+                    <name>!maven.test.skip</name>
+                </property>
+            </activation>
+            <dependencies>
+                <dependency>
+                    <groupId>io.minidote</groupId>
+                    <artifactId>minidote-core</artifactId>
+                    <type>test-jar</type>
+                    <scope>test</scope>
+                </dependency>
+            </dependencies>
+        </profile>
+    </profiles>
 </project>

@@ -3,6 +3,7 @@ package io.minidote.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.benchmark.Bench;
+import io.minidote.programs.Program;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
@@ -31,6 +32,7 @@ class BenchCommandTest {
     /// Redis takes part where it is installed, and is left out with the reason where it is not.
     @Test
     void quickRunLeavesATableTheNumbersAndAPage() throws Exception {
+        Program.REDIS_BENCHMARK.require();
         var page = folder.resolve("page.md");
         Files.writeString(page, "# Before\n<!-- bench -->\nold\n<!-- /bench -->\nafter\n");
         var results = folder.resolve("results");

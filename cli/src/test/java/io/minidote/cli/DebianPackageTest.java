@@ -1,8 +1,8 @@
 package io.minidote.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
+import io.minidote.programs.Program;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -33,7 +33,7 @@ class DebianPackageTest {
 
     @BeforeEach
     void makeRoot() throws IOException {
-        assumeThat(Path.of("/usr/bin/dpkg-deb")).exists();
+        Program.DPKG.require();
         root = folder.resolve("root");
         config = root.resolve("etc/minidote/minidote.toml");
         data = root.resolve("var/lib/minidote/log");

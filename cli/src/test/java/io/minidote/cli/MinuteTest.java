@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.minidote.local.FreePorts;
 import io.minidote.local.LocalCluster;
+import io.minidote.programs.Program;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -14,7 +15,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,15 +33,9 @@ class MinuteTest {
 
     @TempDir private static Path folder;
 
-    @BeforeAll
-    static void redisCliIsThere() throws Exception {
-        assertThat(new ProcessBuilder("sh", "-c", "command -v redis-cli").start().waitFor())
-                .as("redis-cli is needed: apt-get install redis-tools")
-                .isEqualTo(0);
-    }
-
     @Test
     void minuteHappensAsItStands() throws Exception {
+        Program.REDIS_CLI.require();
         var ports = FreePorts.find(6);
         var places = LocalCluster.places(folder, ports.subList(0, 3), ports.subList(3, 6));
         try (var cluster = LocalCluster.start(places, List.of("--test-faults"), () -> {})) {

@@ -56,7 +56,7 @@ final class Operator {
     }
 
     static void signal(String name, NodeProcess node) throws Exception {
-        run("kill", "-" + name, Long.toString(node.pid()));
+        run("sh", "-c", "kill -%s %d".formatted(name, node.pid()));
     }
 
     static void run(String... command) throws Exception {

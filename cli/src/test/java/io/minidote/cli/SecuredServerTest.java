@@ -10,6 +10,7 @@ import io.minidote.local.Reply;
 import io.minidote.local.RespConnection;
 import io.minidote.node.Configuration;
 import io.minidote.node.Setting;
+import io.minidote.programs.Program;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -268,6 +269,7 @@ class SecuredServerTest {
 
     @Test
     void theHttpPortHasTheSameCertificateAndUsers() throws Exception {
+        Program.CURL.require();
         try (var server =
                 serve(
                         Map.of(

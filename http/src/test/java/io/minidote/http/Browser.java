@@ -2,6 +2,7 @@ package io.minidote.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.minidote.programs.Program;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -45,10 +46,7 @@ final class Browser implements AutoCloseable, WebSocket.Listener {
 
     /// @param profile an empty folder
     Browser(Path profile) throws IOException {
-        assertThat(new ProcessBuilder("sh", "-c", "command -v chromium").start().onExit().join())
-                .as("chromium is needed: apt-get install chromium")
-                .extracting(Process::exitValue)
-                .isEqualTo(0);
+        Program.CHROMIUM.require();
         process =
                 new ProcessBuilder(
                                 "chromium",

@@ -3,6 +3,7 @@ package io.minidote.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.minidote.programs.Program;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -34,6 +35,7 @@ class HttpPageTest {
 
     @Test
     void examplesAnswerAsTheyStand() throws Exception {
+        Program.CURL.require();
         try (var web = Web.of("n1", "n2", "n3")) {
             for (var line : lines()) {
                 var command = line.command().replaceFirst("curl ", "curl -s ");

@@ -1,5 +1,6 @@
 package io.minidote.lua;
 
+import io.minidote.programs.Program;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -19,29 +20,24 @@ final class RedisScripts implements AutoCloseable {
     private final BufferedInputStream in;
 
     RedisScripts(Path folder) throws IOException, InterruptedException {
+        Program.REDIS_SERVER.require();
         int port;
         try (var free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             port = free.getLocalPort();
         }
-        try {
-            process =
-                    new ProcessBuilder(
-                                    "redis-server",
-                                    "--port",
-                                    Integer.toString(port),
-                                    "--bind",
-                                    "127.0.0.1",
-                                    "--save",
-                                    "")
-                            .directory(folder.toFile())
-                            .redirectErrorStream(true)
-                            .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                            .start();
-        } catch (IOException e) {
-            throw new IOException(
-                    "this test compares scripts with Redis, so it needs redis-server: on Debian, apt install redis-server",
-                    e);
-        }
+        process =
+                new ProcessBuilder(
+                                "redis-server",
+                                "--port",
+                                Integer.toString(port),
+                                "--bind",
+                                "127.0.0.1",
+                                "--save",
+                                "")
+                        .directory(folder.toFile())
+                        .redirectErrorStream(true)
+                        .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                        .start();
         socket = connect(port);
         socket.setSoTimeout(20_000);
         in = new BufferedInputStream(socket.getInputStream());

@@ -76,8 +76,10 @@ class DifferentialTest {
     @AfterAll
     void close() {
         time.shutdown();
-        door.close();
-        redis.close();
+        if (door != null) {
+            door.close();
+            redis.close();
+        }
     }
 
     @Test

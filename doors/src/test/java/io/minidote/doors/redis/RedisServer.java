@@ -2,6 +2,7 @@ package io.minidote.doors.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.minidote.programs.Program;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -20,30 +21,24 @@ final class RedisServer implements AutoCloseable {
 
     /// @param folder an empty one
     RedisServer(Path folder) throws IOException {
+        Program.REDIS_SERVER.require();
         port = freePort();
-        try {
-            process =
-                    new ProcessBuilder(
-                                    PROGRAM,
-                                    "--port",
-                                    Integer.toString(port),
-                                    "--bind",
-                                    "127.0.0.1",
-                                    "--save",
-                                    "",
-                                    "--appendonly",
-                                    "no",
-                                    "--hz", // how often it looks at the time
-                                    "500")
-                            .directory(folder.toFile())
-                            .redirectErrorStream(true)
-                            .start();
-        } catch (IOException missing) {
-            throw new IOException(
-                    "this test compares Minidote with Redis, so it needs %s: on Debian, apt install redis-server"
-                            .formatted(PROGRAM),
-                    missing);
-        }
+        process =
+                new ProcessBuilder(
+                                PROGRAM,
+                                "--port",
+                                Integer.toString(port),
+                                "--bind",
+                                "127.0.0.1",
+                                "--save",
+                                "",
+                                "--appendonly",
+                                "no",
+                                "--hz", // how often it looks at the time
+                                "500")
+                        .directory(folder.toFile())
+                        .redirectErrorStream(true)
+                        .start();
         awaitReady(process.inputReader());
     }
 

@@ -120,7 +120,7 @@ class LinkProcessesTest {
 
         void signal(String signal) throws IOException, InterruptedException {
             var status =
-                    new ProcessBuilder("kill", "-" + signal, Long.toString(process.pid()))
+                    new ProcessBuilder("sh", "-c", "kill -%s %d".formatted(signal, process.pid()))
                             .start()
                             .waitFor();
             assertThat(status).as("kill -%s", signal).isZero();

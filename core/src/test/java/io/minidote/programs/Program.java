@@ -1,0 +1,107 @@
+package io.minidote.programs;
+
+import static java.nio.file.StandardOpenOption.APPEND;
+import static java.nio.file.StandardOpenOption.CREATE;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.ProcessBuilder.Redirect;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Assumptions;
+
+/// Programs that tests need beside the JDK. `.ci/run` installs all of them.
+///
+/// A test is skipped if its program is missing or has another version. The build ends with the list
+/// of these programs.
+public enum Program {
+    /// Other versions have other commands, error texts and payloads.
+    REDIS_SERVER("Redis 7.0", "redis-server", "redis-server --version | grep -F ' v=7.0.'"),
+    REDIS_CLI("redis-cli 7 or newer", "redis-tools", atLeastSeven("redis-cli")),
+    REDIS_BENCHMARK("redis-benchmark 7 or newer", "redis-tools", atLeastSeven("redis-benchmark")),
+    CHROMIUM("Chromium", "chromium", "chromium --version"),
+    CURL("curl", "curl", "curl --version"),
+    OPENSSL("OpenSSL 3", "openssl", "openssl version | grep '^OpenSSL 3'"),
+    DPKG("dpkg", "dpkg", "dpkg-deb --version"),
+    STRACE("strace", "strace", "strace -V"),
+    MAVEN("mvn on the PATH", "maven", "command -v mvn"),
+    NPM(
+            "npm with Node.js 18 or newer",
+            "nodejs npm",
+            "command -v npm && node --version | grep -E '^v(1[89]|[2-9][0-9])'"),
+    CELERY("Celery 5", "celery python3-redis", python("celery", 5)),
+    RQ("RQ 1", "python3-rq", python("rq", 1)),
+    LIMITS("limits 2 for Python", "python3-limits python3-redis", python("limits", 2)),
+    SIDEKIQ(
+            "Sidekiq 6",
+            "ruby-sidekiq",
+            "command -v sidekiq && ruby -e 'gem \"sidekiq\", \"~> 6.0\"'"),
+    PHP("PHP with phpredis", "php-cli php-redis", "php --ri redis");
+
+    /// The property with the file that collects the list. `pom.xml` sets it.
+    private static final String LIST = "minidote.missing-programs";
+
+    private static final Map<Program, Boolean> INSTALLED = new ConcurrentHashMap<>();
+
+    private final String title;
+    private final String packages;
+    private final String probe;
+
+    /// @param packages of Debian 12
+    /// @param probe a shell command that succeeds if the right version is installed
+    Program(String title, String packages, String probe) {
+        this.title = title;
+        this.packages = packages;
+        this.probe = probe;
+    }
+
+    private static String atLeastSeven(String program) {
+        return program + " --version | grep -E ' ([7-9]|[1-9][0-9])[.]'";
+    }
+
+    private static String python(String library, int major) {
+        return ("/usr/bin/python3 -c 'from importlib.metadata import version;"
+                        + " version(\"redis\"); assert version(\"%s\").startswith(\"%d.\")'")
+                .formatted(library, major);
+    }
+
+    /// Skips the running test unless this program is installed.
+    public void require() {
+        if (!INSTALLED.computeIfAbsent(this, _ -> succeeds(probe))) {
+            skip(title, "apt install " + packages);
+        }
+    }
+
+    /// Skips the running test, and adds a line to the list.
+    ///
+    /// @param remedy the command that provides the missing program
+    public static void skip(String missing, String remedy) {
+        var line = missing + ": " + remedy;
+        var list = System.getProperty(LIST);
+        if (list != null) {
+            try {
+                Files.createDirectories(Path.of(list).getParent());
+                Files.writeString(Path.of(list), line + "\n", CREATE, APPEND);
+            } catch (IOException unwritable) {
+                throw new UncheckedIOException(unwritable);
+            }
+        }
+        Assumptions.abort("this test needs " + line);
+    }
+
+    private static boolean succeeds(String command) {
+        try {
+            var process =
+                    new ProcessBuilder("sh", "-c", command)
+                            .redirectErrorStream(true)
+                            .redirectOutput(Redirect.DISCARD)
+                            .start();
+            return process.onExit().orTimeout(1, TimeUnit.MINUTES).join().exitValue() == 0;
+        } catch (IOException noShell) {
+            return false;
+        }
+    }
+}
