@@ -359,14 +359,14 @@
                     <artifactId>maven-compiler-plugin</artifactId>
                     <version>3.16.0</version>
                     <configuration>
-                        <!-- Error Prone needs the inside of javac, which only a JVM of its own opens. -->
-                        <fork>true</fork>
                         <parameters>true</parameters>
                         <showWarnings>true</showWarnings>
                         <compilerArgs>
-                            <!-- Each module has a compiler of its own, which ends before the second stage of its JVM pays. -->
+                            <!-- Maven on a JDK 25 compiles in its own JVM, with the options of .mvn/jvm.config. On another
+                                 JDK it starts a compiler for each module, with these options. -->
                             <arg>-J-XX:TieredStopAtLevel=1</arg>
                             <arg>-J-XX:+UseSerialGC</arg>
+                            <arg>-J-Xms512m</arg>
                             <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
                             <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
                             <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
@@ -489,6 +489,26 @@
     </build>
 
     <profiles>
+        <profile>
+            <!-- The build of ./minidote, without Error Prone. Its classes have a folder of their own:
+                 otherwise a later mvn verify would find nothing to compile, and check nothing. -->
+            <id>launcher</id>
+            <build>
+                <directory>${project.basedir}/target/launcher</directory>
+                <pluginManagement>
+                    <plugins>
+                        <plugin>
+                            <artifactId>maven-compiler-plugin</artifactId>
+                            <configuration>
+                                <proc>none</proc>
+                                <compilerArgs combine.self="override"/>
+                                <annotationProcessorPaths combine.self="override"/>
+                            </configuration>
+                        </plugin>
+                    </plugins>
+                </pluginManagement>
+            </build>
+        </profile>
         <profile>
             <!-- What a public repository wants beside each jar: JAVA_HOME=<jdk 25> mvn -Prelease install. -->
             <id>release</id>

@@ -16,7 +16,7 @@
         <!-- Who builds may tell which commit this is, as the launcher does. -->
         <minidote.commit/>
         <!-- The installation: what the archive has, and what ./minidote runs. -->
-        <minidote.installation>${project.build.directory}/minidote</minidote.installation>
+        <minidote.installation>${project.basedir}/target/minidote</minidote.installation>
         <minidote.jar>${minidote.installation}/lib/minidote.jar</minidote.jar>
         <maven.build.timestamp.format>yyyy-MM-dd'T'HH:mm:ssZ</maven.build.timestamp.format>
     </properties>
@@ -129,6 +129,7 @@
                         <id>default-jar</id>
                         <configuration>
                             <outputDirectory>${minidote.installation}/lib</outputDirectory>
+                            <forceCreation>true</forceCreation>
                             <archive>
                                 <manifest>
                                     <mainClass>io.minidote.cli.Main</mainClass>
@@ -156,6 +157,7 @@
                             <includeScope>runtime</includeScope>
                             <outputDirectory>${minidote.installation}/lib</outputDirectory>
                             <useBaseVersion>true</useBaseVersion>
+                            <overWriteSnapshots>true</overWriteSnapshots>
                         </configuration>
                     </execution>
                 </executions>
