@@ -43,16 +43,18 @@
         <module>tools/local</module>
         <module>tools/torture</module>
         <module>tools/benchmark</module>
-        <module>cli</module>
         <module>tools/benchmark-programs</module>
+        <module>cli</module>
     </modules>
 
     <properties>
         <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
         <maven.compiler.release>25</maven.compiler.release>
         <minidote.jar>${project.build.directory}/${project.build.finalName}.jar</minidote.jar>
-        <!-- Most tests end before large units of compilation pay. For long runs: -Dtest.compiler= -->
-        <test.compiler>-XX:FreqInlineSize=60 -XX:InlineSmallCode=800 -XX:MaxInlineLevel=9</test.compiler>
+        <!-- Most tests end before the JVM's optimising compiler pays. The profile "long" has it. -->
+        <test.compiler>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m</test.compiler>
+        <!-- Skipped tests name their programs here; the module cli prints the list. -->
+        <minidote.missing-programs>${maven.multiModuleProjectDirectory}/target/missing-programs.txt</minidote.missing-programs>
 
         <jgroups.version>5.5.7.Final</jgroups.version>
         <netty.version>4.2.18.Final</netty.version>
@@ -416,6 +418,9 @@
                         <redirectTestOutputToFile>true</redirectTestOutputToFile>
                         <!-- Two classes at a time, each in a process of its own: many of them mostly wait for processes. -->
                         <forkCount>2</forkCount>
+                        <systemPropertyVariables>
+                            <minidote.missing-programs>${minidote.missing-programs}</minidote.missing-programs>
+                        </systemPropertyVariables>
                         <!-- Lincheck rewrites the classes under test by an agent it loads itself, and looks
                              into what they hold, such as comparators. -->
                         <argLine>${test.compiler} --enable-native-access=ALL-UNNAMED -XX:+EnableDynamicAgentLoading --add-opens java.base/java.util=ALL-UNNAMED</argLine>
@@ -484,6 +489,21 @@
             </plugin>
             <plugin>
                 <artifactId>maven-antrun-plugin</artifactId>
+                <executions>
+                    <execution>
+                        <id>clear-missing-programs</id>
+                        <inherited>false</inherited>
+                        <phase>initialize</phase>
+                        <goals>
+                            <goal>run</goal>
+                        </goals>
+                        <configuration>
+                            <target>
+                                <truncate file="${minidote.missing-programs}" mkdirs="true"/>
+                            </target>
+                        </configuration>
+                    </execution>
+                </executions>
             </plugin>
         </plugins>
     </build>
@@ -507,6 +527,32 @@
                         </plugin>
                     </plugins>
                 </pluginManagement>
+            </build>
+        </profile>
+        <profile>
+            <!-- Random tests with many more seeds. An ordinary build runs the first seeds of each. -->
+            <id>long</id>
+            <properties>
+                <test.compiler/>
+            </properties>
+            <build>
+                <plugins>
+                    <plugin>
+                        <artifactId>maven-surefire-plugin</artifactId>
+                        <configuration>
+                            <systemPropertyVariables>
+                                <minidote.long>true</minidote.long>
+                                <minidote.histories>2000</minidote.histories>
+                                <minidote.seeds>500</minidote.seeds>
+                                <minidote.differential>3000</minidote.differential>
+                                <minidote.states>4000</minidote.states>
+                                <minidote.scripts>10000</minidote.scripts>
+                                <minidote.crash.outcomes>3</minidote.crash.outcomes>
+                                <minidote.races.rounds>5</minidote.races.rounds>
+                            </systemPropertyVariables>
+                        </configuration>
+                    </plugin>
+                </plugins>
             </build>
         </profile>
         <profile>

@@ -160,6 +160,18 @@
                             <overWriteSnapshots>true</overWriteSnapshots>
                         </configuration>
                     </execution>
+                    <execution>
+                        <!-- ./minidote compiles single files against the installation and these. -->
+                        <id>annotations</id>
+                        <phase>prepare-package</phase>
+                        <goals>
+                            <goal>copy-dependencies</goal>
+                        </goals>
+                        <configuration>
+                            <includeArtifactIds>jspecify</includeArtifactIds>
+                            <outputDirectory>${project.basedir}/target/annotations</outputDirectory>
+                        </configuration>
+                    </execution>
                 </executions>
             </plugin>
             <plugin>
@@ -199,6 +211,26 @@
                                     <tarfileset dir="${minidote.installation}" prefix="minidote-${project.version}"
                                                 excludes="minidote,bin/*,built"/>
                                 </tar>
+                            </target>
+                        </configuration>
+                    </execution>
+                    <execution>
+                        <id>missing-programs</id>
+                        <phase>verify</phase>
+                        <goals>
+                            <goal>run</goal>
+                        </goals>
+                        <configuration>
+                            <target xmlns:if="ant:if">
+                                <loadfile property="missing" srcFile="${minidote.missing-programs}" quiet="true">
+                                    <filterchain>
+                                        <sortfilter/>
+                                        <uniqfilter/>
+                                        <prefixlines prefix="  "/>
+                                    </filterchain>
+                                </loadfile>
+                                <echo if:set="missing" level="warning"
+                                      message="Some tests were skipped. They need these programs (commands for Debian 12):${line.separator}${missing}"/>
                             </target>
                         </configuration>
                     </execution>

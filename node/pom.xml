@@ -57,6 +57,15 @@
                 <artifactId>maven-surefire-plugin</artifactId>
                 <configuration>
                     <forkCount>3</forkCount>
+                    <properties>
+                        <!-- Only for the methods of classes with @Execution(CONCURRENT). -->
+                        <configurationParameters>
+                            junit.jupiter.execution.parallel.enabled=true
+                            junit.jupiter.execution.parallel.config.executor-service=worker_thread_pool
+                            junit.jupiter.execution.parallel.config.strategy=fixed
+                            junit.jupiter.execution.parallel.config.fixed.parallelism=8
+                        </configurationParameters>
+                    </properties>
                 </configuration>
             </plugin>
             <plugin>

@@ -2,14 +2,13 @@ package io.minidote.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.minidote.local.FreePorts;
 import io.minidote.local.LocalCluster;
+import io.minidote.programs.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
@@ -17,7 +16,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.RedisClient;
 import redis.clients.jedis.RedisProtocol;
@@ -25,22 +24,10 @@ import redis.clients.jedis.csc.CacheConfig;
 
 /// Applications of others, from Debian and Maven, at two replicas: `src/test/applications` has a
 /// script for each, which says what is done and fails where it does not come out.
-///
-/// Packages that are missing are installed first; where that is not possible, there is no test.
 class ApplicationsTest {
 
     private static final Path SOURCES = Path.of("src/test/applications").toAbsolutePath();
     private static final int MINUTES = 3;
-
-    private static final List<String> PACKAGES =
-            List.of(
-                    "celery",
-                    "python3-limits",
-                    "python3-redis",
-                    "python3-rq",
-                    "ruby-sidekiq",
-                    "php-cli",
-                    "php-redis");
 
     @TempDir private static Path folder;
 
@@ -54,7 +41,6 @@ class ApplicationsTest {
                         LocalCluster.places(folder, ports.subList(0, 2), ports.subList(2, 4)),
                         List.of(),
                         () -> {});
-        install(); // while the nodes start
         cluster.awaitServing();
     }
 
@@ -65,37 +51,18 @@ class ApplicationsTest {
         }
     }
 
-    private static void install() throws Exception {
-        var missing = new ArrayList<String>();
-        for (var name : PACKAGES) {
-            if (run(folder, "dpkg", "--status", name) != 0) {
-                missing.add(name);
-            }
-        }
-        if (missing.isEmpty()) {
-            return;
-        }
-        var command =
-                new ArrayList<>(
-                        List.of(
-                                "apt-get",
-                                "--option",
-                                "DPkg::Lock::Timeout=60",
-                                "--quiet",
-                                "--yes",
-                                "--no-install-recommends",
-                                "install"));
-        command.addAll(missing);
-        assumeTrue(
-                run(folder, command.toArray(String[]::new)) == 0,
-                () ->
-                        "this test runs applications from Debian, and cannot install %s: %s"
-                                .formatted(String.join(" ", missing), said(folder)));
-    }
-
     @ParameterizedTest
-    @ValueSource(strings = {"celery", "rq", "sidekiq", "php", "limits", "redisson"})
-    void applicationsRunUnchanged(String name, @TempDir Path own) throws Exception {
+    @CsvSource({
+        "celery, CELERY",
+        "rq, RQ",
+        "sidekiq, SIDEKIQ",
+        "php, PHP",
+        "limits, LIMITS",
+        "redisson, MAVEN"
+    })
+    void applicationsRunUnchanged(String name, Program program, @TempDir Path own)
+            throws Exception {
+        program.require();
         removeKeys();
         var done =
                 run(
@@ -146,7 +113,6 @@ class ApplicationsTest {
                         .directory(where.toFile())
                         .redirectErrorStream(true)
                         .redirectOutput(where.resolve("said").toFile());
-        builder.environment().put("DEBIAN_FRONTEND", "noninteractive");
         builder.environment()
                 .put("JAVA", Path.of(System.getProperty("java.home"), "bin", "java").toString());
         try {

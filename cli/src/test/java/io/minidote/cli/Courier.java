@@ -1,7 +1,6 @@
 package io.minidote.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.minidote.local.NodeProcess;
 import io.minidote.local.RespConnection;
@@ -20,11 +19,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class Courier implements AutoCloseable {
 
     private static final Duration PATIENCE = Duration.ofSeconds(30);
-    private static final Duration SOON = Duration.ofSeconds(60);
 
     private final ExecutorService thread = Executors.newVirtualThreadPerTaskExecutor();
     private final AtomicInteger rounds = new AtomicInteger();
     private final Future<?> running;
+    private final Pace pace = new Pace();
     private volatile boolean over;
 
     private Courier(NodeProcess one, NodeProcess other) {
@@ -37,6 +36,7 @@ final class Courier implements AutoCloseable {
                             carry(key, here, there);
                             carry(key, there, here);
                             rounds.incrementAndGet();
+                            pace.keep();
                         }
                     }
                     return key;
@@ -59,7 +59,7 @@ final class Courier implements AutoCloseable {
     /// Waits until it has gone to and fro this many times more.
     void awaitMore(int more) {
         var enough = rounds.get() + more;
-        await().atMost(SOON).until(() -> rounds.get() >= enough || running.isDone());
+        pace.hurryUntil(() -> rounds.get() >= enough || running.isDone());
         if (running.isDone()) {
             throw new AssertionError("the exchange has broken", running.exceptionNow());
         }

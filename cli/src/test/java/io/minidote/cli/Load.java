@@ -37,6 +37,7 @@ final class Load implements AutoCloseable {
     private final List<Future<Integer>> clients = new ArrayList<>();
     private final Set<String> sent = new ConcurrentSkipListSet<>();
     private final Set<String> acknowledged = new ConcurrentSkipListSet<>();
+    private final Pace pace = new Pace();
     private volatile boolean over;
 
     /// @param key of the set; the count is at `key:count`
@@ -63,7 +64,7 @@ final class Load implements AutoCloseable {
     /// Waits until there are this many more.
     void awaitMore(int updates) {
         var enough = acknowledged() + updates;
-        await().atMost(SOON).until(() -> acknowledged() >= enough || hasFailed());
+        pace.hurryUntil(() -> acknowledged() >= enough || hasFailed());
     }
 
     private boolean hasFailed() {
@@ -132,6 +133,7 @@ final class Load implements AutoCloseable {
                     transaction.incr(key + ":count");
                     transaction.exec();
                     acknowledged.add(element);
+                    pace.keep();
                 }
                 return reconnects;
             } catch (JedisConnectionException broken) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.local.FreePorts;
 import io.minidote.local.LocalCluster;
+import io.minidote.programs.Program;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -30,6 +31,7 @@ class NpmTest {
 
     @BeforeAll
     static void start() throws Exception {
+        Program.NPM.require();
         var ports = FreePorts.find(4);
         cluster =
                 LocalCluster.start(
@@ -110,15 +112,7 @@ class NpmTest {
                                             cluster.node(0).place().redisPort(),
                                             cluster.node(1).place().redisPort()));
         }
-        Process process;
-        try {
-            process = builder.start();
-        } catch (IOException missing) {
-            throw new IOException(
-                    "this test runs applications from npm, so it needs %s: on Debian, apt install nodejs npm"
-                            .formatted(command[0]),
-                    missing);
-        }
+        var process = builder.start();
         try {
             assertThat(process.waitFor(MINUTES, TimeUnit.MINUTES))
                     .as(() -> "ended within %d minutes: %s".formatted(MINUTES, read(said)))

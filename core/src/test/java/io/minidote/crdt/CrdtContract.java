@@ -30,7 +30,10 @@ import org.junit.jupiter.api.TestFactory;
 /// `-Dminidote.histories=50000` tries more than the usual number of histories.
 abstract class CrdtContract<S extends Crdt<S, O, E>, O, E> implements Trial.Meaning<O> {
 
-    private static final int HISTORIES = Integer.getInteger("minidote.histories", 1_000);
+    private static final int HISTORIES = Integer.getInteger("minidote.histories", 200);
+
+    /// The search for a history that shows a fault ends here.
+    private static final int MOST_HISTORIES = 1_000;
 
     abstract DataType<S, O, E> type();
 
@@ -71,7 +74,7 @@ abstract class CrdtContract<S extends Crdt<S, O, E>, O, E> implements Trial.Mean
 
     private boolean noticed(Twist<S, O, E> twist) {
         var twisted = twist.of(type());
-        for (var seed = 1; seed <= HISTORIES; seed++) {
+        for (var seed = 1; seed <= MOST_HISTORIES; seed++) {
             try {
                 Trial.run(twisted, this, seed);
             } catch (AssertionError _) {

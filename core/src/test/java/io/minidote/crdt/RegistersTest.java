@@ -51,7 +51,7 @@ class RegistersTest {
     @Test
     void bothFormsAreEquivalent() {
         var random = new Random(1);
-        for (var round = 0; round < 200; round++) {
+        for (var round = 0; round < Integer.getInteger("minidote.histories", 200) / 5; round++) {
             var one = any(random);
             var other = any(random);
             var higher = new TreeMap<>(one);

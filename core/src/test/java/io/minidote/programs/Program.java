@@ -39,7 +39,10 @@ public enum Program {
             "Sidekiq 6",
             "ruby-sidekiq",
             "command -v sidekiq && ruby -e 'gem \"sidekiq\", \"~> 6.0\"'"),
-    PHP("PHP with phpredis", "php-cli php-redis", "php --ri redis");
+    PHP(
+            "PHP with phpredis",
+            "php-cli php-redis redis-tools",
+            "php --ri redis && command -v redis-cli");
 
     /// The property with the file that collects the list. `pom.xml` sets it.
     private static final String LIST = "minidote.missing-programs";

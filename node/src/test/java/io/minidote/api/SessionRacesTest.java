@@ -72,6 +72,7 @@ class SessionRacesTest {
                                     found.complete(
                                             response instanceof Response.Updated(var clock, _)
                                                     && node.view().clock().covers(clock)));
+                    node.flush();
                     assertThat(found.get()).isTrue();
                 }
             });

@@ -72,6 +72,12 @@ public final class Certificates {
                         List.of(
                                 Path.of(System.getProperty("java.home"), "bin", "keytool")
                                         .toString(),
+                                // It ends before the optimising compiler pays.
+                                "-J-XX:TieredStopAtLevel=1",
+                                // The store protects nothing.
+                                "-J-Dkeystore.pkcs12.keyPbeIterationCount=1",
+                                "-J-Dkeystore.pkcs12.certPbeIterationCount=1",
+                                "-J-Dkeystore.pkcs12.macIterationCount=1",
                                 "-genkeypair",
                                 "-keystore",
                                 store.toString(),

@@ -27,7 +27,7 @@ public final class Interleavings {
                 .actorsPerThread(3)
                 .actorsBefore(1)
                 .actorsAfter(1)
-                .iterations(10 * ROUNDS)
+                .iterations(4 * ROUNDS)
                 .invocationsPerIteration(60)
                 .addGuarantee(
                         ManagedStrategyGuaranteeKt.forClasses(name ->

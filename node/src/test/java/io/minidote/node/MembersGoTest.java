@@ -16,10 +16,13 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /// Members that leave and are forgotten, by the words of an operator.
+@Execution(ExecutionMode.CONCURRENT)
 class MembersGoTest {
 
     private static final JsonMapper JSON = JsonMapper.shared();

@@ -24,9 +24,12 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import tools.jackson.databind.json.JsonMapper;
 
 /// A node that was forgotten and is there again.
+@Execution(ExecutionMode.CONCURRENT)
 class ReturnTest {
 
     @TempDir private Path folder;

@@ -16,6 +16,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
 import org.jetbrains.lincheck.datastructures.IntGen;
 import org.jetbrains.lincheck.datastructures.Operation;
 import org.jetbrains.lincheck.datastructures.Param;
@@ -78,7 +79,7 @@ class MailboxRacesTest {
             var request = new Input.Inspect(new Ticket(thread, serial));
             var offer = mailbox.offer(request);
             while (offer == Mailbox.Offer.FULL) {
-                Thread.onSpinWait();
+                LockSupport.parkNanos(1);
                 offer = mailbox.offer(request);
             }
             Invariant.check(offer == Mailbox.Offer.TAKEN, "nobody has closed it: %s", offer);

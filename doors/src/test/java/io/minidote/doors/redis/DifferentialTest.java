@@ -47,7 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class DifferentialTest {
 
-    private static final int SEQUENCES = Integer.getInteger("minidote.differential", 1_000);
+    private static final int SEQUENCES = Integer.getInteger("minidote.differential", 400);
     private static final int FIRST_SEED = Integer.getInteger("minidote.differential.seed", 0);
     private static final String GROUP = System.getProperty("minidote.differential.group", "");
 

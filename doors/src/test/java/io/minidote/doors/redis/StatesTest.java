@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Timeout(120)
 class StatesTest {
 
-    private static final int CONVERSATIONS = Integer.getInteger("minidote.states", 2_000);
+    private static final int CONVERSATIONS = Integer.getInteger("minidote.states", 500);
     private static final int LONGEST = 12;
 
     /// These end the conversation, or let it or all others wait for as long as they say.

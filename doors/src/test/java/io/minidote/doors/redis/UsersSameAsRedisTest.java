@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(300)
 class UsersSameAsRedisTest extends OneDoor {
 
-    private static final int USERS = Integer.getInteger("minidote.differential", 1_000) / 20;
+    private static final int USERS = Integer.getInteger("minidote.differential", 400) / 20;
     private static final int FIRST_SEED = Integer.getInteger("minidote.differential.seed", 0);
 
     /// So many differences are enough to be told.

@@ -84,6 +84,7 @@ public record ClusterCertificate(Path folder) {
             throws IOException, InterruptedException {
         var command = new ArrayList<String>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "keytool").toString());
+        command.add("-J-XX:TieredStopAtLevel=1"); // it ends before the optimising compiler pays
         command.add("-genkeypair");
         command.addAll(List.of("-keystore", store.toString(), "-storepass", PASSWORD));
         command.addAll(List.of("-alias", alias, "-keyalg", "EC", "-dname", "CN=minidote " + alias));

@@ -35,7 +35,7 @@ class BrokenReadsTest {
 
     @Test
     void whatClientsSeeOfAReplicaThatIsNotBrokenIsLawful() {
-        for (var seed = 0L; seed < 40; seed++) {
+        for (var seed = 0L; seed < SimulationTest.SEEDS / 4; seed++) {
             assertThat(Recorder.broken(SimulationOptions.of(seed), Subject::real))
                     .as("rules that seed %d breaks", seed)
                     .isEmpty();

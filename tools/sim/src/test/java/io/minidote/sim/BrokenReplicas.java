@@ -107,6 +107,11 @@ final class BrokenReplicas {
                     if (seen.contains(promise)) {
                         assertThat(result.report())
                                 .contains(promise, "the last steps of", "minidote simulate --seed");
+                        if (i > 0) {
+                            System.out.printf(
+                                    "%s: from(%d) saves the search from seed %d%n",
+                                    promise, seed, first);
+                        }
                         return;
                     }
                 }

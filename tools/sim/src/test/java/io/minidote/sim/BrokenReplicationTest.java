@@ -48,7 +48,7 @@ class BrokenReplicationTest {
     void whatOthersDoNotHaveYetCountsAsStable() {
         checker("P4 converge")
                 .within(MANY_SEEDS)
-                .from(361)
+                .from(390)
                 .notices(
                         breaking(real ->
                                 new Broken(real) {
@@ -125,7 +125,7 @@ class BrokenReplicationTest {
     void whatWasLeftOutOfAClockIsNotPutBackIn() {
         checker("P4 converge")
                 .in(seed -> new SimulationOptions(seed, 5, 5_000))
-                .from(88)
+                .from(5)
                 .notices(breaking(TakesBriefsLiterally::new));
     }
 
@@ -363,7 +363,7 @@ class BrokenReplicationTest {
     void aLeavingMemberDoesNotWaitUntilOthersHaveItsUpdates() {
         checker("P10 identity")
                 .in(seed -> new SimulationOptions(seed, 5, 5_000))
-                .from(29)
+                .from(30)
                 .notices(
                         breaking(real ->
                                 new Broken(real) {

@@ -35,7 +35,7 @@ class BrokenStorageTest {
 
     @Test
     void aDotThatWasSentIsLostAndGivenOutAgain() {
-        checker("one dot, one payload").from(33).notices(hasty());
+        checker("one dot, one payload").from(59).notices(hasty());
     }
 
     /// Takes everything for persisted once it is appended.

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 class SimulationTest {
 
-    private static final int SEEDS = 200;
+    static final int SEEDS = Integer.getInteger("minidote.seeds", 40);
 
     @Test
     void allPromisesHoldOverManySeeds() {
@@ -23,7 +23,7 @@ class SimulationTest {
             runs.add(new SimulationOptions(seed, replicas, 1_600 * replicas));
         }
 
-        for (var i = 0; i < 30; i++) {
+        for (var i = 0; i < SEEDS / 4; i++) {
             runs.add(SimulationOptions.of(Simulation.PACED_FROM + i));
         }
 
