@@ -2,34 +2,97 @@ package io.minidote.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.minidote.link.Ports;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Map;
-import java.util.TreeMap;
+import java.util.List;
 import java.util.regex.Pattern;
+import java.util.spi.ToolProvider;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.io.TempDir;
 
+/// Compiles and runs the Java examples of `docs/java.md` and the README. An example gets only the
+/// packages and variables that the page names.
 class JavaPageTest {
 
-    private static final Path EXAMPLES =
-            Path.of("src/test/java/io/minidote/api/DocExamplesTest.java");
     private static final Path PAGE = Path.of("../docs/java.md");
+    private static final Path README = Path.of("../README.md");
+    private static final Path CART_TEST =
+            Path.of("../addons/testing/src/test/java/io/minidote/testing/CartTest.java");
 
-    private static Map<String, String> blocks(Path file, String pattern) throws IOException {
-        var blocks = new TreeMap<String, String>();
-        var matcher = Pattern.compile(pattern, Pattern.DOTALL).matcher(Files.readString(file));
-        while (matcher.find()) {
-            blocks.put(matcher.group(1), matcher.group(2).stripTrailing().stripIndent());
-        }
-        return blocks;
+    private static final Pattern EXAMPLE = Pattern.compile("(?s)```java\\n(.*?)```");
+    private static final Pattern PACKAGE = Pattern.compile("`(io\\.minidote\\.[a-z]+)`");
+    private static final Pattern PORT = Pattern.compile("(?<=127\\.0\\.0\\.1:)\\d+");
+
+    @TempDir private Path folder;
+
+    @TestFactory
+    Stream<DynamicTest> examplesRunAsTheyStand() throws IOException {
+        var examples =
+                Stream.concat(find(EXAMPLE, PAGE), find(EXAMPLE, README))
+                        .filter(example -> !isTestClass(example))
+                        .toList();
+        assertThat(examples).hasSizeGreaterThan(15);
+        compile(source(examples));
+        return IntStream.range(0, examples.size())
+                .mapToObj(i -> DynamicTest.dynamicTest(examples.get(i), () -> run("example" + i)));
     }
 
+    /// This example needs a module that is built later.
     @Test
-    void thePageShowsWhatIsCompiledAndRun() throws IOException {
-        var run = blocks(EXAMPLES, "// @start region=(\\w+)\\n(.*?) *// @end");
-        assertThat(run).hasSizeGreaterThan(5);
-        assertThat(blocks(PAGE, "<!-- (\\w+) -->\\n```java\\n(.*?)```")).isEqualTo(run);
+    void theExampleOfATestIsATest() throws IOException {
+        assertThat(find(EXAMPLE, PAGE).filter(JavaPageTest::isTestClass))
+                .singleElement()
+                .satisfies(example -> assertThat(CART_TEST).content().endsWith(example));
+    }
+
+    private static boolean isTestClass(String example) {
+        return example.startsWith("@MinidoteTest");
+    }
+
+    private static Stream<String> find(Pattern pattern, Path page) throws IOException {
+        return pattern.matcher(Files.readString(page)).results().map(found -> found.group(1));
+    }
+
+    private static String source(List<String> examples) throws IOException {
+        var source = new StringBuilder("import module java.base;\n");
+        source.append("import static org.assertj.core.api.Assertions.*;\n");
+        find(PACKAGE, PAGE).forEach(name -> source.append("import %s.*;\n".formatted(name)));
+        source.append("public record Examples(Minidote db, Path folder) {\n");
+        for (var i = 0; i < examples.size(); i++) {
+            var body = PORT.matcher(examples.get(i)).replaceAll(_ -> String.valueOf(Ports.free()));
+            source.append("public void example%d() throws Exception {\n%s}\n".formatted(i, body));
+        }
+        return source + "}\n";
+    }
+
+    private void compile(String source) throws IOException {
+        var file = Files.writeString(folder.resolve("Examples.java"), source);
+        var errors = new StringWriter();
+        var out = new PrintWriter(errors);
+        var exit = ToolProvider.findFirst("javac").orElseThrow().run(out, out, file.toString());
+        assertThat(exit).as(errors::toString).isZero();
+    }
+
+    private void run(String example) throws Exception {
+        var classes = new URL[] {folder.toUri().toURL()};
+        try (var loader = new URLClassLoader(classes, getClass().getClassLoader());
+                var db = Minidote.inMemory()) {
+            var type = loader.loadClass("Examples");
+            var examples =
+                    type.getConstructor(Minidote.class, Path.class)
+                            .newInstance(db, Files.createDirectory(folder.resolve(example)));
+            type.getMethod(example).invoke(examples);
+        }
     }
 
     /// It has no parent that would give it the version.
