@@ -61,8 +61,8 @@ import picocli.CommandLine.Spec;
             "  minidote bench --only throughput,latency --pairs 3",
             "  minidote bench --quick                  only shows that everything runs",
             "  minidote bench --folder ./results",
-            "  minidote bench --markdown docs/performance.md",
-            "  minidote bench --curves --markdown docs/performance.md",
+            "  minidote bench --markdown docs/performance/results.md",
+            "  minidote bench --curves --markdown docs/performance/results.md",
             "  minidote bench --texts automerge-paper.json.gz"
         })
 final class BenchCommand implements Callable<Integer> {

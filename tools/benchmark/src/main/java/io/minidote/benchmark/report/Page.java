@@ -7,7 +7,7 @@ import java.nio.file.Path;
 /// A page in Markdown that shows the last run: what stands between two marks is the run's, all else
 /// is its author's.
 ///
-/// @param file such as `performance.md`; the pictures go into the folder `performance` beside it
+/// @param file such as `results.md`; the pictures go into the folder `results` beside it
 /// @param mark the word in the marks, `bench` in `<!-- bench -->` and `<!-- /bench -->`
 public record Page(Path file, String mark) {
 
