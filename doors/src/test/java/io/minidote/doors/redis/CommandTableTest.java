@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class CommandTableTest {
 
-    private static final Path PAGE = Path.of("../docs/redis.md");
+    private static final Path PAGE = Path.of("../docs/redis-commands.md");
     private static final String BEGINS = "<!-- %s: this is what the command table says -->\n";
     private static final String ENDS = "<!-- /%s -->";
 

@@ -11,10 +11,10 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// The recipe in `docs/redis.md` that counts once, as it stands there.
+/// The recipe in `docs/two-sites.md` that counts once, as it stands there.
 class RecipeTest {
 
-    private static final Path PAGE = Path.of("../docs/redis.md");
+    private static final Path PAGE = Path.of("../docs/two-sites.md");
     private static final String BEGINS = "<!-- recipe: a test says this at two replicas -->\n";
     private static final String ENDS = "<!-- /recipe -->";
 
