@@ -281,7 +281,7 @@ final class NodeMetrics implements MultiCollector {
                 new TreeMap<>(Map.of("in", states.fetched(), "out", states.given())));
         metrics.counter(
                 "minidote_state_transfer_bytes",
-                "Bytes of those states.",
+                "Bytes of whole states exchanged with members.",
                 "direction",
                 new TreeMap<>(Map.of("in", states.bytesFetched(), "out", states.bytesGiven())));
     }

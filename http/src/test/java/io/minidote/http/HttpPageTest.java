@@ -110,6 +110,23 @@ class HttpPageTest {
         }
     }
 
+    @Test
+    void metricsAreListedByTheNamesThatPrometheusReads() throws Exception {
+        try (var web = Web.of("n1")) {
+            var metrics =
+                    await().until(
+                                    () -> web.get(0, "/metrics").response().body(),
+                                    text -> text.contains("minidote_info"));
+            var names =
+                    Pattern.compile("# TYPE (minidote\\w*)")
+                            .matcher(metrics)
+                            .results()
+                            .map(type -> "| `%s` |".formatted(type.group(1)))
+                            .toList();
+            assertThat(MONITORING).content().contains(names);
+        }
+    }
+
     private static String row(Route route) {
         var parameters = new StringBuilder();
         for (var parameter : route.parameters()) {

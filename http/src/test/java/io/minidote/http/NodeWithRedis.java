@@ -11,6 +11,7 @@ import io.minidote.doors.users.Users;
 import io.minidote.node.Node;
 import io.minidote.replica.ReplicaAccess;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot;
+import io.prometheus.metrics.model.snapshots.InfoSnapshot;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -98,9 +99,18 @@ final class NodeWithRedis implements HttpBackend, AutoCloseable {
                         "| `%s%s` | %s |%n"
                                 .formatted(
                                         metric.getMetadata().getName(),
-                                        metric instanceof CounterSnapshot ? "_total" : "",
+                                        suffix(metric),
                                         metric.getMetadata().getHelp()))
                 .toList();
+    }
+
+    /// The ending that Prometheus's text format adds to the name.
+    private static String suffix(MetricSnapshot metric) {
+        return switch (metric) {
+            case CounterSnapshot _ -> "_total";
+            case InfoSnapshot _ -> "_info";
+            default -> "";
+        };
     }
 
     @Override

@@ -93,6 +93,13 @@ class ObjectRoutesTest {
     }
 
     @Test
+    void aBinaryFieldNameIsShownInBase64() {
+        var assign = "{\"update\": [{\"base64\": \"/w==\"}, \"string\", \"assign\", \"x\"]}";
+        assertThat(update("map_rr", "binary-field", assign))
+                .isEqualTo("{\"base64:/w==\":{\"string\":\"x\"}}");
+    }
+
+    @Test
     void oneRequestChangesSeveralObjectsOrNone() {
         var done =
                 web.post(
