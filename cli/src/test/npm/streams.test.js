@@ -1,7 +1,9 @@
 // Streams at two replicas: by BullMQ, whose events are one, and as any program reads them.
 
 import assert from 'node:assert/strict';
+import { randomUUID } from 'node:crypto';
 import { after, test } from 'node:test';
+import Bull from 'bull';
 import { Queue, QueueEvents, Worker } from 'bullmq';
 import Redis from 'ioredis';
 import { cutOff, heal, here, there, together } from './replicas.js';
@@ -84,3 +86,28 @@ test('consumers that wait at both replicas get each entry of their group once', 
   await Promise.all(workers);
   assert.deepEqual(done.sort(), added.sort());
 });
+
+// Bull and BullMQ number their jobs with INCR. docs/two-sites.md warns of that, and advises own ids.
+const libraries = {
+  Bull: (port) => new Bull('ids-bull', { redis: { port } }),
+  BullMQ: (port) => new Queue('ids-bullmq', at(port)),
+};
+
+for (const [name, open] of Object.entries(libraries)) {
+  test(`${name}: concurrent jobs merge into one, unless they have their own ids`, async () => {
+    const queues = [here, there].map(open);
+    after(() => Promise.all(queues.map((queue) => queue.close())));
+    await cutOff();
+    for (const [site, queue] of queues.entries()) {
+      await queue.add('numbered', { site });
+      await queue.add('own', { site }, { jobId: randomUUID() });
+    }
+    await heal();
+    for (const queue of queues) {
+      const jobs = await queue.getWaiting();
+      const sites = (kind) => new Set(jobs.filter((job) => job.name === kind).map((job) => job.data.site));
+      assert.equal(sites('numbered').size, 1);
+      assert.equal(sites('own').size, 2);
+    }
+  });
+}

@@ -38,7 +38,9 @@ class ManualLinksTest {
     private static List<Path> pages() throws IOException {
         try (var docs = Files.walk(ROOT.resolve("docs"));
                 var top = Files.list(ROOT)) {
-            return Stream.concat(docs, top).filter(file -> file.toString().endsWith(".md")).toList();
+            return Stream.concat(docs, top)
+                    .filter(file -> file.toString().endsWith(".md"))
+                    .toList();
         }
     }
 

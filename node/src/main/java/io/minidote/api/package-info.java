@@ -6,7 +6,7 @@
 /// }
 /// ```
 ///
-/// `docs/java.md` has an example of each part. The API promises what `docs/consistency.md`
-/// does: this is one more door to the same data. It relies on [io.minidote.node]. Start reading at
+/// `docs/java.md` has an example of each part. The API promises what `docs/consistency.md` does:
+/// this is one more door to the same data. It relies on [io.minidote.node]. Start reading at
 /// [io.minidote.api.Minidote].
 package io.minidote.api;
