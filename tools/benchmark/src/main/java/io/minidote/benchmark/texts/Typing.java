@@ -13,12 +13,16 @@ import io.minidote.node.Node;
 import io.minidote.node.Setting;
 import io.minidote.replica.Change;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
+import java.util.regex.Pattern;
+import javax.management.JMException;
+import javax.management.ObjectName;
 
 /// Types a text again, and tells what it took.
 public final class Typing {
@@ -75,10 +79,27 @@ public final class Typing {
         }
     }
 
-    /// What is left of the heap once its garbage has been collected.
-    private static long live() {
-        System.gc();
-        return Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
+    /// The bytes of all reachable objects. A class histogram forces a full collection. With the
+    /// launcher's options `System.gc()` does not, and leaves garbage.
+    private static long live() throws IOException {
+        try {
+            var histogram =
+                    ManagementFactory.getPlatformMBeanServer()
+                            .invoke(
+                                    new ObjectName("com.sun.management:type=DiagnosticCommand"),
+                                    "gcClassHistogram",
+                                    new Object[] {new String[0]},
+                                    new String[] {String[].class.getName()});
+            // A row has rank, instances, bytes and class. Fillers are gaps in the heap.
+            return Pattern.compile("\\d+: +\\d+ +(\\d+) +(.+)")
+                    .matcher(histogram.toString())
+                    .results()
+                    .filter(row -> !row.group(2).contains("jdk.internal.vm.Filler"))
+                    .mapToLong(row -> Long.parseLong(row.group(1)))
+                    .sum();
+        } catch (JMException failed) {
+            throw new IOException("this JVM gives no histogram of its heap", failed);
+        }
     }
 
     /// Into a node by the Java API. All is typed at one replica, so the trace has one author.
