@@ -127,7 +127,7 @@ record PackedRuns(
             size += last.get().size();
             greatest = Math.max(greatest, last.get().lastCounter());
             if (last.get().hangs()) {
-                awaited = awaited.with(last.get().dot(in.numbers()));
+                awaited = firsts(awaited, last.get().dot(in.numbers()));
             }
         }
         return count == 0 || in.position() - begin > PackedEntries.MOST_BYTES
@@ -143,7 +143,16 @@ record PackedRuns(
                                 first.get(),
                                 last.get(),
                                 greatest,
-                                awaited.firsts()));
+                                awaited));
+    }
+
+    /// The first dot of each replica, with one more dot. A set of all dots would be copied for each
+    /// run, so reading a list would take quadratic time.
+    private static DotSet firsts(DotSet firsts, Dot dot) {
+        if (firsts instanceof Dot only && only.replica().equals(dot.replica())) {
+            return only.counter() <= dot.counter() ? only : dot;
+        }
+        return firsts.with(dot).firsts();
     }
 
     private static Optional<Part> readPart(CausalReader in) {
