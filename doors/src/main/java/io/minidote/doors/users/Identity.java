@@ -32,7 +32,7 @@ public final class Identity {
     }
 
     /// The user as it is there; nothing if it has been deleted.
-    @SuppressWarnings("ReferenceEquality") // a state is immutable, and equal ones are rarely two
+    @SuppressWarnings("ReferenceEquality") // a moment is known by its identity
     public Optional<User> in(UserData data) {
         var here = known;
         var moment = data.moment();
@@ -40,8 +40,10 @@ public final class Identity {
             return here.user();
         }
         var state = data.read(key);
-        var user = here.state() == state ? here.user() : users.read(state, name);
-        if (moment != data || here.state() != state) {
+        // A table decodes a new object for each read.
+        var isSame = here.state() == state || here.state().equals(state);
+        var user = isSame ? here.user() : users.read(state, name);
+        if (moment != data || !isSame) {
             known = new Known(moment, state, user);
         }
         return user;
