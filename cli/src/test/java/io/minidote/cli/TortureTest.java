@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.minidote.history.HistoryReader;
+import io.minidote.programs.Program;
 import io.minidote.torture.Torture;
 import io.minidote.torture.TortureOptions;
 import io.minidote.torture.fault.FaultKind;
-import io.minidote.torture.fault.Machine;
 import io.minidote.torture.verdict.Judge;
 import io.minidote.torture.verdict.PublishedRules;
 import io.minidote.torture.verdict.Verdict;
@@ -17,55 +17,58 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 class TortureTest {
+
+    private static final Set<FaultKind> SYNC_FAILS = Set.of(FaultKind.SYNC_FAILS);
 
     @TempDir private Path folder;
 
     private final StringWriter said = new StringWriter();
 
-    /// Where nodes speak TLS with each other.
+    /// The seed plans each of the faults once in this short time, and cuts every node off.
     @Test
-    void aShortRunWithWhatEverybodyMayDoHolds() throws Exception {
-        var history = folder.resolve("run").resolve("history.jsonl");
-        var kinds =
-                Set.of(
-                        FaultKind.PARTITION,
-                        FaultKind.ONE_WAY,
-                        FaultKind.KILL,
-                        FaultKind.LONE_KILL,
-                        FaultKind.WIPE,
-                        FaultKind.JOIN);
-        var held = run(Duration.ofSeconds(18), kinds, false, new PublishedRules());
-        assertThat(broken()).as(said.toString()).isEmpty();
+    void shortRunWithTlsKeepsEveryPromise() throws Exception {
+        holdsWithoutPrivileges(24_912, Duration.ofSeconds(8));
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "minidote.long", matches = "true")
+    void longRunWithTlsKeepsEveryPromise() throws Exception {
+        holdsWithoutPrivileges(5, Duration.ofSeconds(18));
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "minidote.long", matches = "true")
+    void repeatedFailuresOfSyncsLoseNothing() throws Exception {
+        var held = run(5, Duration.ofSeconds(15), 3, SYNC_FAILS, new PublishedRules());
+        assertThat(held).as("%s", said).isTrue();
+        syncHasFailed();
+    }
+
+    /// Both facts share one cluster. A node that ends with a wrong exit code is a finding of P12.
+    @Test
+    void failedSyncLosesNothingAndForgedReadFailsTheRun() throws Exception {
+        Judge both =
+                history -> {
+                    var verdicts = new ArrayList<>(new PublishedRules().judge(history));
+                    assertThat(verdicts).allMatch(Verdict::held);
+                    judgeForged(history).stream()
+                            .filter(verdict -> verdict.name().equals("ThinAirRead"))
+                            .forEach(verdicts::add);
+                    return verdicts;
+                };
+        assertThat(run(5, Duration.ofMillis(4_500), 2, SYNC_FAILS, both)).isFalse();
         assertThat(said.toString())
-                .contains("left out: one-way", "✓ P4 converge", "✓ CyclicCO", "held")
-                .contains("P8 available", "✓ OwnWrites", "P11 bounded   not judged")
-                .containsPattern("kill +[1-9][0-9]* times")
-                .containsPattern("partition +[1-9][0-9]* times");
-        if (held) {
-            assertThat(history).as("nothing broke, and nothing was to be kept").doesNotExist();
-        }
-    }
-
-    @Test
-    void aNodeWhoseSyncFailsStopsSaysSoWithItsNumberAndLosesNothing() throws Exception {
-        assumeThat(Machine.look().lacks(FaultKind.SYNC_FAILS.needs())).isEmpty();
-        // A node that ends with another number is a finding of P12.
-        run(Duration.ofSeconds(15), Set.of(FaultKind.SYNC_FAILS), true, new PublishedRules());
-        assertThat(broken()).as(said.toString()).isEmpty();
-        assertThat(said.toString()).containsPattern("sync-fails +[1-9][0-9]* times");
-    }
-
-    @Test
-    void whatClientsDidNotSeeFailsTheRunAndIsKept() throws Exception {
-        assertThat(run(Duration.ofSeconds(1), Set.of(), false, TortureTest::judgeForged)).isFalse();
-        assertThat(said.toString()).contains("✗ ThinAirRead", "nobody ever wrote", "broken");
+                .contains("✗ ThinAirRead", "nobody ever wrote", "✓ P8 available")
+                .containsPattern("(?m)^1 of \\d+ are broken");
         var kept = folder.resolve("run");
         assertThat(kept.resolve("timeline.svg")).content().startsWith("<svg");
         assertThat(kept.resolve("report.txt")).content().contains("✗ ThinAirRead");
@@ -75,14 +78,34 @@ class TortureTest {
             assertThat(reader.about()).containsEntry("seed", "5");
             assertThat(reader.next()).isPresent();
         }
+        syncHasFailed();
     }
 
-    /// What the run says is broken, but for what it judges by time.
-    private List<String> broken() {
-        return said.toString()
-                .lines()
-                .filter(line -> line.startsWith("✗") && !line.contains("P8 available"))
-                .toList();
+    /// Skips the test on a machine that cannot make a sync fail.
+    private void syncHasFailed() {
+        Program.STRACE.require();
+        assumeThat(said.toString()).doesNotContain("left out: sync-fails");
+        assertThat(said.toString()).containsPattern("sync-fails +[1-9][0-9]* times");
+    }
+
+    private void holdsWithoutPrivileges(long seed, Duration time) throws Exception {
+        var kinds =
+                Set.of(
+                        FaultKind.PARTITION,
+                        FaultKind.ONE_WAY,
+                        FaultKind.KILL,
+                        FaultKind.LONE_KILL,
+                        FaultKind.WIPE,
+                        FaultKind.JOIN);
+        var held = run(seed, time, 3, kinds, new PublishedRules());
+        assertThat(held).as("%s", said).isTrue();
+        assertThat(said.toString())
+                .contains("left out: one-way", "✓ P4 converge", "✓ CyclicCO", "held")
+                .contains("✓ OwnWrites", "P11 bounded   not judged")
+                .containsPattern("✓ P8 available .*\\([1-9].* times while cut off")
+                .containsPattern("kill +[1-9][0-9]* times")
+                .containsPattern("partition +[1-9][0-9]* times");
+        assertThat(folder.resolve("run/history.jsonl")).doesNotExist();
     }
 
     /// Judges the history as if a value had been read that was never written.
@@ -98,19 +121,22 @@ class TortureTest {
         return new PublishedRules().judge(history);
     }
 
-    private boolean run(Duration time, Set<FaultKind> kinds, boolean privileged, Judge judge)
+    private boolean run(long seed, Duration time, int nodes, Set<FaultKind> kinds, Judge judge)
             throws Exception {
+        var privileged = kinds.equals(SYNC_FAILS);
         var options =
                 new TortureOptions(
-                        5,
+                        seed,
                         time,
-                        3,
+                        nodes,
                         4,
                         kinds,
                         !privileged,
                         privileged,
                         Optional.of(folder.resolve("run")),
                         false);
-        return new Torture(options, judge, new PrintWriter(said, true)).run();
+        var held = new Torture(options, judge, new PrintWriter(said, true)).run();
+        System.out.print(said);
+        return held;
     }
 }

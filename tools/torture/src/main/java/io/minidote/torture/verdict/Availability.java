@@ -16,8 +16,7 @@ import java.util.List;
 /// its first reply after such a fault. Faults of links, clocks and other nodes are no exception,
 /// even if they cut the node off from all others.
 ///
-/// The limit is the timeout of the client. A time limit would make a test suite fail at random, so
-/// this check belongs to a run.
+/// The limit is the timeout of the client.
 public final class Availability {
 
     /// After a fault of its disk or process, a node may refuse requests for this time, even if it
