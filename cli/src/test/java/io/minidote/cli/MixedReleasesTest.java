@@ -2,7 +2,6 @@ package io.minidote.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.minidote.local.FreePorts;
 import io.minidote.local.LocalCluster;
@@ -11,156 +10,305 @@ import io.minidote.local.NodeProcess;
 import io.minidote.local.Reply;
 import io.minidote.local.RespConnection;
 import io.minidote.local.Surroundings;
+import io.minidote.torture.verdict.Agreement;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.concurrent.Future;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Nodes of the release before and of this one in one cluster, upgraded one by one while clients
-/// write at each.
+/// A cluster of an earlier release is upgraded node by node, while clients write at each node. The
+/// first and the last node begin as processes of that release. The second joins the mixed cluster.
 @Timeout(600)
 class MixedReleasesTest {
 
-    private static final Path BUILD = Path.of("../target/released/0f73bf2/cli/target/minidote");
     private static final Duration SOON = Duration.ofSeconds(120);
+    private static final Duration PAUSE = Duration.ofMillis(10);
     private static final int NODES = 3;
+    private static final int LAST = NODES - 1;
+    private static final List<Integer> FOUNDERS = List.of(0, LAST);
+
+    /// The minimum of acknowledged writes before a node stops, and again after its start.
+    private static final int WRITES = 200;
+
+    /// A database that the samples don't use.
+    private static final String DATABASE = "9";
 
     @TempDir private Path folder;
 
-    private final AtomicReferenceArray<NodeProcess> nodes = new AtomicReferenceArray<>(NODES);
+    private final Map<Integer, NodeProcess> earlier = new TreeMap<>();
+    private final List<NodeInTest> upgraded = new ArrayList<>();
     private final Queue<String> acknowledged = new ConcurrentLinkedQueue<>();
-    private volatile boolean over;
+    private final ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor();
+    private final Set<Integer> members = new TreeSet<>(FOUNDERS);
+    private List<NodePlace> places = List.of();
+    private volatile boolean writing;
+    private volatile int enough;
+
+    @AfterEach
+    void stop() throws InterruptedException {
+        writing = false;
+        for (var node : earlier.values()) {
+            node.kill();
+        }
+        upgraded.forEach(node -> clients.execute(node::close));
+        clients.close();
+    }
 
     @Test
-    void clusterIsUpgradedNodeByNodeWhileClientsWrite() throws Exception {
-        var jar = BUILD.resolve("minidote.jar").toAbsolutePath().normalize();
-        assumeTrue(Files.exists(jar), "the release before is not built: run .ci/released");
+    void firstReleaseIsUpgradedAndItsLimitsHoldUntilThen() throws Exception {
+        start(Released.FIRST);
+        for (var i = 0; i < LAST; i++) {
+            upgrade(i);
+            assertThat(upgradeStatus(i)).contains("\"complete\":false").contains("n" + NODES);
+            assertThat(call(i, "SET", "large", "x".repeat(9_000_000)).toString())
+                    .contains("accepts at most 8388608");
+        }
+        earlierNodeReadsEveryTypeFromAnUpgradedOne(Released.FIRST);
+        upgrade(LAST);
+        awaitNewFormats();
+        largeValueReachesTheLastNode(20_000_000);
+        noWriteIsLost();
+    }
+
+    @Test
+    void secondReleaseIsUpgradedAndSharesAllFormats() throws Exception {
+        start(Released.SECOND, "--http-port=off", "--script-timeout=60s");
+        awaitNewFormats();
+        for (var i = 0; i < LAST; i++) {
+            upgrade(i);
+            awaitNewFormats();
+        }
+        if (Boolean.getBoolean("minidote.long")) {
+            earlierNodeReadsEveryTypeFromAnUpgradedOne(Released.SECOND);
+            try (var connection = connect(LAST)) {
+                Transcript.of(Released.SECOND, "updates").check(connection);
+            }
+        } else {
+            send(0, oneKeyOfEachKind("writes.redis"));
+            send(LAST, oneKeyOfEachKind("updates.redis"));
+        }
+        statesAreEqual();
+        largeValueReachesTheLastNode(9_000_000);
+        upgrade(LAST);
+        noWriteIsLost();
+    }
+
+    private void start(Released release, String... flags) throws Exception {
+        // These nodes live for seconds, so their start is most of their work.
+        var options =
+                "JDK_JAVA_OPTIONS=-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions"
+                        + " -XX:-BytecodeVerificationRemote -Dio.netty.jfr.enabled=false";
+        var build =
+                new Surroundings(
+                        List.of("env", options), Optional.of(release.requireJar().toString()));
         var ports = FreePorts.find(2 * NODES);
-        var places =
+        places =
                 LocalCluster.places(
                         folder, ports.subList(0, NODES), ports.subList(NODES, 2 * NODES));
-        var earlier = new Surroundings(List.of(), Optional.of(jar.toString()));
-        var clients = Executors.newVirtualThreadPerTaskExecutor();
-        try {
-            for (var i = 0; i < NODES; i++) {
-                nodes.set(i, start(places, i, earlier));
-            }
-            for (var i = 0; i < NODES; i++) {
-                nodes.get(i).awaitServing(SOON);
-                var at = i;
-                var _ = clients.submit(() -> write(at));
-            }
-            for (var i = 0; i < NODES; i++) {
-                awaitMore();
-                nodes.get(i).stop(SOON);
-                nodes.set(i, start(places, i, Surroundings.USUAL));
-                nodes.get(i).awaitServing(SOON);
-                everyNodeSeesWhatEachWrites();
-                if (i < NODES - 1) {
-                    assertThat(upgrade(i)).contains("\"complete\":false").contains("n" + NODES);
-                    assertThat(set(i, 9_000_000).toString()).contains("accepts at most 8388608");
-                }
-            }
-            for (var i = 0; i < NODES; i++) {
-                var at = i;
-                await().atMost(SOON).until(() -> upgrade(at).contains("\"complete\":true"));
-            }
-            assertThat(set(0, 20_000_000)).isEqualTo(new Reply.Text("OK"));
-            everyNodeSeesWhatEachWrites();
-            try (var connection = connect(NODES - 1)) {
-                assertThat(connection.call("STRLEN", "large").number()).isEqualTo(20_000_000);
-            }
-            awaitMore();
-            over = true;
-            clients.close();
-            everyNodeSeesWhatEachWrites();
-            for (var i = 0; i < NODES; i++) {
-                assertThat(members(i)).as("n" + (i + 1)).containsAll(acknowledged);
-            }
-        } finally {
-            over = true;
-            for (var i = 0; i < NODES; i++) {
-                if (nodes.get(i) != null) {
-                    nodes.get(i).kill();
-                }
-            }
-            clients.close();
+        var arguments = new ArrayList<>(List.of(flags));
+        arguments.add("--nodes=" + peers());
+        for (var index : FOUNDERS) {
+            earlier.put(index, NodeProcess.start(places.get(index), build, NODES, arguments));
+        }
+        for (var node : earlier.values()) {
+            node.awaitServing(SOON);
         }
     }
 
-    private static NodeProcess start(List<NodePlace> places, int index, Surroundings build)
-            throws IOException {
-        var all = String.join(",", places.stream().map(NodePlace::peer).toList());
-        return NodeProcess.start(places.get(index), build, NODES, List.of("--nodes", all));
+    private String peers() {
+        return String.join(",", FOUNDERS.stream().map(places::get).map(NodePlace::peer).toList());
     }
 
-    private RespConnection connect(int index) throws IOException {
-        return nodes.get(index).connect().waiting(SOON);
+    /// Starts today's build at a place, after it has stopped the earlier one there.
+    private void upgrade(int index) throws Exception {
+        writing = true;
+        var writers = new ArrayList<Future<?>>();
+        IntStream.range(0, NODES)
+                .forEach(at -> writers.add(clients.submit(() -> write(at, index))));
+        awaitWrites();
+        var finding = Map.entry("join", NodePlace.HOST + ":" + places.get(LAST).peerPort());
+        if (FOUNDERS.contains(index)) {
+            earlier.get(index).stop(SOON);
+            finding = Map.entry("nodes", peers());
+        }
+        var place = places.get(index);
+        var settings =
+                Map.of(
+                        "node.name",
+                        place.name(),
+                        finding.getKey(),
+                        finding.getValue(),
+                        "peer.port",
+                        Integer.toString(place.peerPort()),
+                        "redis.port",
+                        Integer.toString(place.redisPort()),
+                        "script.timeout",
+                        "60s");
+        upgraded.add(NodeInTest.serving(place.data(), settings));
+        members.add(index);
+        awaitWrites();
+        everyNodeSeesWhatEachWrites();
+        writing = false;
+        for (var writer : writers) {
+            writer.get();
+        }
     }
 
-    /// Adds one element after the other, and connects again when its node has ended.
-    private void write(int index) {
-        for (var n = 0; !over; ) {
+    /// Adds elements in small pipelines, and connects again when the node has ended. The pauses
+    /// leave processor time to the node that starts.
+    private Void write(int index, int round) throws InterruptedException {
+        for (var n = 0; writing; pause()) {
             try (var connection = connect(index)) {
-                while (!over) {
-                    var element = index + ":" + n++;
-                    if (connection.call("SADD", "all", element) instanceof Reply.Number) {
-                        acknowledged.add(element);
-                    }
+                var selected = connection.call("SELECT", DATABASE) instanceof Reply.Text;
+                for (; selected && writing; pause()) {
+                    add(connection, "%d:%d:%d:".formatted(index, round, n++));
                 }
-            } catch (IOException stopped) {
-                Thread.yield();
+            } catch (IOException _) {
+                // The node is being upgraded.
+            }
+        }
+        return null;
+    }
+
+    private void pause() throws InterruptedException {
+        Thread.sleep(acknowledged.size() < enough ? PAUSE : PAUSE.multipliedBy(5));
+    }
+
+    private void add(RespConnection connection, String prefix) throws IOException {
+        var elements =
+                IntStream.range(0, acknowledged.size() < enough ? 10 : 1)
+                        .mapToObj(i -> prefix + i)
+                        .toList();
+        for (var element : elements) {
+            connection.send("SADD", "all", element);
+        }
+        connection.flush();
+        for (var element : elements) {
+            if (connection.receive() instanceof Reply.Number) {
+                acknowledged.add(element);
             }
         }
     }
 
-    private void awaitMore() {
-        var enough = acknowledged.size() + 300;
-        await().atMost(SOON).until(() -> acknowledged.size() >= enough);
+    private void awaitWrites() {
+        enough = acknowledged.size() + WRITES;
+        await().pollInterval(PAUSE).atMost(SOON).until(() -> acknowledged.size() >= enough);
+    }
+
+    private void awaitNewFormats() {
+        members.forEach(at ->
+                await().pollInterval(PAUSE)
+                        .atMost(SOON)
+                        .until(() -> upgradeStatus(at).contains("\"complete\":true")));
+    }
+
+    private void earlierNodeReadsEveryTypeFromAnUpgradedOne(Released release) throws IOException {
+        send(0, release.lines("writes.redis"));
+        try (var connection = connect(LAST)) {
+            Transcript.of(release, "reads").check(connection);
+        }
+    }
+
+    /// A sample without the repetitions under other prefixes, the password and the reads of all
+    /// data.
+    private static List<String> oneKeyOfEachKind(String sample) throws IOException {
+        var omitted = Pattern.compile("both:|log:|^ACL |^SAVE|function flat").asPredicate();
+        return Released.SECOND.lines(sample).stream().filter(omitted.negate()).toList();
+    }
+
+    private void send(int index, List<String> commands) throws IOException {
+        // In a table, 4e3a289d takes many seconds to apply a script that builds a long list. So
+        // these scripts come first, while the bucket is small.
+        var writes = new ArrayList<>(commands);
+        writes.sort(Comparator.comparing(line -> !line.matches("EVAL .*PUSH.*-list")));
+        try (var connection = connect(index)) {
+            assertThat(Transcript.send(writes, connection))
+                    .filteredOn(Reply.Failure.class::isInstance)
+                    // The updates try an id below the last one of a stream.
+                    .allMatch(reply -> reply.failsWith("ERR The ID specified in XADD"));
+        }
+        everyNodeSeesWhatEachWrites();
+    }
+
+    private void largeValueReachesTheLastNode(int bytes) throws IOException {
+        assertThat(call(0, "SET", "large", "x".repeat(bytes)).text()).isEqualTo("OK");
+        everyNodeSeesWhatEachWrites();
+        assertThat(call(LAST, "STRLEN", "large").number()).isEqualTo(bytes);
+    }
+
+    private void noWriteIsLost() throws IOException, InterruptedException {
+        statesAreEqual();
+        for (var i = 0; i < NODES; i++) {
+            var lost = new HashSet<>(acknowledged);
+            call(i, "SMEMBERS", "all").texts().forEach(lost::remove);
+            assertThat(lost).as(places.get(i).name()).isEmpty();
+        }
+    }
+
+    private void statesAreEqual() throws InterruptedException {
+        var witnesses = IntStream.range(0, NODES).mapToObj(this::witness).toList();
+        assertThat(new Agreement(witnesses).await(SOON).states().text()).startsWith("✓");
+    }
+
+    private Agreement.Witness witness(int index) {
+        return new Agreement.Witness(
+                places.get(index).name(),
+                stable -> {
+                    var reply = call(index, "MINIDOTE.ADMIN", "digest", stable);
+                    if (reply instanceof Reply.Failure(var error)) {
+                        throw new IOException(error);
+                    }
+                    return reply.text();
+                });
     }
 
     private void everyNodeSeesWhatEachWrites() throws IOException {
-        for (var from = 0; from < NODES; from++) {
+        for (var from : members) {
             try (var there = connect(from)) {
+                there.call("SELECT", DATABASE);
                 var n = there.call("INCR", "round").number();
                 var clock = there.call("MINIDOTE.CLOCK").text();
-                for (var to = 0; to < NODES; to++) {
-                    try (var here = connect(to)) {
-                        assertThat(here.call("MINIDOTE.AFTER", clock, "30000").text())
-                                .isEqualTo("OK");
-                        assertThat(here.call("GET", "round").text()).isEqualTo(Long.toString(n));
-                    }
+                for (var to : members) {
+                    assertThat(call(to, "MINIDOTE.AFTER", clock, "30000").text()).isEqualTo("OK");
+                    assertThat(call(to, "GET", "round").text()).isEqualTo(Long.toString(n));
                 }
             }
         }
     }
 
-    private Reply set(int index, int bytes) throws IOException {
+    private String upgradeStatus(int index) throws IOException {
+        var status = call(index, "MINIDOTE.ADMIN", "status", "--json").text();
+        var start = status.indexOf("\"upgrade\":{");
+        return status.substring(start, status.indexOf('}', start) + 1);
+    }
+
+    private Reply call(int index, String... words) throws IOException {
         try (var connection = connect(index)) {
-            return connection.call("SET", "large", "x".repeat(bytes));
+            connection.call("SELECT", DATABASE);
+            return connection.call(words);
         }
     }
 
-    private String upgrade(int index) throws IOException {
-        try (var connection = connect(index)) {
-            var status = connection.call("MINIDOTE.ADMIN", "status", "--json").text();
-            var start = status.indexOf("\"upgrade\":{");
-            return status.substring(start, status.indexOf('}', start) + 1);
-        }
-    }
-
-    private List<String> members(int index) throws IOException {
-        try (var connection = connect(index)) {
-            return connection.call("SMEMBERS", "all").texts();
-        }
+    private RespConnection connect(int index) throws IOException {
+        return RespConnection.open(NodePlace.HOST, places.get(index).redisPort(), SOON);
     }
 }

@@ -1,73 +1,72 @@
 package io.minidote.cli;
 
+import static io.minidote.cli.Released.FIRST;
+import static io.minidote.cli.Released.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.minidote.local.FreePorts;
-import io.minidote.local.LocalCluster;
-import io.minidote.local.NodeProcess;
-import io.minidote.local.Surroundings;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.List;
-import java.util.Objects;
-import java.util.zip.ZipInputStream;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Data directories of release 0f73bf2, with every data type, are opened and read as they were.
+/// Data directories, backups and dumps of the releases, with every data type, are read whole.
 class ReleasedDataTest {
 
     @TempDir private Path folder;
 
     @ParameterizedTest
     @ValueSource(strings = {"killed", "clean"})
-    void dataOfTheReleaseBeforeIsReadWhole(String how) throws Exception {
-        var ports = FreePorts.find(2);
-        var place = LocalCluster.place(folder, "minidote", ports.getFirst(), ports.getLast());
-        unzip(how + ".zip", place.data());
-        var node = NodeProcess.start(place, Surroundings.USUAL, 1, List.of());
-        try {
-            node.awaitServing(Duration.ofSeconds(60));
-            var cli =
-                    new ProcessBuilder("redis-cli", "-p", Integer.toString(place.redisPort()))
-                            .redirectErrorStream(true)
-                            .start();
-            try (var typed = cli.getOutputStream()) {
-                typed.write(resource("reads.redis"));
-            }
-            assertThat(new String(cli.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
-                    .isEqualTo(new String(resource("reads.expected"), StandardCharsets.UTF_8));
-        } finally {
-            node.stop(Duration.ofSeconds(20));
+    void dataOfTheFirstReleaseIsRead(String archive) throws IOException {
+        try (var node = open(FIRST.unpack(archive, folder), Map.of())) {
+            check(node, Transcript.of(FIRST, "reads"));
         }
     }
 
-    private static byte[] resource(String name) throws IOException {
-        try (var in =
-                Objects.requireNonNull(
-                        ReleasedDataTest.class.getResourceAsStream("released/" + name), name)) {
-            return in.readAllBytes();
+    @ParameterizedTest
+    @ValueSource(strings = {"killed", "clean"})
+    void dataOfTheSecondReleaseIsReadAndUpdated(String archive) throws IOException {
+        // The updates repeat request ids that are as old as the sample.
+        var settings = Map.of("dedup.window.time", "10000 d");
+        try (var node = open(SECOND.unpack(archive, folder), settings)) {
+            check(node, Transcript.of(SECOND, "reads"));
+            check(node, Transcript.of(SECOND, "updates"));
         }
     }
 
-    private static void unzip(String name, Path data) throws IOException {
-        try (var zip =
-                new ZipInputStream(
-                        Objects.requireNonNull(
-                                ReleasedDataTest.class.getResourceAsStream("released/" + name),
-                                name))) {
-            for (var entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
-                var path = data.resolve(Path.of("data").relativize(Path.of(entry.getName())));
-                if (entry.isDirectory()) {
-                    Files.createDirectories(path);
-                } else {
-                    Files.copy(zip, path);
-                }
-            }
+    @Test
+    void concurrentUpdatesThatAreNotStableAreRead() throws IOException {
+        var settings = Map.of("node.name", "a", "found", "true");
+        try (var node = open(SECOND.unpack("concurrent", folder), settings)) {
+            check(node, Transcript.of(SECOND, "concurrent"));
+        }
+    }
+
+    @Test
+    void backupAndDumpsAreRestored() throws IOException {
+        try (var node = open(folder.resolve("data"), Map.of())) {
+            var backup = SECOND.sample("all.backup").toString();
+            var restored = Said.by("restore", "--at", Integer.toString(node.port()), backup);
+            assertThat(restored.exitCode()).as(restored.err()).isZero();
+            // This backup has no users.
+            check(node, Transcript.of(SECOND, "reads").before("users"));
+            check(node, Transcript.of(SECOND, "dumps"));
+        }
+    }
+
+    private static NodeInTest open(Path data, Map<String, String> settings) throws IOException {
+        var all = new TreeMap<>(settings);
+        // Scripts read all data, which takes long on a busy machine.
+        all.put("script.timeout", "60 s");
+        return NodeInTest.serving(data, all);
+    }
+
+    private static void check(NodeInTest node, Transcript transcript) throws IOException {
+        try (var connection = node.connect()) {
+            transcript.check(connection);
         }
     }
 }

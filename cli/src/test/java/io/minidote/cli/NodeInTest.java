@@ -1,0 +1,58 @@
+package io.minidote.cli;
+
+import static org.awaitility.Awaitility.await;
+
+import io.minidote.local.FreePorts;
+import io.minidote.local.NodePlace;
+import io.minidote.local.Reply;
+import io.minidote.local.RespConnection;
+import io.minidote.node.Configuration;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/// A node with its doors, as `minidote serve` opens them, in the JVM of the test.
+record NodeInTest(Server server) implements AutoCloseable {
+
+    private static final Duration PATIENCE = Duration.ofSeconds(120);
+
+    /// Starts a node, and waits until it serves. By default it has free ports and no HTTP door.
+    static NodeInTest serving(Path data, Map<String, String> settings) throws IOException {
+        var all = new TreeMap<>(settings);
+        all.put("data.dir", data.toString());
+        all.putIfAbsent("peer.host", NodePlace.HOST);
+        all.putIfAbsent("peer.port", FreePorts.find(1).getFirst().toString());
+        all.putIfAbsent("redis.port", "0");
+        all.putIfAbsent("http.port", "off");
+        var node =
+                new NodeInTest(
+                        Server.open(
+                                Configuration.load(
+                                        data.getParent(), Optional.empty(), Map.of(), all)));
+        try (var connection = node.connect()) {
+            await().pollInterval(Duration.ofMillis(10))
+                    .atMost(PATIENCE)
+                    .until(() -> connection.call("MINIDOTE.CLOCK") instanceof Reply.Text);
+            return node;
+        } catch (IOException | RuntimeException failed) {
+            node.close();
+            throw failed;
+        }
+    }
+
+    int port() {
+        return server.redis().getPort();
+    }
+
+    RespConnection connect() throws IOException {
+        return RespConnection.open(NodePlace.HOST, port(), PATIENCE);
+    }
+
+    @Override
+    public void close() {
+        server.close();
+    }
+}
