@@ -24,6 +24,9 @@ public record Layout(
     /// For tests: even small buckets are tables, of tiny chunks, and freed memory is poisoned.
     public static final Layout TINY = new Layout(2, 1 << 12, Chunks.IN_HEAP, true, () -> {});
 
+    /// For tests: every bucket is a table from its first key on, and freed memory is poisoned.
+    public static final Layout TABLES = TINY.strict();
+
     public Layout {
         if (tableFrom < 1 || chunkBytes < 1 << 10 || Integer.bitCount(chunkBytes) != 1) {
             throw new IllegalArgumentException(
@@ -32,9 +35,9 @@ public record Layout(
         }
     }
 
-    /// For a node under test: even small buckets are tables, and freed memory is poisoned.
+    /// For a node under test: every bucket is a table, and freed memory is poisoned.
     public Layout strict() {
-        return new Layout(TINY.tableFrom, 1 << 14, chunks, true, wantsCollection);
+        return new Layout(1, 1 << 14, chunks, true, wantsCollection);
     }
 
     /// The same layout with another listener for memory that a collection would free.

@@ -114,7 +114,7 @@ class BrokenTransferTest extends TransferScenario {
         fill(cluster.machine("a"), "a");
         cluster.settle();
         cluster.chunkBytes = 100;
-        cluster.memory.put("b", new MemoryLimit(9_000, 1_000));
+        cluster.memory.put("b", new MemoryLimit(4_000, 1_000));
         cluster.wipe("b", 77);
         var asked = new AtomicInteger();
         cluster.fate =
@@ -134,7 +134,7 @@ class BrokenTransferTest extends TransferScenario {
                         loading ->
                                 assertThat(loading.progress())
                                         .contains(
-                                                "the state of a#1 does not fit: it weighs more than memory.max and memory.reserve here (9000 + 1000 bytes)"));
+                                                "the state of a#1 does not fit: it weighs more than memory.max and memory.reserve here (4000 + 1000 bytes)"));
         assertThat(b.notes).anyMatch(note -> note.endsWith("raise memory.max"));
         asked.set(0);
         cluster.pass(60_000);
@@ -246,7 +246,7 @@ class BrokenTransferTest extends TransferScenario {
         mend(cluster);
         cluster.pass(100);
         b.restart();
-        assertThat(b.view).isEqualTo(before);
+        assertSameContent(b.view, before);
         heal(cluster);
         assertConverged(cluster);
     }

@@ -22,6 +22,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /// The keys of a bucket, gone through a part at a time.
+@InEachLayout
 class BucketTest {
 
     private static final Bytes BUCKET = Bytes.of("b");

@@ -50,7 +50,7 @@ import java.util.function.Function;
 final class Cluster {
 
     /// Of machines that are made or restarted from now on.
-    Layout layout = Boolean.getBoolean("minidote.tables") ? Layout.TINY : Layout.VALUES;
+    Layout layout = InEachLayout.Runs.LAYOUT.get();
 
     record Asked(String what) implements CallId {}
 

@@ -34,6 +34,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /// A deletion that wins over concurrent updates of its key, for keys of any type.
+@InEachLayout
 class DeletionWinsTest {
 
     private static final Key<StringValue, StringValue.Operation, StringValue.Effect> STRING =

@@ -16,6 +16,7 @@ import java.util.function.Function;
 import org.junit.jupiter.api.BeforeEach;
 
 /// Keys that expire, and helpers that several tests of them share.
+@InEachLayout
 abstract class ExpiringScenario {
 
     static final Bytes BUCKET = Bytes.of("b");

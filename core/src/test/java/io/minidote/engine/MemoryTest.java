@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
+@InEachLayout
 class MemoryTest {
 
     private static final long MAX = 100_000;
@@ -266,13 +267,13 @@ class MemoryTest {
             }
         }
         cluster.settle();
-        var again = Objects.NONE.builder();
+        var again = Objects.in(cluster.layout);
         a.view.objects().entries(BUCKET).forEach(entry -> put(again, entry));
-        assertThat(a.view.objects().weight()).isEqualTo(again.weight()).isPositive();
+        assertThat(a.view.objects().weight()).isEqualTo(again.build().weight()).isPositive();
         a.step(new Input.Capture());
         a.restart();
-        assertThat(a.view.objects().weight()).isEqualTo(again.weight());
-        assertThat(cluster.machine("b").view.objects().weight()).isEqualTo(again.weight());
+        assertThat(a.view.objects().weight()).isEqualTo(again.build().weight());
+        assertThat(cluster.machine("b").view.objects().weight()).isEqualTo(again.build().weight());
     }
 
     private static <S extends Crdt<S, O, E>, O, E> void put(

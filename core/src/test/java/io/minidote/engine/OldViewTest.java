@@ -12,6 +12,7 @@ import io.minidote.replica.Response;
 import org.junit.jupiter.api.Test;
 
 /// Members that do not know all others, because the replica that let these join is gone.
+@InEachLayout
 class OldViewTest {
 
     private static final Key<DisableWinsFlag, DisableWinsFlag.Operation, DisableWinsFlag.Operation>

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 
 /// Earlier moments, from a complete log. The simulator checks the values under all faults of
 /// replicas and disks.
+@InEachLayout
 class PointInTimeReplayTest {
 
     private static final Bytes BUCKET = Bytes.of("b");

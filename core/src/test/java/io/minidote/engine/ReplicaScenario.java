@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /// Replicas of one cluster, and helpers that several tests of them share.
+@InEachLayout
 abstract class ReplicaScenario {
 
     static final Bytes BUCKET = Bytes.of("b");

@@ -13,6 +13,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /// A new replica gets the state of another, not its log.
+@InEachLayout
 class StateTransferTest extends TransferScenario {
 
     @Test
@@ -57,7 +58,7 @@ class StateTransferTest extends TransferScenario {
                                 ? List.of()
                                 : List.of(message);
         cluster.settle();
-        assertThat(b.view).isEqualTo(View.EMPTY);
+        assertSameContent(b.view, View.EMPTY);
         assertThat(b.update(increment(1))).isInstanceOf(Response.Loading.class);
         cluster.fate = List::of;
         cluster.settle();

@@ -17,6 +17,7 @@ import io.minidote.replica.Input;
 import io.minidote.replica.Response;
 import io.minidote.replica.Status;
 import io.minidote.state.Digest;
+import io.minidote.state.View;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -58,6 +59,13 @@ abstract class TransferScenario {
 
     static boolean adopted(Machine machine) {
         return machine.wanted.stream().anyMatch(Action.Adopt.class::isInstance);
+    }
+
+    /// Objects in tables are equal only to themselves, so their digests are compared.
+    static void assertSameContent(View actual, View expected) {
+        assertThat(actual).usingRecursiveComparison().ignoringFields("objects").isEqualTo(expected);
+        assertThat(Digest.of(actual, actual.stable()))
+                .isEqualTo(Digest.of(expected, expected.stable()));
     }
 
     /// All have the same, and none has anything that the others lack.

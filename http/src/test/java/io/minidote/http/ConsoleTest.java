@@ -37,7 +37,7 @@ class ConsoleTest {
 
     @BeforeAll
     static void open() throws IOException {
-        nodes = Minidote.inMemory(List.of("n1", "n2", "n3"));
+        nodes = TestNodes.TABLES.start(List.of("n1", "n2", "n3"));
         var ports = freePorts(nodes.size());
         var consoles = ports.stream().map(port -> "http://localhost:" + port).toList();
         for (var i = 0; i < nodes.size(); i++) {

@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
 /// A node in memory with a Redis door, as a server has it.
 final class NodeWithRedis implements HttpBackend, AutoCloseable {
 
-    private final List<Minidote> nodes = Minidote.inMemory(List.of("a", "b"));
+    private final List<Minidote> nodes = TestNodes.TABLES.start(List.of("a", "b"));
     private final RedisDoor door;
 
     NodeWithRedis() throws IOException {

@@ -4,22 +4,29 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.crdt.DataTypes;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.AfterParameterizedClassInvocation;
+import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
 
 @Timeout(60)
+@ParameterizedClass
+@EnumSource(TestNodes.class)
 class ObjectRoutesTest {
+
+    @Parameter private TestNodes layout;
 
     private static Web web;
 
-    @BeforeAll
-    static void open() {
-        web = Web.of("a", "b");
+    @BeforeParameterizedClassInvocation
+    static void open(TestNodes layout) {
+        web = Web.of(layout, "a", "b");
     }
 
-    @AfterAll
+    @AfterParameterizedClassInvocation
     static void close() {
         web.close();
     }
@@ -33,6 +40,12 @@ class ObjectRoutesTest {
         assertThat(got.status()).as(got.response().body()).isEqualTo(200);
         assertThat(got.json().path("value").toString()).isEqualTo(value(type, key));
         return got.json().path("value").toString();
+    }
+
+    @Test
+    void nodesHaveTheChosenLayout() {
+        assertThat(web.node(1).node().view().objects().layout().tableFrom())
+                .isEqualTo(layout == TestNodes.TABLES ? 1 : 512);
     }
 
     @Test

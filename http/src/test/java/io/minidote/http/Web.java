@@ -34,7 +34,11 @@ final class Web implements AutoCloseable {
     }
 
     static Web of(HttpDoorOptions options, String... names) {
-        return new Web(options, Minidote.inMemory(List.of(names)));
+        return new Web(options, TestNodes.TABLES.start(List.of(names)));
+    }
+
+    static Web of(TestNodes layout, String... names) {
+        return new Web(HttpDoorOptions.at(0), layout.start(List.of(names)));
     }
 
     private Web(HttpDoorOptions options, List<Minidote> nodes) {

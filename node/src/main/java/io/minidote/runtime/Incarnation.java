@@ -33,9 +33,10 @@ public record Incarnation(
         long appendedAtSnapshot) {
 
     private static final Layout LAYOUT =
-            System.getenv().containsKey("POISON_FREED_MEMORY")
-                    ? Layout.OUTSIDE.strict()
-                    : Layout.OUTSIDE.taking(new ChunkReserve()).telling(OldVersions::collect);
+            Layout.OUTSIDE.taking(new ChunkReserve()).telling(OldVersions::collect);
+
+    /// A variable or system property by which tests choose the [strict][Layout#strict] layout.
+    private static final String STRICT = "POISON_FREED_MEMORY";
 
     private static final SecureRandom RANDOM = new SecureRandom();
     private static final Duration QUIET = Duration.ofSeconds(2);
@@ -65,7 +66,7 @@ public record Incarnation(
                         OperationLog.replayableFrom(storage.log()),
                         broken -> note.accept("passed over a snapshot: " + broken.getMessage()),
                         new Notes("checking the newest snapshot", note));
-        var saved = stored.isPresent() ? read(stored.get(), note) : SavedState.nothing(LAYOUT);
+        var saved = stored.isPresent() ? read(stored.get(), note) : SavedState.nothing(layout());
         var settings = options.replica().apply(nonZero());
         var replica =
                 new Replica(
@@ -86,6 +87,12 @@ public record Incarnation(
         return new Incarnation(number, replica, log, snapshots, replay.bytes(), saved.appends());
     }
 
+    private static Layout layout() {
+        return System.getenv().containsKey(STRICT) || Boolean.getBoolean(STRICT)
+                ? Layout.OUTSIDE.strict()
+                : LAYOUT;
+    }
+
     /// Random, for the names of new replicas and transfers.
     public static long nonZero() {
         var random = 0L;
@@ -97,7 +104,7 @@ public record Incarnation(
 
     private static SavedState read(StoredSnapshot stored, Consumer<String> note)
             throws IOException {
-        var reader = new SavedCodec.Reader(LAYOUT);
+        var reader = new SavedCodec.Reader(layout());
         try (var chunks = stored.chunks(new Notes("reading the newest snapshot", note))) {
             chunks.allInto(reader);
         }

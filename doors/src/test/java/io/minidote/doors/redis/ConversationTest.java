@@ -8,6 +8,7 @@ import io.minidote.doors.redis.options.NodeInfo;
 import io.minidote.doors.redis.options.RedisDoorOptions;
 import io.minidote.doors.redis.protocol.Limits;
 import io.minidote.doors.redis.protocol.RequestDecoder;
+import io.minidote.store.Layout;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -42,9 +43,24 @@ class ConversationTest {
     @ParameterizedTest
     @MethodSource("conversations")
     void goesAsWritten(Path file) throws IOException {
+        check(file, Layout.TABLES);
+    }
+
+    /// Without the conversation on users, which hashes passwords for seconds.
+    static Stream<Path> quickConversations() throws IOException {
+        return conversations().stream().filter(file -> !file.endsWith("users.txt"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("quickConversations")
+    void goesAsWrittenOnTheHeap(Path file) throws IOException {
+        check(file, Layout.VALUES);
+    }
+
+    private static void check(Path file, Layout layout) throws IOException {
         var written = Files.readAllLines(file);
         List<String> happened;
-        var replicas = Replicas.running("a");
+        var replicas = Replicas.running(layout, "a");
         try (var door =
                 RedisDoor.open(
                         RedisDoorOptions.at(0),

@@ -7,6 +7,7 @@ import io.minidote.doors.redis.options.Admin;
 import io.minidote.doors.redis.options.NodeInfo;
 import io.minidote.doors.redis.options.RedisDoorOptions;
 import io.minidote.doors.redis.protocol.RespWriter;
+import io.minidote.store.Layout;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
@@ -64,7 +65,7 @@ class DifferentialTest {
     @BeforeAll
     void open(@TempDir Path folder) throws IOException {
         redis = new RedisServer(folder);
-        var replicas = Replicas.runningWithTables("a"); // from two keys on
+        var replicas = Replicas.running(Layout.TINY, "a"); // a table from two keys on
         var _ =
                 time.scheduleWithFixedDelay(
                         () -> replicas.tick(Instant.now()), 1, 1, TimeUnit.MILLISECONDS);

@@ -27,7 +27,7 @@ class PipelinedReadsTest {
         try (var door =
                         RedisDoor.open(
                                 RedisDoorOptions.at(0),
-                                Replicas.runningWithTables("a").node("a"),
+                                Replicas.running("a").node("a"),
                                 Admin.none(),
                                 NodeInfo.none());
                 var me = new RespClient(door.address());

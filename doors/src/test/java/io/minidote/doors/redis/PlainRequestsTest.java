@@ -42,7 +42,7 @@ class PlainRequestsTest extends OneDoor {
 
     private static final int KEYS = 60;
 
-    private final Replicas.Node node = Replicas.runningWithTables("a").node("a");
+    private final Replicas.Node node = Replicas.running("a").node("a");
 
     private static String pick(Random random, List<String> all) {
         return all.get(random.nextInt(all.size()));

@@ -58,19 +58,13 @@ public final class Replicas {
     /// How much more time has passed here than outside.
     private Duration passed = Duration.ZERO;
 
-    /// Replicas that have founded their cluster, or joined it.
+    /// Replicas that have founded their cluster, or joined it. They keep all data in tables.
     public static Replicas running(String... names) {
-        return Boolean.getBoolean("minidote.tables")
-                ? runningWithTables(names)
-                : running(new Replicas(names));
+        return running(Layout.TABLES, names);
     }
 
-    /// The same with data that lies outside the heap, as in production.
-    static Replicas runningWithTables(String... names) {
-        return running(new Replicas(SavedState.nothing(Layout.TINY), names));
-    }
-
-    private static Replicas running(Replicas replicas) {
+    static Replicas running(Layout layout, String... names) {
+        var replicas = new Replicas(layout, names);
         for (var i = 0; i < 20; i++) {
             replicas.tick(Instant.EPOCH.plusSeconds(i));
         }
@@ -79,14 +73,14 @@ public final class Replicas {
 
     /// Replicas that have not been told anything.
     Replicas(String... names) {
-        this(SavedState.NOTHING, names);
+        this(Layout.TABLES, names);
     }
 
-    private Replicas(SavedState saved, String... names) {
+    private Replicas(Layout layout, String... names) {
         for (var name : names) {
             var peers = new ArrayList<>(List.of(names));
             peers.remove(name);
-            nodes.put(name, new Node(name, peers, saved));
+            nodes.put(name, new Node(name, peers, SavedState.nothing(layout)));
         }
     }
 
