@@ -6,7 +6,6 @@ import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
-import java.nio.file.FileStore;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -46,7 +45,7 @@ public final class FileDisk implements Disk {
     private final boolean readOnly;
 
     /// The file system of the folder, looked up when it is first needed.
-    private volatile @Nullable FileStore store;
+    private volatile @Nullable Volume volume;
 
     /// File systems that write changed blocks elsewhere, by the names that Linux has for them.
     private static final Set<String> COPYING = Set.of("zfs", "bcachefs");
@@ -77,12 +76,7 @@ public final class FileDisk implements Disk {
         while (!Files.exists(existing) && existing.getParent() != null) {
             existing = existing.getParent();
         }
-        try {
-            var size = Files.getFileStore(existing).getTotalSpace();
-            return size > 0 ? OptionalLong.of(size) : OptionalLong.empty();
-        } catch (IOException unknown) {
-            return OptionalLong.empty();
-        }
+        return Volume.of(existing).size();
     }
 
     @Override
@@ -90,7 +84,7 @@ public final class FileDisk implements Disk {
         var path = folder.resolve(name);
         var file =
                 new IncrementalSync(
-                        new OpenFile(path, make(path, size), overwritesFreely(), store()),
+                        new OpenFile(path, make(path, size), overwritesFreely(), volume()),
                         System::nanoTime);
         try {
             var zeros = ByteBuffer.allocate((int) Math.min(size, ZEROS));
@@ -121,43 +115,39 @@ public final class FileDisk implements Disk {
         } catch (AccessDeniedException | FileAlreadyExistsException | NoSuchFileException wrong) {
             throw wrong;
         } catch (FileSystemException noRoom) { // not even for a name
-            Withheld.note(store());
+            volume().noteFull();
             throw new DiskFull(path.toString(), size, noRoom);
         }
     }
 
-    private FileStore store() throws IOException {
-        var known = store;
+    private Volume volume() {
+        var known = volume;
         if (known == null) {
-            known = Files.getFileStore(folder);
-            store = known;
+            known = Volume.of(folder);
+            volume = known;
         }
         return known;
     }
 
     @Override
     public long free() throws IOException {
-        return Withheld.free(store());
+        return volume().free();
     }
 
     @Override
     public boolean overwritesInPlace() {
-        try {
-            return !COPYING.contains(store().type());
-        } catch (IOException unknown) {
-            return true;
-        }
+        return !COPYING.contains(volume().type());
     }
 
     /// Whether a write over a file never fails for want of room.
-    private boolean overwritesFreely() throws IOException {
-        return overwritesInPlace() && !store().type().equals(BTRFS);
+    private boolean overwritesFreely() {
+        return overwritesInPlace() && !volume().type().equals(BTRFS);
     }
 
     @Override
     public DiskFile open(String name) throws IOException {
         var path = folder.resolve(name);
-        return new OpenFile(path, FileChannel.open(path, options()), overwritesFreely(), store());
+        return new OpenFile(path, FileChannel.open(path, options()), overwritesFreely(), volume());
     }
 
     private Set<? extends OpenOption> options() {
@@ -221,7 +211,7 @@ public final class FileDisk implements Disk {
         /// Whether overwriting needs no room.
         private final boolean inPlace;
 
-        private final FileStore store;
+        private final Volume volume;
         private final FileChannel writing;
         private volatile FileChannel reading;
         private volatile boolean closed;
@@ -233,11 +223,11 @@ public final class FileDisk implements Disk {
         /// an exact time, and the next sync may have to write the inode.
         private volatile long knownSize;
 
-        OpenFile(Path path, FileChannel writing, boolean inPlace, FileStore store)
+        OpenFile(Path path, FileChannel writing, boolean inPlace, Volume volume)
                 throws IOException {
             this.path = path;
             this.inPlace = inPlace;
-            this.store = store;
+            this.volume = volume;
             this.writing = writing;
             try {
                 this.reading = FileChannel.open(path, StandardOpenOption.READ);
@@ -318,7 +308,7 @@ public final class FileDisk implements Disk {
                 if (!grows && inPlace) {
                     throw failed;
                 }
-                Withheld.note(store); // a failed sync may have other reasons
+                volume.noteFull(); // a failed sync may have other reasons
                 throw new DiskFull(path.toString(), from.remaining(), failed);
             }
         }

@@ -42,7 +42,7 @@ final class FileFolders implements Folders {
 
     static void make(Path folder) throws IOException {
         Files.createDirectories(folder, OWNER_ONLY);
-        if (Files.getFileStore(folder).type().equals("btrfs")) {
+        if (Volume.of(folder).type().equals("btrfs")) {
             overwriteInPlace(folder);
         }
     }
