@@ -6,8 +6,10 @@ import io.minidote.replica.ClockComparison;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -22,6 +24,10 @@ import java.util.function.Predicate;
 ///
 /// A clock is kept as its difference to the steady time, which never jumps. A slow message makes
 /// the sender's clock look late, so the message with the latest clock counts among the recent ones.
+///
+/// Reports may wait for minutes while a node is down, paused or starting. So a clock that looks
+/// late is believed only when further reports confirm it. The first report of a peer counts for the
+/// cluster's time at once, because this machine's clock may be ahead, but it causes no warning.
 final class MachineClocks {
 
     /// The largest difference that the network may explain: such clocks count as equal.
@@ -34,13 +40,30 @@ final class MachineClocks {
     /// the machine may have slept.
     private static final Duration RECONSIDER = Duration.ofSeconds(10);
 
+    /// Time for which reports must show the same late clock to confirm it.
+    private static final Duration CONFIRM_FOR = Duration.ofSeconds(2);
+
+    /// The largest difference between such reports. Reports that have waited in one queue differ by
+    /// the second between them.
+    private static final Duration SAME = Duration.ofMillis(500);
+
     /// @param ahead how far the peer's clock is ahead of the steady time
     /// @param agreed how far the time is ahead that the peer has agreed on with others
     /// @param at arrival of the message with that clock
     /// @param last arrival of the latest message
-    private record Heard(Duration ahead, Optional<Duration> agreed, Instant at, Instant last) {}
+    /// @param isConfirmed false while a delay may explain `ahead`
+    private record Heard(
+            Duration ahead,
+            Optional<Duration> agreed,
+            Instant at,
+            Instant last,
+            boolean isConfirmed) {}
+
+    /// The first of a peer's consecutive reports that show the same late clock.
+    private record Late(Duration ahead, Instant since) {}
 
     private final Map<ReplicaId, Heard> peers = new TreeMap<>();
+    private final Map<ReplicaId, Late> late = new TreeMap<>();
 
     private Instant steadyTime = Instant.EPOCH;
     private Instant clock;
@@ -85,8 +108,10 @@ final class MachineClocks {
                 });
         ahead = own();
         if (isFar(ahead.minus(earliest)) || isFar(latest.minus(ahead))) {
-            var median = median();
-            ahead = isFar(median.minus(ahead)) ? median : ahead;
+            var all = withOwn(peers.values().stream().map(Heard::ahead).toList());
+            earliest = all.getFirst();
+            latest = all.getLast();
+            ahead = clusterAhead(all);
         }
         if (isCompared()) {
             agreed = Optional.of(ahead);
@@ -102,13 +127,21 @@ final class MachineClocks {
         return difference.compareTo(CLOSE) > 0 || difference.plus(CLOSE).isNegative();
     }
 
-    private Duration median() {
-        var all = new ArrayList<Duration>();
+    /// The clocks of peers and that of this machine, in ascending order.
+    private List<Duration> withOwn(Collection<Duration> others) {
+        var all = new ArrayList<>(others);
         all.add(own());
-        peers.values().forEach(heard -> all.add(heard.ahead()));
         Collections.sort(all);
-        earliest = all.getFirst();
-        latest = all.getLast();
+        return all;
+    }
+
+    /// The median of sorted clocks, or this machine's clock if that is close to it.
+    private Duration clusterAhead(List<Duration> all) {
+        var median = median(all);
+        return isFar(median.minus(own())) ? median : own();
+    }
+
+    private Duration median(List<Duration> all) {
         var earlier = all.get((all.size() - 1) / 2);
         var later = all.get(all.size() / 2);
         var reference = reference();
@@ -140,18 +173,44 @@ final class MachineClocks {
         earliest = ahead.compareTo(earliest) < 0 ? ahead : earliest;
         latest = ahead.compareTo(latest) > 0 ? ahead : latest;
         var known = peers.get(from);
+        // A clock that is corrected to the time of this machine needs no confirmation.
+        var expected =
+                known != null && known.isConfirmed() && known.ahead().compareTo(own()) < 0
+                        ? known.ahead()
+                        : own();
+        var isConfirmed = confirm(from, ahead, expected);
         peers.put(
                 from,
                 known == null
                                 || ahead.compareTo(known.ahead()) >= 0
-                                || !steadyTime.isBefore(known.at().plus(BEST_FOR))
-                        ? new Heard(ahead, agreed, steadyTime, steadyTime)
-                        : new Heard(known.ahead(), agreed, known.at(), steadyTime));
+                                || isConfirmed && !steadyTime.isBefore(known.at().plus(BEST_FOR))
+                        ? new Heard(ahead, agreed, steadyTime, steadyTime, isConfirmed)
+                        : new Heard(
+                                known.ahead(),
+                                agreed,
+                                known.at(),
+                                steadyTime,
+                                isConfirmed || known.isConfirmed()));
+    }
+
+    /// Notes a report, and returns false if a delay may explain its difference to `expected`.
+    private boolean confirm(ReplicaId from, Duration reported, Duration expected) {
+        if (reported.plus(CLOSE).compareTo(expected) >= 0) {
+            late.remove(from);
+            return true;
+        }
+        var first = late.get(from);
+        if (first == null || distance(reported, first.ahead()).compareTo(SAME) > 0) {
+            late.put(from, new Late(reported, steadyTime));
+            return false;
+        }
+        return !steadyTime.isBefore(first.since().plus(CONFIRM_FOR));
     }
 
     /// Drops the clocks of replicas that are no members.
     void retain(Predicate<ReplicaId> members) {
         peers.keySet().removeIf(members.negate());
+        late.keySet().removeIf(members.negate());
     }
 
     /// The cluster's time of day.
@@ -174,10 +233,17 @@ final class MachineClocks {
         return new PeerMessage.TimeOfDay(clock, agreed.map(steadyTime::plus));
     }
 
+    /// Compares the confirmed clocks, for warnings and metrics.
     ClockComparison compare(ReplicaId self, Duration maxDrift) {
         var all = new TreeMap<ReplicaId, Duration>();
-        peers.forEach((peer, heard) -> all.put(peer, heard.ahead().minus(ahead)));
-        all.put(self, own().minus(ahead));
+        peers.forEach((peer, heard) -> {
+            if (heard.isConfirmed()) {
+                all.put(peer, heard.ahead());
+            }
+        });
+        var cluster = clusterAhead(withOwn(all.values()));
+        all.put(self, own());
+        all.replaceAll((_, each) -> each.minus(cluster));
         return new ClockComparison(all, maxDrift);
     }
 }

@@ -3,16 +3,19 @@ package io.minidote.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
+import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.LastWriterWinsRegister;
 import io.minidote.engine.Cluster.Machine;
+import io.minidote.replica.Action;
 import io.minidote.replica.Change;
 import io.minidote.replica.ClockComparison;
 import io.minidote.replica.Input;
 import io.minidote.replica.Response;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -164,5 +167,62 @@ class MachineClocksTest {
         pass(cluster, 12);
         cluster.machine("a").update(assign("awake"));
         assertThat(aheadOf(cluster, cluster.machine("a"))).isEqualTo(Duration.ofHours(1));
+    }
+
+    @Test
+    void clockThatIsBehindIsShownAlsoAfterARestart() {
+        var cluster = Cluster.running("a", "b", "c");
+        var b = cluster.machine("b");
+        b.ahead = Duration.ofSeconds(-30);
+        cluster.machine("a").restart();
+        pass(cluster, 7);
+        for (var machine : cluster.machines.values()) {
+            assertThat(clocks(machine).ahead()).containsEntry(b.id, b.ahead);
+        }
+    }
+
+    @Test
+    void reportsThatWaitedForARestartCauseNoWarning() {
+        var cluster = Cluster.running("a", "b", "c");
+        var a = cluster.machine("a");
+        var waiting = reportsDuringAbsence(cluster, "a");
+        a.restart();
+        for (var report : waiting) {
+            a.step(report);
+            cluster.pass(50);
+            assertThat(clocks(a).ahead().values()).noneMatch(MachineClocks::isFar);
+        }
+        cluster.heal("a");
+        pass(cluster, 2);
+        assertThat(clocks(a).ahead().values()).hasSize(3).noneMatch(MachineClocks::isFar);
+    }
+
+    @Test
+    void reportsThatWaitedDuringACutDoNotSetTheTimeBack() {
+        var cluster = Cluster.running("a", "b", "c");
+        var a = cluster.machine("a");
+        for (var report : reportsDuringAbsence(cluster, "a")) {
+            a.step(report);
+            assertThat(clocks(a).trouble()).isEmpty();
+            assertThat(a.replica.correction()).isZero();
+        }
+    }
+
+    /// Isolates a replica for 90 s, and returns the first reports that a link would queue for it.
+    private static List<Input> reportsDuringAbsence(Cluster cluster, String name) {
+        var reports = new ArrayList<Input>();
+        for (var machine : cluster.machines.values()) {
+            machine.onAction =
+                    action -> {
+                        if (action instanceof Action.Send(var to, var envelope)
+                                && to.equals(name)
+                                && envelope.message() instanceof PeerMessage.TimeOfDay) {
+                            reports.add(new Input.Received(envelope));
+                        }
+                    };
+        }
+        cluster.isolate(name);
+        pass(cluster, 90);
+        return List.copyOf(reports.subList(0, 100));
     }
 }
