@@ -70,10 +70,12 @@ public final class AddWinsSet
 
     /// The elements, each with the dots that speak for it.
     public Members members() {
-        if (members.isEmpty()) {
-            members = Optional.of(read(packed.orElseThrow()));
+        var known = members; // read once: other threads set it without ordering
+        if (known.isEmpty()) {
+            known = Optional.of(read(packed.orElseThrow()));
+            members = known;
         }
-        return members.get();
+        return known.get();
     }
 
     /// A copy of [#members] as objects.

@@ -212,10 +212,12 @@ public final class ScoredSet implements Crdt<ScoredSet, ScoredSet.Operation, Sco
     }
 
     private ScoredMembers decoded() {
-        if (decoded.isEmpty()) {
-            decoded = Optional.of(PackedScores.decode(packed.orElseThrow()));
+        var known = decoded; // read once: other threads set it without ordering
+        if (known.isEmpty()) {
+            known = Optional.of(PackedScores.decode(packed.orElseThrow()));
+            decoded = known;
         }
-        return decoded.get();
+        return known.get();
     }
 
     Optional<PackedEntries> packed() {

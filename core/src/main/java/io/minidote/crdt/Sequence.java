@@ -155,10 +155,12 @@ public final class Sequence implements Crdt<Sequence, Sequence.Operation, Sequen
     }
 
     Runs runs() {
-        if (runs.isEmpty()) {
-            runs = Optional.of(packed.orElseThrow().decode());
+        var known = runs; // read once: other threads set it without ordering
+        if (known.isEmpty()) {
+            known = Optional.of(packed.orElseThrow().decode());
+            runs = known;
         }
-        return runs.get();
+        return known.get();
     }
 
     Optional<PackedRuns> packed() {

@@ -25,10 +25,12 @@ final class Blocks {
     private final int chunkUnits;
     private final int shift;
 
-    /// Readers look at this only after they have found an address in a slot or a record.
-    private ByteBuffer[] chunks = {};
+    /// Volatile, because a reader of an old record may meet a new copy of the array. Without
+    /// ordering it could see the copy before its elements.
+    private volatile ByteBuffer[] chunks = {};
 
-    private int count;
+    /// Written after the new chunk, so an address that passes [#has] has a visible chunk.
+    private volatile int count;
 
     /// The units of the newest chunk that have not been given out.
     private int next;
@@ -171,15 +173,16 @@ final class Blocks {
     }
 
     private void addChunk() {
-        Invariant.check(count < 1 << Integer.SIZE - shift, "%d chunks are all there can be", count);
-        if (count == chunks.length) {
-            chunks = Arrays.copyOf(chunks, Math.max(4, count * 2));
+        var index = count;
+        Invariant.check(index < 1 << Integer.SIZE - shift, "%d chunks are all there can be", index);
+        if (index == chunks.length) {
+            chunks = Arrays.copyOf(chunks, Math.max(4, index * 2));
         }
-        chunks[count] = layout.chunk();
-        next = count << shift;
+        chunks[index] = layout.chunk();
+        next = index << shift;
         end = next + chunkUnits;
-        next += count == 0 ? 1 : 0;
-        count++;
+        next += index == 0 ? 1 : 0;
+        count = index + 1;
     }
 
     void free(int address, int kind) {

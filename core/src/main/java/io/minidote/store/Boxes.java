@@ -5,8 +5,9 @@ import java.util.Arrays;
 /// Objects by number, for records whose values are not bytes.
 final class Boxes {
 
-    /// Readers look at this only after they have found a number in a record.
-    private Object[] objects = new Object[16];
+    /// Readers look at this only after they have found a number in a record. Volatile, because they
+    /// may meet a newer copy of the array, and must see its elements.
+    private volatile Object[] objects = new Object[16];
 
     private int count;
     private int[] free = new int[16];
