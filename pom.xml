@@ -195,6 +195,12 @@
             </dependency>
             <dependency>
                 <groupId>io.netty</groupId>
+                <artifactId>netty-transport-native-epoll</artifactId>
+                <version>${netty.version}</version>
+                <classifier>linux-aarch_64</classifier>
+            </dependency>
+            <dependency>
+                <groupId>io.netty</groupId>
                 <artifactId>netty-transport-classes-io_uring</artifactId>
                 <version>${netty.version}</version>
             </dependency>
@@ -203,6 +209,12 @@
                 <artifactId>netty-transport-native-io_uring</artifactId>
                 <version>${netty.version}</version>
                 <classifier>linux-x86_64</classifier>
+            </dependency>
+            <dependency>
+                <groupId>io.netty</groupId>
+                <artifactId>netty-transport-native-io_uring</artifactId>
+                <version>${netty.version}</version>
+                <classifier>linux-aarch_64</classifier>
             </dependency>
             <dependency>
                 <groupId>io.prometheus</groupId>

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(60)
 class TransportTest {
@@ -80,5 +81,18 @@ class TransportTest {
         System.setProperty(PROPERTY, "fast");
         assertThatThrownBy(Transport::best)
                 .hasMessage("minidote.transport is one of io_uring, epoll and nio, not 'fast'");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "epoll_x86_64",
+                "epoll_aarch_64",
+                "io_uring42_x86_64",
+                "io_uring42_aarch_64"
+            })
+    void nativeCodeIsThereForBothKindsOfProcessors(String library) {
+        var file = "META-INF/native/libnetty_transport_native_%s.so".formatted(library);
+        assertThat(ClassLoader.getSystemResource(file)).isNotNull();
     }
 }
