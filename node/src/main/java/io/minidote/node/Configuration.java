@@ -54,8 +54,10 @@ public final class Configuration {
     private static final List<String> LAUNCHER =
             List.of("MINIDOTE_JAVA_HOME", "MINIDOTE_JAVA_OPTS", "MINIDOTE_BUILD");
 
-    /// Kubernetes sets these in every pod beside a service called `minidote`.
-    private static final String KUBERNETES = "MINIDOTE_(SERVICE_.*|PORT|PORT_[0-9]+_.*)";
+    /// Kubernetes sets these in every pod beside a service called `minidote` or `minidote-NAME`.
+    /// The pattern matches a variable with its value.
+    private static final String KUBERNETES =
+            "MINIDOTE_(PORT=|(\\w+_)?(SERVICE_|PORT_[0-9]+_|PORT=(tcp|udp|sctp)://)).*";
 
     private record Chosen(Object value, String source) {}
 
@@ -168,7 +170,7 @@ public final class Configuration {
             var variable = entry.getKey();
             if (!variable.startsWith(PREFIX)
                     || LAUNCHER.contains(variable)
-                    || variable.matches(KUBERNETES)) {
+                    || (variable + "=" + entry.getValue()).matches(KUBERNETES)) {
                 continue;
             }
             var setting =

@@ -2,19 +2,13 @@ package io.minidote.spring;
 
 import io.minidote.api.Minidote;
 import io.minidote.api.Session;
-import io.minidote.node.Configuration;
 import java.io.IOException;
-import java.nio.file.Path;
-import java.util.Map;
-import java.util.Optional;
-import java.util.TreeMap;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
-import org.springframework.boot.context.properties.bind.Bindable;
-import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Scope;
+import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
 
 /// Opens a node for the program, and closes it with the program.
@@ -25,23 +19,14 @@ import org.springframework.core.env.Environment;
 @AutoConfiguration
 public class MinidoteAutoConfiguration {
 
-    private static final String PREFIX = "minidote";
-    private static final String IN_MEMORY = "in-memory";
-
     /// The node; the program's own bean of this type takes its place.
     @Bean(destroyMethod = "close")
     @ConditionalOnMissingBean
     public Minidote minidote(Environment environment) throws IOException {
-        var settings =
-                new TreeMap<>(
-                        Binder.get(environment)
-                                .bind(PREFIX, Bindable.mapOf(String.class, String.class))
-                                .orElseGet(Map::of));
-        var inMemory = settings.remove(IN_MEMORY);
-        return Boolean.parseBoolean(inMemory)
+        var settings = new SpringSettings((ConfigurableEnvironment) environment);
+        return settings.isInMemory()
                 ? Minidote.inMemory()
-                : Minidote.open(
-                        Configuration.load(Path.of(""), Optional.empty(), Map.of(), settings));
+                : Minidote.open(settings.configuration());
     }
 
     /// A new session for each place that asks for one: it reads its own writes.

@@ -6,17 +6,23 @@ import io.minidote.api.Minidote;
 import io.minidote.api.Session;
 import io.minidote.base.Bytes;
 import io.minidote.node.Setting;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.MapPropertySource;
+import org.springframework.core.env.SimpleCommandLinePropertySource;
+import org.springframework.core.env.StandardEnvironment;
+import org.springframework.core.env.SystemEnvironmentPropertySource;
 
 class MinidoteAutoConfigurationTest {
 
-    private final ApplicationContextRunner program =
-            new ApplicationContextRunner()
-                    .withConfiguration(AutoConfigurations.of(MinidoteAutoConfiguration.class));
+    private final ApplicationContextRunner program = programWith(Map.of());
 
     @TempDir private Path folder;
 
@@ -54,5 +60,71 @@ class MinidoteAutoConfigurationTest {
                         assertThat(context.getStartupFailure())
                                 .rootCause()
                                 .hasMessageContaining("log.snc"));
+    }
+
+    @Test
+    void variablesOfTheLauncherAndOfKubernetesAreNoSettings() {
+        programWith(
+                        Map.of(
+                                "MINIDOTE_DATA_DIR", folder.toString(),
+                                "MINIDOTE_JAVA_HOME", "/opt/java",
+                                "MINIDOTE_PORT", "tcp://127.0.0.1:6379",
+                                "MINIDOTE_PORT_6379_TCP_PROTO", "tcp",
+                                "MINIDOTE_SERVICE_HOST", "127.0.0.1",
+                                "MINIDOTE_REDIS_SERVICE_HOST", "127.0.0.1",
+                                "MINIDOTE_REDIS_PORT", "tcp://127.0.0.1:6379",
+                                "MINIDOTE_IN_MEMORY", "false",
+                                "MINIDOTE_LIMIT_QUEUE_BYTES", "96 MiB"))
+                .withPropertyValues("minidote.transport=nio")
+                .run(context -> {
+                    var configuration = context.getBean(Minidote.class).node().configuration();
+                    assertThat(configuration.get(Setting.LIMIT_QUEUE_BYTES)).isEqualTo(96L << 20);
+                    assertThat(configuration.isSet(Setting.REDIS_PORT)).isFalse();
+                });
+    }
+
+    @Test
+    void variablesOverrideFilesAndArgumentsOverrideVariables() throws IOException {
+        var environment = new StandardEnvironment();
+        isolate(environment, Map.of("MINIDOTE_CLOCK_MAX_DRIFT", "7 s", "MINIDOTE_NODE_NAME", "a"));
+        var sources = environment.getPropertySources();
+        sources.addFirst(new SimpleCommandLinePropertySource("--minidote.node.name=b"));
+        sources.addLast(
+                new MapPropertySource(
+                        "file",
+                        Map.of(
+                                "minidote.clock.max-drift",
+                                "9 s",
+                                "minidote.data.dir",
+                                "of-${minidote.node.name}")));
+        ConfigurationPropertySources.attach(environment);
+        var configuration = new SpringSettings(environment).configuration();
+        assertThat(configuration.get(Setting.CLOCK_MAX_DRIFT)).hasSeconds(7);
+        assertThat(configuration.get(Setting.NODE_NAME)).isEqualTo("b");
+        assertThat(configuration.get(Setting.DATA_DIR)).hasFileName("of-b");
+    }
+
+    @Test
+    void aWrongVariableStopsTheProgramWithASuggestion() {
+        programWith(Map.of("MINIDOTE_LOG_SNC", "always"))
+                .run(context ->
+                        assertThat(context.getStartupFailure())
+                                .rootCause()
+                                .hasMessageContaining("did you mean MINIDOTE_LOG_SYNC?"));
+    }
+
+    private static ApplicationContextRunner programWith(Map<String, Object> variables) {
+        return new ApplicationContextRunner()
+                .withInitializer(context -> isolate(context.getEnvironment(), variables))
+                .withConfiguration(AutoConfigurations.of(MinidoteAutoConfiguration.class));
+    }
+
+    /// Replaces the variables and system properties of the build.
+    private static void isolate(
+            ConfigurableEnvironment environment, Map<String, Object> variables) {
+        var name = StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME;
+        var sources = environment.getPropertySources();
+        sources.replace(name, new SystemEnvironmentPropertySource(name, variables));
+        sources.remove(StandardEnvironment.SYSTEM_PROPERTIES_PROPERTY_SOURCE_NAME);
     }
 }
