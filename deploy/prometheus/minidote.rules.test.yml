@@ -42,3 +42,57 @@ tests:
             exp_annotations:
               summary: 'The data of a takes 90% of memory.max'
               description: 'Beyond it updates are refused. Remove data, or raise memory.max and the heap.'
+
+  # All is well at b.
+  - interval: 1m
+    input_series:
+      - {series: 'minidote_disk_free_bytes{instance="a"}', values: '10+0x20'}
+      - {series: 'minidote_disk_free_bytes{instance="b"}', values: '50+0x20'}
+      - {series: 'minidote_disk_size_bytes{instance="a"}', values: '100+0x20'}
+      - {series: 'minidote_disk_size_bytes{instance="b"}', values: '100+0x20'}
+      - {series: 'minidote_snapshot_newest_bytes{instance="a"}', values: '32+0x20'}
+      - {series: 'minidote_snapshot_newest_bytes{instance="b"}', values: '10+0x20'}
+      - {series: 'minidote_snapshot_max_bytes{instance="a"}', values: '40+0x20'}
+      - {series: 'minidote_snapshot_max_bytes{instance="b"}', values: '40+0x20'}
+      - {series: 'minidote_certificate_expiry_timestamp_seconds{instance="a", setting="peer.tls.ca"}', values: '87060+0x20'}
+      - {series: 'minidote_certificate_expiry_timestamp_seconds{instance="b", setting="peer.tls.ca"}', values: '9000000+0x20'}
+      - {series: 'minidote_certificate_expiry_timestamp_seconds{instance="a", setting="redis.tls.certificate"}', values: '60+0x20'}
+      - {series: 'minidote_certificate_expiry_timestamp_seconds{instance="b", setting="redis.tls.certificate"}', values: '9000000+0x20'}
+      - {series: 'minidote_member_clock_ahead_seconds{instance="a", member="c"}', values: '-30+0x20'}
+      - {series: 'minidote_member_clock_ahead_seconds{instance="b", member="c"}', values: '-0.2+0x20'}
+    alert_rule_test:
+      - eval_time: 11m
+        alertname: MinidoteDiskNearlyFull
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a}
+            exp_annotations:
+              summary: 'The disk of a has 10% free'
+              description: 'On a full disk updates are refused. Remove data, or give the disk more room.'
+      - eval_time: 11m
+        alertname: MinidoteDataOutgrowsDisk
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a}
+            exp_annotations:
+              summary: 'The snapshot of a takes 80% of its room'
+              description: 'Updates are refused when the next snapshot would not fit, even with free space. Give the disk more room.'
+      - eval_time: 11m
+        alertname: MinidoteCertificateExpiresSoon
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a, setting: peer.tls.ca}
+            exp_annotations:
+              summary: 'peer.tls.ca of a ends in 1d 0h 0m 0s'
+              description: 'New connections fail after its end. Replace the file, for example by minidote-certificates --renew.'
+      - eval_time: 11m
+        alertname: MinidoteCertificateExpired
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: a, setting: redis.tls.certificate}
+            exp_annotations:
+              summary: 'redis.tls.certificate of a has ended'
+              description: 'New connections fail after its end. Replace the file, for example by minidote-certificates --renew.'
+      - eval_time: 11m
+        alertname: MinidoteClockBehind
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a, member: c}
+            exp_annotations:
+              summary: 'The clock of c is 30s behind'
+              description: 'Its writes can lose against earlier ones. Set the clocks of the machines by NTP.'

@@ -24,6 +24,38 @@ groups:
           summary: 'The disk of {{ $labels.instance }} is full: updates are refused'
           description: 'Remove data, which still works, or give the disk more room.'
 
+      - alert: MinidoteDiskNearlyFull
+        expr: minidote_disk_free_bytes / minidote_disk_size_bytes < 0.15
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: 'The disk of {{ $labels.instance }} has {{ $value | humanizePercentage }} free'
+          description: 'On a full disk updates are refused. Remove data, or give the disk more room.'
+
+      - alert: MinidoteDataOutgrowsDisk
+        expr: minidote_snapshot_newest_bytes / minidote_snapshot_max_bytes > 0.75
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: 'The snapshot of {{ $labels.instance }} takes {{ $value | humanizePercentage }} of its room'
+          description: 'Updates are refused when the next snapshot would not fit, even with free space. Give the disk more room.'
+
+      - alert: MinidoteCertificateExpiresSoon
+        expr: (minidote_certificate_expiry_timestamp_seconds - time() > 0) < 14 * 86400
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.setting }} of {{ $labels.instance }} ends in {{ $value | humanizeDuration }}'
+          description: 'New connections fail after its end. Replace the file, for example by minidote-certificates --renew.'
+
+      - alert: MinidoteCertificateExpired
+        expr: minidote_certificate_expiry_timestamp_seconds <= time()
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: '{{ $labels.setting }} of {{ $labels.instance }} has ended'
+          description: 'New connections fail after its end. Replace the file, for example by minidote-certificates --renew.'
+
       - alert: MinidoteMemoryNearlyFull
         expr: minidote_memory_bytes{kind="data"} / ignoring(kind) minidote_memory_max_bytes > 0.85
         for: 10m
@@ -63,6 +95,14 @@ groups:
         annotations:
           summary: 'The clock of {{ $labels.member }} is {{ $value | humanizeDuration }} ahead'
           description: 'Its writes win over later ones. Set the clocks of the machines by NTP.'
+
+      - alert: MinidoteClockBehind
+        expr: -minidote_member_clock_ahead_seconds > 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: 'The clock of {{ $labels.member }} is {{ $value | humanizeDuration }} behind'
+          description: 'Its writes can lose against earlier ones. Set the clocks of the machines by NTP.'
 
       - alert: MinidoteRefusals
         expr: rate(minidote_refusals_total[5m]) > 1

@@ -12,6 +12,8 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -124,6 +126,10 @@ final class DoorSecurity implements AutoCloseable {
     Optional<DoorTls> tls() {
         return tls.map(each ->
                 new DoorTls(each::context, configuration.get(Setting.REDIS_TLS_CA).isPresent()));
+    }
+
+    Map<String, Instant> certificateEnds() {
+        return tls.map(Tls::certificateEnds).orElse(Map.of());
     }
 
     /// Updates an open door after a change of the files.

@@ -28,7 +28,9 @@ import java.net.SocketException;
 import java.net.UnknownHostException;
 import java.nio.channels.UnresolvedAddressException;
 import java.nio.file.FileSystemException;
+import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -86,7 +88,7 @@ final class Server implements AutoCloseable {
         var door = door(configuration, node, administration, security);
         var http = new Http(Optional.empty(), "");
         try {
-            http = http(configuration, new Backend(node, door), security);
+            http = http(configuration, new Backend(node, door, security), security);
             var unjoinable = start(node, configuration);
             var server = new Server(node, door, http, unjoinable, security);
             security.renew(door);
@@ -103,7 +105,8 @@ final class Server implements AutoCloseable {
         }
     }
 
-    private record Backend(Node database, RedisDoor door) implements HttpBackend {
+    private record Backend(Node database, RedisDoor door, DoorSecurity security)
+            implements HttpBackend {
 
         @Override
         public ReplicaAccess replica() {
@@ -118,6 +121,11 @@ final class Server implements AutoCloseable {
         @Override
         public Optional<DoorStatistics> redis() {
             return Optional.of(door.statistics());
+        }
+
+        @Override
+        public Map<String, Instant> certificateEnds() {
+            return security.certificateEnds();
         }
 
         @Override
@@ -275,7 +283,7 @@ final class Server implements AutoCloseable {
                 .withDatabases(configuration.get(Setting.DATABASES))
                 .withTimeouts(
                         configuration.get(Setting.SESSION_TIMEOUT),
-                        // The node gets the other half of the time.
+                        // The HTTP door gets the other half of the time for clients.
                         Durations.part(configuration.get(Setting.SHUTDOWN_TIMEOUT), 2))
                 .withLimits(
                         new Limits(

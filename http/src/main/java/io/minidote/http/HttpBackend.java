@@ -4,6 +4,8 @@ import io.minidote.doors.redis.statistics.DoorStatistics;
 import io.minidote.doors.users.Users;
 import io.minidote.node.Node;
 import io.minidote.replica.ReplicaAccess;
+import java.time.Instant;
+import java.util.Map;
 import java.util.Optional;
 
 /// The parts of a server that the HTTP door uses.
@@ -20,6 +22,11 @@ public interface HttpBackend {
 
     /// The users and their rights; empty if there are no restrictions.
     Optional<Users> users();
+
+    /// The earliest end in each file of certificates of the doors, by its setting.
+    default Map<String, Instant> certificateEnds() {
+        return Map.of();
+    }
 
     /// A node without a Redis door, as in a program that embeds it.
     static HttpBackend of(Node node) {

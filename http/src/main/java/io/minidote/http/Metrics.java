@@ -30,6 +30,7 @@ final class Metrics {
             HttpBackend backend, HttpStatistics http, String version) {
         var registry = new PrometheusRegistry();
         registry.register(new NodeMetrics(backend, version));
+        registry.register(new ResourceMetrics(backend));
         registry.register(new DoorMetrics(backend, http));
         JvmMetrics.builder().register(registry);
         return registry;

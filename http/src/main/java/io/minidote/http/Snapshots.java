@@ -13,6 +13,7 @@ import io.prometheus.metrics.model.snapshots.Labels;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 
 /// Collects the metrics of one moment.
 final class Snapshots {
@@ -46,6 +47,14 @@ final class Snapshots {
 
     void gauge(String name, String help, long value) {
         gauge(name, help, (double) value);
+    }
+
+    /// An unknown value has no sample.
+    void gauge(String name, String help, OptionalLong value) {
+        var gauge = GaugeSnapshot.builder().name(name).help(help);
+        value.ifPresent(known ->
+                gauge.dataPoint(GaugeDataPointSnapshot.builder().value((double) known).build()));
+        all.metricSnapshot(gauge.build());
     }
 
     void gauge(String name, String help, boolean value) {

@@ -2,7 +2,9 @@ package io.minidote.link;
 
 import io.minidote.base.Bytes;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -86,6 +88,11 @@ public final class CuttableLink implements Link {
             return true;
         }
         return link.send(peer, message);
+    }
+
+    @Override
+    public Map<String, Instant> certificateEnds() {
+        return link.certificateEnds();
     }
 
     @Override

@@ -2,7 +2,9 @@ package io.minidote.link;
 
 import io.minidote.base.Bytes;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 
 /// The network as a node sees it: named peers, messages that may be lost, repeated or overtaken.
 ///
@@ -26,6 +28,11 @@ public interface Link extends AutoCloseable {
     boolean send(String peer, Bytes message);
 
     LinkStatus status();
+
+    /// The earliest end in each file of certificates in use, by its setting.
+    default Map<String, Instant> certificateEnds() {
+        return Map.of();
+    }
 
     /// Whether a peer has recently refused this node because it hears another process under its
     /// name.

@@ -36,6 +36,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -538,6 +539,11 @@ public final class Node implements ReplicaAccess, AutoCloseable {
     /// [Response.Left], after which the node must be closed, or the reason why it stays.
     public void leave(Instant deadline, Consumer<Response> answer) {
         ask(answer, id -> new Input.Leave(id, clock.deadline(deadline)));
+    }
+
+    /// The earliest end in each file of certificates for peers, by its setting.
+    public Map<String, Instant> certificateEnds() {
+        return started().link().map(Link::certificateEnds).orElse(Map.of());
     }
 
     /// Measurements for monitoring; empty right after the start.

@@ -112,6 +112,11 @@ public final class Archive {
         return savedTransactions;
     }
 
+    /// Size of the newest snapshot; 0 if there is none.
+    public long newestBytes() {
+        return newestBytes;
+    }
+
     /// Whether a snapshot is being written.
     public boolean isSaving() {
         return capturing;

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
 import java.security.SecureRandom;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -149,6 +150,11 @@ public final class JGroupsLink implements Link {
             return false;
         }
         return peer.sendQueue.offer(message);
+    }
+
+    @Override
+    public Map<String, Instant> certificateEnds() {
+        return tls.map(Tls::certificateEnds).orElse(Map.of());
     }
 
     @Override

@@ -25,8 +25,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
@@ -113,12 +117,18 @@ public final class Credentials {
     private final List<Content> contents;
     private final SSLContext context;
     private final X509Certificate own;
+    private final Map<String, Instant> ends = new TreeMap<>();
+
+    /// The certificate of the own chain that ends first.
+    private final X509Certificate shortest;
 
     private Credentials(List<Content> contents, boolean isPeer) throws UnusableTls {
         this.contents = contents;
         var certificate = contents.get(0);
         var chain = certificates(certificate);
         own = chain.getFirst();
+        shortest = firstToEnd(chain);
+        ends.put(certificate.setting(), end(shortest));
         demandValid(certificate, own);
         var key = key(contents.get(1), own);
         try {
@@ -133,7 +143,9 @@ public final class Credentials {
             if (contents.size() == 2) {
                 context.init(keyManagers.getKeyManagers(), null, null);
             } else {
-                var trust = trust(certificates(contents.get(2)));
+                var authorities = certificates(contents.get(2));
+                ends.put(contents.get(2).setting(), end(firstToEnd(authorities)));
+                var trust = trust(authorities);
                 if (isPeer) {
                     demandBelievable(certificate, chain, contents.get(2), trust);
                 }
@@ -142,6 +154,14 @@ public final class Credentials {
         } catch (IOException | GeneralSecurityException failed) {
             throw unusable(failed);
         }
+    }
+
+    private static X509Certificate firstToEnd(List<X509Certificate> certificates) {
+        return Collections.min(certificates, Comparator.comparing(Credentials::end));
+    }
+
+    private static Instant end(X509Certificate certificate) {
+        return certificate.getNotAfter().toInstant();
     }
 
     private static UnusableTls unusable(Exception failed) {
@@ -210,9 +230,14 @@ public final class Credentials {
         return true;
     }
 
+    /// The earliest end in each file of certificates, by its setting.
+    Map<String, Instant> certificateEnds() {
+        return Map.copyOf(ends);
+    }
+
     /// A warning for operators from some days before the end of the certificate on.
     Optional<String> ending(Instant now) {
-        var end = own.getNotAfter().toInstant();
+        var end = end(shortest);
         var left = Duration.between(now, end);
         if (left.compareTo(NOTICE) > 0) {
             return Optional.empty();
@@ -221,15 +246,14 @@ public final class Credentials {
                 "%s: the certificate of %s %s at %s, and no new connection is accepted afterwards. Replace the file; it is read again by itself"
                         .formatted(
                                 contents.getFirst().path(),
-                                own.getSubjectX500Principal(),
+                                shortest.getSubjectX500Principal(),
                                 left.isNegative() ? "ended" : "ends",
                                 end));
     }
 
     @Override
     public String toString() {
-        return "%s, valid until %s"
-                .formatted(own.getSubjectX500Principal(), own.getNotAfter().toInstant());
+        return "%s, valid until %s".formatted(own.getSubjectX500Principal(), end(own));
     }
 
     private static List<X509Certificate> certificates(Content from) throws UnusableTls {
@@ -262,7 +286,7 @@ public final class Credentials {
                     "the certificate of %s is valid from %s to %s, which is not now",
                     certificate.getSubjectX500Principal(),
                     certificate.getNotBefore().toInstant(),
-                    certificate.getNotAfter().toInstant());
+                    end(certificate));
         }
     }
 

@@ -9,6 +9,7 @@ import java.security.cert.CertPathBuilderException;
 import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
@@ -114,6 +115,11 @@ public final class Tls {
 
     public SSLContext context() {
         return current().context();
+    }
+
+    /// The earliest end in each file of certificates in use, by its setting.
+    public Map<String, Instant> certificateEnds() {
+        return Optional.ofNullable(credentials).map(Credentials::certificateEnds).orElse(Map.of());
     }
 
     private Credentials current() {

@@ -1,0 +1,37 @@
+package io.minidote.node;
+
+import io.minidote.storage.FileDisk;
+import io.minidote.storage.OperationLog;
+import java.io.IOException;
+import java.util.OptionalLong;
+
+/// The room on a node's disk, in bytes. Values that the file system does not report are empty.
+///
+/// @param size of the file system
+/// @param free the part of it that the node can still use
+/// @param newestSnapshot 0 if there is none
+/// @param largestSnapshot updates are refused once a snapshot would be larger
+public record DiskSpace(
+        OptionalLong size, OptionalLong free, long newestSnapshot, OptionalLong largestSnapshot) {
+
+    /// @param node has been started
+    public static DiskSpace of(Node node) {
+        var parts = node.started();
+        var log = parts.loop().log();
+        var archive = parts.loop().archive();
+        return new DiskSpace(
+                parts.storage().folder().map(FileDisk::size).orElseGet(OptionalLong::empty),
+                free(log),
+                archive.newestBytes(),
+                archive.largestSnapshot(log));
+    }
+
+    private static OptionalLong free(OperationLog log) {
+        try {
+            var free = log.free();
+            return free < OperationLog.UNLIMITED ? OptionalLong.of(free) : OptionalLong.empty();
+        } catch (IOException unknown) {
+            return OptionalLong.empty();
+        }
+    }
+}
