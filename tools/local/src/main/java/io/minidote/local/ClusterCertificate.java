@@ -32,7 +32,7 @@ public record ClusterCertificate(Path folder) {
         var passing = Files.createTempDirectory(folder, "making-");
         try {
             var path = passing.resolve("store.p12");
-            keytool(path, AUTHORITY, "bc:c", List.of());
+            keytool(path, AUTHORITY, "bc:c", List.of("-ext", "ku:c=keyCertSign,cRLSign"));
             keytool(path, NODE, "ku=digitalSignature", List.of("-signer", AUTHORITY));
             var store = KeyStore.getInstance(path.toFile(), PASSWORD.toCharArray());
             var made = new ClusterCertificate(folder);

@@ -1,0 +1,128 @@
+package io.minidote.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
+import static org.awaitility.Awaitility.await;
+
+import io.minidote.local.FreePorts;
+import io.minidote.node.Configuration;
+import io.minidote.programs.Program;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The files of `minidote-certificates`, as strict clients and a running node see them.
+class CertificateScriptTest {
+
+    @TempDir private Path folder;
+
+    private Shell shell;
+
+    @BeforeEach
+    void makeCertificates() throws Exception {
+        Program.OPENSSL.require();
+        shell = new Shell(folder);
+        shell.run("minidote-certificates --days 5 . db.example 10.0.0.1 fd00::1 '[fd00::2]'");
+    }
+
+    private void verify(String... checks) throws Exception {
+        for (var check : checks) {
+            shell.run("openssl verify -x509_strict -trusted ca.pem " + check + " node.pem");
+        }
+    }
+
+    @Test
+    void strictClientsAcceptAllHostsAlsoAfterOneWasAdded() throws Exception {
+        verify("-purpose sslserver -verify_ip ::1", "-purpose sslclient -verify_ip fd00::2");
+        var before = shell.run("mv ca.key elsewhere; cat ca.pem node.key");
+        shell.run("minidote-certificates --add --ca-key elsewhere . new.example");
+        verify(
+                "-verify_hostname new.example -verify_ip fd00::1",
+                "-verify_hostname db.example -verify_ip 10.0.0.1");
+        assertThat(shell.run("cat ca.pem node.key")).isEqualTo(before);
+    }
+
+    /// Earlier releases made authorities without a key usage.
+    @Test
+    void renewalRepairsAnAuthorityAndWorksWithTheOldFiles() throws Exception {
+        shell.run(
+                """
+                set -e
+                openssl req -x509 -key ca.key -subj '/CN=minidote authority' -out ca.pem
+                mkdir old; cp *.pem old
+                minidote-certificates --renew .
+                openssl verify -trusted old/ca.pem node.pem
+                openssl verify -trusted ca.pem old/node.pem
+                """);
+        var later = Instant.now().plus(Duration.ofDays(3000));
+        verify("-verify_hostname db.example -attime " + later.getEpochSecond());
+    }
+
+    @Test
+    void mistakesAreNamedAndChangeNothing() throws Exception {
+        var before = shell.run("cat node.pem >>ca.pem; ls; cat *");
+        assertThat(shell.run(2, "minidote-certificates new db:6379")).contains("without a port");
+        assertThat(shell.run(1, "minidote-certificates new 10.0.0.256")).contains("10.0.0.256");
+        assertThat(shell.run(1, "minidote-certificates --renew .")).contains("other authorities");
+        assertThat(shell.run(1, "minidote-certificates --add --ca-key none . db"))
+                .contains("--ca-key FILE");
+        assertThat(shell.run(1, "minidote-certificates --add --ca-key node.key . db"))
+                .contains("is not the key");
+        assertThat(shell.run("ls; cat *")).isEqualTo(before);
+    }
+
+    @Test
+    void metricsShowTheDiskAndFollowARenewal() throws Exception {
+        Program.CURL.require();
+        var settings = new TreeMap<>(Map.of("redis.port", "0", "http.port", "0"));
+        settings.put("peer.port", String.valueOf(FreePorts.find(1).getFirst()));
+        Map.of(
+                        "data.dir", "data",
+                        "redis.tls.certificate", "node.pem",
+                        "redis.tls.key", "node.key",
+                        "peer.tls.certificate", "node.pem",
+                        "peer.tls.key", "node.key",
+                        "peer.tls.ca", "ca.pem")
+                .forEach((key, file) -> settings.put(key, folder.resolve(file).toString()));
+        try (var server =
+                Server.open(Configuration.load(folder, Optional.empty(), Map.of(), settings))) {
+            var metrics = metrics(server);
+            var size = (double) Files.getFileStore(folder).getTotalSpace();
+            assertThat(metrics.get("minidote_disk_size_bytes")).isCloseTo(size, within(size / 10));
+            assertThat(metrics.get("minidote_disk_free_bytes")).isStrictlyBetween(0.0, size);
+            assertThat(metrics.get("minidote_snapshot_max_bytes")).isStrictlyBetween(0.0, size / 2);
+            checkDaysLeft(metrics, 5);
+            shell.run("minidote-certificates --renew --days 90 .");
+            await().atMost(Duration.ofMinutes(1))
+                    .untilAsserted(() -> checkDaysLeft(metrics(server), 90));
+        }
+    }
+
+    private static void checkDaysLeft(Map<String, Double> metrics, int days) {
+        var name = "minidote_certificate_expiry_timestamp_seconds{setting=\"%s\"}";
+        var now = Instant.now().getEpochSecond();
+        Map.of("redis.tls.certificate", days, "peer.tls.certificate", days, "peer.tls.ca", 3650)
+                .forEach((setting, left) ->
+                        assertThat(metrics.get(name.formatted(setting)))
+                                .as(setting)
+                                .isCloseTo(now + left * 86_400.0, within(3_600.0)));
+    }
+
+    private Map<String, Double> metrics(Server server) throws Exception {
+        var url = server.http().replace("HTTP at ", "") + "/metrics";
+        var metrics = new TreeMap<String, Double>();
+        shell.run("curl -sS --cacert ca.pem " + url)
+                .lines()
+                .filter(line -> line.matches("minidote_(disk|snapshot|certificate)_.*"))
+                .map(line -> line.split(" ", 2))
+                .forEach(words -> metrics.put(words[0], Double.valueOf(words[1])));
+        return metrics;
+    }
+}
