@@ -1,6 +1,7 @@
 # Three nodes on one machine, for Redis clients at 127.0.0.1:6381 to 6383 and consoles at 8081 to 8083.
 #
 #     deploy/bin/minidote-certificates deploy/container/secrets localhost
+#     mv deploy/container/secrets/ca.key ~
 #     head -c 18 /dev/urandom | base64 >deploy/container/secrets/password
 #     chown -R 10001 deploy/container/secrets
 #     docker compose --file deploy/container/compose.yaml up --detach
@@ -10,6 +11,7 @@
 x-node: &node
   image: minidote
   restart: unless-stopped
+  stop_grace_period: 30s # more than twice shutdown.timeout: a stop waits for clients, then writes a snapshot
   read_only: true
   tmpfs: [/tmp]
   cap_drop: [ALL]

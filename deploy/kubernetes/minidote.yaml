@@ -46,7 +46,7 @@ spec:
   template:
     metadata: { labels: { app: minidote } }
     spec:
-      terminationGracePeriodSeconds: 30
+      terminationGracePeriodSeconds: 30 # more than twice shutdown.timeout: a stop waits for clients, then writes a snapshot
       enableServiceLinks: false # variables such as MINIDOTE_PORT would look like settings
       topologySpreadConstraints:
         - { maxSkew: 1, topologyKey: kubernetes.io/hostname, whenUnsatisfiable: ScheduleAnyway, labelSelector: { matchLabels: { app: minidote } } }

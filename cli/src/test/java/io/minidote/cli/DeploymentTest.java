@@ -237,4 +237,37 @@ class DeploymentTest {
         assertThat(said).contains("has an authority already");
         assertThat(folder.resolve("ca.pem")).hasContent("an authority");
     }
+
+    /// The doors and the node may each take `shutdown.timeout`.
+    @Test
+    void supervisorsWaitForACleanStop() throws IOException {
+        var longest = 2 * Setting.SHUTDOWN_TIMEOUT.byDefault().toSeconds();
+        var option =
+                Pattern.compile(
+                        "(?:stop_grace_period: |GracePeriodSeconds: |TimeoutStopSec=|--stop-timeout )(\\d+)");
+        for (var file :
+                List.of(
+                        "container/compose.yaml",
+                        "kubernetes/minidote.yaml",
+                        "systemd/minidote.service",
+                        "../docs/installing.md")) {
+            assertThat(option.matcher(read(file)).results())
+                    .as(file)
+                    .isNotEmpty()
+                    .allMatch(seconds -> Long.parseLong(seconds.group(1)) > longest);
+        }
+    }
+
+    @Test
+    void systemdGivesUpOnlyWhereWaitingCannotHelp() throws IOException {
+        assertThat(read("systemd/minidote.service").lines())
+                .contains(
+                        "Restart=on-failure",
+                        "StartLimitIntervalSec=0",
+                        "RestartPreventExitStatus=%d %d %d"
+                                .formatted(
+                                        ExitCode.USAGE.number(),
+                                        ExitCode.DATA_REFUSED.number(),
+                                        ExitCode.NOTHING_TO_RUN_ON.number()));
+    }
 }

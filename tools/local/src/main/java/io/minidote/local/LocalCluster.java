@@ -13,8 +13,8 @@ import java.util.stream.IntStream;
 /// When this process ends, however it ends, so do they.
 public final class LocalCluster implements AutoCloseable {
 
-    /// A node takes `shutdown.timeout` to stop, ten seconds, at most; then it is ended.
-    private static final Duration STOPPING = Duration.ofSeconds(15);
+    /// A node takes at most twice `shutdown.timeout` to stop; then it is ended.
+    private static final Duration STOPPING = Duration.ofSeconds(30);
 
     private static final Duration STARTING = Duration.ofSeconds(60);
 
