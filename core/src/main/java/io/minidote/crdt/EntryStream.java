@@ -18,6 +18,7 @@ import java.util.OptionalLong;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /// Entries in the order of their ids, as in a Redis stream, with consumer groups.
 ///
@@ -33,8 +34,8 @@ import java.util.function.Predicate;
 /// Nothing is kept for a removed entry.
 ///
 /// @param lanes the entries by the replica that added them, in the order of replicas
-/// @param groups of each consumer group the creations that no deletion has seen, nearly always one
-public record EntryStream(List<StreamLane> lanes, PersistentMap<Bytes, DotFun<StreamGroup>> groups)
+/// @param groups the consumer groups by name
+public record EntryStream(List<StreamLane> lanes, PersistentMap<Bytes, GroupCreations> groups)
         implements Crdt<EntryStream, StreamOperation, StreamEffect> {
 
     public static final EntryStream EMPTY = new EntryStream(List.of(), PersistentMap.empty());
@@ -149,30 +150,42 @@ public record EntryStream(List<StreamLane> lanes, PersistentMap<Bytes, DotFun<St
     /// had this id.
     ///
     /// If that entry was removed, the latest earlier entry of the same replica takes its place; the
-    /// id contains the number of that replica. If no replica generated the id, all entries here
-    /// with lesser ids count as read.
-    public VectorClock readUpTo(StreamId last) {
+    /// id contains the number of that replica. A generated id plus 1 stands for the generated id.
+    /// For any other id, all entries here with lesser ids count as read.
+    ///
+    /// @param replicas all known replicas, also those without entries here
+    public VectorClock readUpTo(StreamId last, Supplier<Collection<ReplicaId>> replicas) {
         if (last.equals(StreamId.ZERO)) {
             return VectorClock.EMPTY;
         }
-        var entries = range(last, last, Integer.MAX_VALUE);
+        return readWith(last, replicas)
+                .or(() ->
+                        last.previous()
+                                .filter(StreamId::hasNumber)
+                                .flatMap(id -> readWith(id, replicas)))
+                .orElseGet(() -> upTo(last));
+    }
+
+    /// Empty if no entry has the id and no replica has generated it.
+    private Optional<VectorClock> readWith(StreamId id, Supplier<Collection<ReplicaId>> replicas) {
+        var entries = all(id);
         if (!entries.isEmpty()) {
-            return VectorClock.meet(entries.stream().map(StreamEntry::readWithIt).toList());
-        }
-        if (!last.hasNumber()) {
-            return upTo(last);
+            return Optional.of(
+                    VectorClock.meet(entries.stream().map(StreamEntry::readWithIt).toList()));
         }
         for (var lane : lanes) {
-            if (last.hasNumberOf(lane.replica())) {
-                var before = lane.countBelow(last);
+            if (id.hasNumberOf(lane.replica())) {
+                var before = lane.countBelow(id);
                 var read =
                         before == 0
                                 ? VectorClock.EMPTY
                                 : lane.entries().at(before - 1).readWithIt();
-                return read.with(lane.replica(), lane.counterAt(last));
+                return Optional.of(read.with(lane.replica(), lane.counterAt(id)));
             }
         }
-        return VectorClock.EMPTY;
+        return id.hasNumber() && replicas.get().stream().anyMatch(id::hasNumberOf)
+                ? Optional.of(VectorClock.EMPTY)
+                : Optional.empty();
     }
 
     /// The clock of all entries with ids up to this one.
@@ -222,12 +235,7 @@ public record EntryStream(List<StreamLane> lanes, PersistentMap<Bytes, DotFun<St
     }
 
     public Optional<StreamGroup> group(Bytes name) {
-        return groups.find(name)
-                .map(all ->
-                        all.entries().stream()
-                                .map(DotFun.Entry::value)
-                                .reduce(StreamGroup::and)
-                                .orElse(StreamGroup.EMPTY));
+        return groups.find(name).map(GroupCreations::combined);
     }
 
     /// The next entries for a group at this replica.
@@ -238,6 +246,36 @@ public record EntryStream(List<StreamLane> lanes, PersistentMap<Bytes, DotFun<St
     /// Number of entries that were not yet delivered to a group.
     public long countDue(StreamGroup group) {
         return lanes.stream().mapToLong(group::countDue).sum();
+    }
+
+    /// The greatest id up to which all entries were delivered to a group. It is below the group's
+    /// last id while entries that arrived late are due.
+    StreamId deliveredUpTo(StreamGroup group) {
+        var next = due(group, 1);
+        var last = group.last();
+        return next.isEmpty() || next.getFirst().id().compareTo(last) > 0
+                ? last
+                : next.getFirst().id().previous().orElse(StreamId.ZERO);
+    }
+
+    /// Lowers the id up to which a client trims, so that late entries stay for each group that has
+    /// reached the millisecond of that id. The client takes them for delivered. A trim beyond a
+    /// group is meant to remove undelivered entries, so such a group holds nothing back.
+    public StreamId sparingLate(StreamId upTo) {
+        if (lanes.size() < 2) {
+            return upTo;
+        }
+        var spared = upTo;
+        for (var named : groups.entries()) {
+            var group = named.getValue().combined();
+            if (Long.compareUnsigned(upTo.millis(), group.last().millis()) <= 0) {
+                var delivered = deliveredUpTo(group);
+                if (!delivered.equals(group.last()) && delivered.compareTo(spared) < 0) {
+                    spared = delivered;
+                }
+            }
+        }
+        return spared;
     }
 
     // --- operations
@@ -355,24 +393,14 @@ public record EntryStream(List<StreamLane> lanes, PersistentMap<Bytes, DotFun<St
 
     private EntryStream apply(StreamEffect.OfGroup effect, Stamp stamp) {
         var name = effect.group();
-        var before = groups.getOrDefault(name, DotFun.empty());
-        var after =
-                switch (effect) {
-                    case StreamEffect.CreateGroup(_, var place, var skipped) ->
-                            before.with(stamp.dot(), StreamGroup.at(stamp.dot(), place, skipped));
-                    case StreamEffect.DestroyGroup _ -> before.without(stamp::saw);
-                    default -> before.map(stamp::saw, group -> group.apply(effect, stamp));
-                };
         var changed = groups.builder();
-        put(changed, name, after);
+        put(changed, name, creations(name).apply(effect, stamp));
         return new EntryStream(lanes, changed.build());
     }
 
     private static void put(
-            PersistentMap.Builder<Bytes, DotFun<StreamGroup>> groups,
-            Bytes name,
-            DotFun<StreamGroup> all) {
-        if (all.isEmpty()) {
+            PersistentMap.Builder<Bytes, GroupCreations> groups, Bytes name, GroupCreations all) {
+        if (all.each().isEmpty()) {
             groups.remove(name);
         } else {
             groups.put(name, all);
@@ -426,8 +454,8 @@ public record EntryStream(List<StreamLane> lanes, PersistentMap<Bytes, DotFun<St
             }
         }
         var all = groups.builder();
-        groups.forEach(
-                (name, starts) -> put(all, name, merge(starts, mine, other.starts(name), theirs)));
+        groups.forEach((name, starts) ->
+                put(all, name, starts.merge(mine, other.creations(name), theirs)));
         other.groups.forEach((name, starts) -> {
             if (!groups.contains(name)) {
                 put(all, name, starts.without(mine::contains));
@@ -444,23 +472,8 @@ public record EntryStream(List<StreamLane> lanes, PersistentMap<Bytes, DotFun<St
                 : Optional.of(lane.without(known.get(lane.replica())));
     }
 
-    private DotFun<StreamGroup> starts(Bytes group) {
-        return groups.getOrDefault(group, DotFun.empty());
-    }
-
-    private static DotFun<StreamGroup> merge(
-            DotFun<StreamGroup> here,
-            VectorClock mine,
-            DotFun<StreamGroup> there,
-            VectorClock theirs) {
-        var merged = here.merge(mine, there, theirs);
-        for (var entry : there.entries()) {
-            merged =
-                    merged.map(
-                            dot -> dot.equals(entry.dot()) && here.contains(dot),
-                            group -> group.merge(mine, entry.value(), theirs));
-        }
-        return merged;
+    private GroupCreations creations(Bytes group) {
+        return groups.getOrDefault(group, GroupCreations.NONE);
     }
 
     // --- values
@@ -478,50 +491,14 @@ public record EntryStream(List<StreamLane> lanes, PersistentMap<Bytes, DotFun<St
                 .toList();
     }
 
-    /// Concurrent entries with equal ids get different ids.
     @Override
     public Optional<List<StreamOperation>> anew() {
-        var operations = new ArrayList<StreamOperation>();
-        for (var entry : range(StreamId.ZERO, StreamId.GREATEST, Integer.MAX_VALUE)) {
-            operations.add(new StreamOperation.Restore(entry.id(), entry.words()));
-        }
-        operations.add(new StreamOperation.SetLast(lastId(), OptionalLong.of(added())));
-        for (var name : groupNames()) {
-            operations.addAll(anew(name, group(name).orElseThrow()));
-        }
-        return Optional.of(operations);
+        return Optional.of(StreamCopy.of(this));
     }
 
     /// The names of all groups, in their order.
     public List<Bytes> groupNames() {
         return groups.sorted(Comparator.naturalOrder()).stream().map(Map.Entry::getKey).toList();
-    }
-
-    private List<StreamOperation> anew(Bytes name, StreamGroup group) {
-        var operations = new ArrayList<StreamOperation>();
-        operations.add(new StreamOperation.CreateGroup(name, place(group)));
-        for (var consumer : group.consumerNames()) {
-            operations.add(new StreamOperation.CreateConsumer(name, consumer));
-        }
-        for (var pending : group.pending().list()) {
-            var delivery = pending.delivery();
-            operations.add(
-                    new StreamOperation.Claim(
-                            name,
-                            delivery.consumer(),
-                            delivery.millis(),
-                            List.of(new StreamOperation.Claimed(pending.id(), delivery.count()))));
-        }
-        return operations;
-    }
-
-    /// The greatest id up to which all entries were delivered to a group.
-    private StreamId place(StreamGroup group) {
-        var next = due(group, 1);
-        var last = group.last();
-        return next.isEmpty() || next.getFirst().id().compareTo(last) > 0
-                ? last
-                : next.getFirst().id().previous().orElse(StreamId.ZERO);
     }
 
     @Override

@@ -10,6 +10,11 @@ import java.util.List;
 /// order.
 public sealed interface StreamEffect {
 
+    /// Whether it only shows that a consumer is alive.
+    default boolean isPoll() {
+        return this instanceof Claim claim && claim.entries().isEmpty();
+    }
+
     /// @param number of entries that its replica has added, including this one
     /// @param heard the latest entry of each other replica that its writer had seen
     /// @param packed names and values of fields: see [StreamEntry#pack]

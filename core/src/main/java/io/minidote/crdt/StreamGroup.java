@@ -10,6 +10,7 @@ import io.minidote.clock.VectorClock;
 import io.minidote.crdt.StreamOperation.Claimed;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
@@ -27,7 +28,7 @@ import java.util.stream.IntStream;
 ///   moved it concurrently
 /// @param pending the entries that were delivered and not acknowledged, by id
 /// @param owned the same entries by consumer
-/// @param consumers the time at which each consumer was created or last got an entry
+/// @param consumers the latest events of each consumer
 public record StreamGroup(
         DotFun<Place> places,
         PersistentSortedSet<Pending> pending,
@@ -53,12 +54,6 @@ public record StreamGroup(
 
         private Place join(Place other) {
             return with(other.last, other.done);
-        }
-
-        /// Whether the entry was delivered from this place.
-        private boolean gave(StreamEntry entry) {
-            return done.get(entry.replica()) >= entry.counter()
-                    && skipped.get(entry.replica()) < entry.counter();
         }
 
         @Override
@@ -127,13 +122,34 @@ public record StreamGroup(
         }
     }
 
-    /// The creation of a consumer, or a delivery to it.
-    public record Seen(HybridTime time) implements DotFun.Timed {
+    /// The creation of a consumer, a delivery to it, or a poll.
+    ///
+    /// @param active the time of the latest delivery in milliseconds, or 0 before the first. It is
+    ///   neither stored nor compared: in a state that was read from bytes, it is `time`
+    public record Seen(HybridTime time, long active) implements DotFun.Timed {
+
+        Seen(HybridTime time) {
+            this(time, time.millis());
+        }
+
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Seen that && time.equals(that.time);
+        }
+
+        @Override
+        public int hashCode() {
+            return time.hashCode();
+        }
+
         @Override
         public long weight() {
-            return Weighed.object(4) + time.weight();
+            return Weighed.object(12) + time.weight();
         }
     }
+
+    /// The entries of a lane from the index `from` up to, not including, `to`.
+    private record Span(int from, int to) {}
 
     static StreamGroup at(Dot created, StreamId place, VectorClock skipped) {
         return EMPTY.with(DotFun.<Place>empty().with(created, new Place(place, skipped, skipped)));
@@ -160,39 +176,38 @@ public record StreamGroup(
             return lane.after(place.done().get(lane.replica()), most); // nearly always
         }
         var due = new ArrayList<StreamEntry>();
-        var at = lane.countTo(leastSkipped(lane));
-        while (at < lane.entries().size() && due.size() < most) {
-            var entry = lane.entries().at(at);
-            var given = given(entry);
-            if (given.isPresent()) {
-                at = lane.countTo(given.get().done().get(lane.replica()));
-            } else {
-                due.add(entry);
-                at++;
-            }
+        for (var span : undelivered(lane)) {
+            var count = Math.min(span.to() - span.from(), most - due.size());
+            due.addAll(lane.entries().slice(span.from(), span.from() + count));
         }
         return due;
     }
 
-    private long leastSkipped(StreamLane lane) {
-        return places.entries().stream()
-                .mapToLong(place -> place.value().skipped().get(lane.replica()))
-                .min()
-                .orElse(Long.MAX_VALUE);
-    }
-
-    private Optional<Place> given(StreamEntry entry) {
-        return places.entries().stream()
-                .map(DotFun.Entry::value)
-                .filter(place -> place.gave(entry))
-                .findFirst();
+    /// The entries after the earliest place that were delivered from no place, in ascending order.
+    private List<Span> undelivered(StreamLane lane) {
+        var delivered = new ArrayList<Span>();
+        for (var place : places.entries()) {
+            delivered.add(
+                    new Span(
+                            lane.countTo(place.value().skipped().get(lane.replica())),
+                            lane.countTo(place.value().done().get(lane.replica()))));
+        }
+        delivered.add(new Span(lane.entries().size(), lane.entries().size()));
+        delivered.sort(Comparator.comparingInt(Span::from));
+        var gaps = new ArrayList<Span>();
+        var at = delivered.getFirst().from();
+        for (var span : delivered) {
+            if (span.from() > at) {
+                gaps.add(new Span(at, span.from()));
+            }
+            at = Math.max(at, span.to());
+        }
+        return gaps;
     }
 
     /// Number of entries of this lane that were not yet delivered to the group.
     int countDue(StreamLane lane) {
-        return places instanceof DotFun.Entry<Place>(_, _, var place)
-                ? lane.entries().size() - lane.countTo(place.done().get(lane.replica()))
-                : due(lane, Integer.MAX_VALUE).size();
+        return undelivered(lane).stream().mapToInt(span -> span.to() - span.from()).sum();
     }
 
     public Optional<Pending> find(StreamId id) {
@@ -251,11 +266,19 @@ public record StreamGroup(
         return names;
     }
 
-    /// The time at which a consumer was created or last got an entry, in milliseconds since 1970.
+    /// The time of the latest event of a consumer, in milliseconds since 1970.
     public long seen(Bytes consumer) {
         return DotFun.newest(consumers.getOrDefault(consumer, DotFun.empty()))
                 .map(seen -> seen.value().time().millis())
                 .orElse(0L);
+    }
+
+    /// The time at which a consumer last got an entry, or 0 if it never has.
+    public long active(Bytes consumer) {
+        return consumers.getOrDefault(consumer, DotFun.empty()).entries().stream()
+                .mapToLong(seen -> seen.value().active())
+                .max()
+                .orElse(0);
     }
 
     // --- changes
@@ -267,7 +290,8 @@ public record StreamGroup(
                     with(
                             places.without(stamp::saw)
                                     .with(stamp.dot(), new Place(after, skipped, skipped)));
-            case StreamEffect.CreateConsumer(_, var consumer) -> see(consumer, stamp);
+            case StreamEffect.CreateConsumer(_, var consumer) ->
+                    see(consumer, active(consumer), stamp);
             case StreamEffect.DeleteConsumer(_, var consumer) -> without(consumer, stamp::saw);
             case StreamEffect.Deliver(_, var consumer, var last, var upTo, var ids) -> {
                 var delivery = new Delivery(consumer, stamp.time().millis(), 1, stamp.time());
@@ -275,7 +299,7 @@ public record StreamGroup(
                 for (var id : ids) {
                     given = given.deliver(id, delivery, stamp);
                 }
-                yield given.see(consumer, stamp);
+                yield given.see(consumer, stamp.time().millis(), stamp);
             }
             case StreamEffect.Acknowledge(_, var ids) -> {
                 var rest = this;
@@ -284,13 +308,15 @@ public record StreamGroup(
                 }
                 yield rest;
             }
+            case StreamEffect.Claim(_, var consumer, var millis, _) when effect.isPoll() ->
+                    see(consumer, millis > 0 ? millis : active(consumer), stamp);
             case StreamEffect.Claim(_, var consumer, var millis, var entries) -> {
                 var claimed = this;
                 for (var each : entries) {
                     claimed =
                             claimed.deliver(each.id(), claim(each, consumer, millis, stamp), stamp);
                 }
-                yield claimed.see(consumer, stamp);
+                yield claimed.see(consumer, stamp.time().millis(), stamp);
             }
         };
     }
@@ -303,12 +329,12 @@ public record StreamGroup(
         return new StreamGroup(changed, pending, owned, consumers);
     }
 
-    private StreamGroup see(Bytes consumer, Stamp stamp) {
+    private StreamGroup see(Bytes consumer, long active, Stamp stamp) {
         var seen =
                 consumers
                         .getOrDefault(consumer, DotFun.empty())
                         .without(stamp::saw)
-                        .with(stamp.dot(), new Seen(stamp.time()));
+                        .with(stamp.dot(), new Seen(stamp.time(), active));
         return new StreamGroup(places, pending, owned, consumers.with(consumer, seen));
     }
 

@@ -3,7 +3,6 @@ package io.minidote.crdt;
 import io.minidote.base.Bytes;
 import io.minidote.base.Weighed;
 import io.minidote.clock.ReplicaId;
-import java.util.Comparator;
 import java.util.Optional;
 
 /// The id of an entry in a stream, as in Redis: a time and a sequence within it,
@@ -19,10 +18,6 @@ public record StreamId(long millis, long sequence) implements Comparable<StreamI
 
     public static final StreamId ZERO = new StreamId(0, 0);
     public static final StreamId GREATEST = new StreamId(-1, -1);
-
-    private static final Comparator<StreamId> ORDER =
-            Comparator.comparing(StreamId::millis, Long::compareUnsigned)
-                    .thenComparing(StreamId::sequence, Long::compareUnsigned);
 
     /// Number of bits of a sequence that contain the replica's number.
     private static final int NUMBER_BITS = 32;
@@ -59,6 +54,10 @@ public record StreamId(long millis, long sequence) implements Comparable<StreamI
         } catch (NumberFormatException outOfRange) {
             return Optional.empty();
         }
+    }
+
+    StreamId max(StreamId other) {
+        return compareTo(other) >= 0 ? this : other;
     }
 
     /// The next id; empty after the greatest.
@@ -136,7 +135,8 @@ public record StreamId(long millis, long sequence) implements Comparable<StreamI
 
     @Override
     public int compareTo(StreamId other) {
-        return ORDER.compare(this, other);
+        var order = Long.compareUnsigned(millis, other.millis);
+        return order != 0 ? order : Long.compareUnsigned(sequence, other.sequence);
     }
 
     @Override

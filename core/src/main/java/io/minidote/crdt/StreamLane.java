@@ -35,18 +35,13 @@ public record StreamLane(
         return new StreamLane(
                 replica,
                 Math.max(last, entry.counter()),
-                max(top, entry.id()),
+                top.max(entry.id()),
                 number,
                 isNext ? entries.with(entry) : entries);
     }
 
     StreamLane with(Dot dot, StreamId id, long number) {
-        return new StreamLane(
-                replica, Math.max(last, dot.counter()), max(top, id), number, entries);
-    }
-
-    private static StreamId max(StreamId one, StreamId other) {
-        return one.compareTo(other) >= 0 ? one : other;
+        return new StreamLane(replica, Math.max(last, dot.counter()), top.max(id), number, entries);
     }
 
     StreamLane with(PersistentSortedSet<StreamEntry> rest) {

@@ -40,6 +40,9 @@ public sealed interface StreamOperation {
     /// Removes all entries with ids up to this one.
     record Trim(StreamId upTo) implements StreamOperation {}
 
+    /// A [Trim] up to the id that [EntryStream#sparingLate] returns.
+    record TrimSparingLate(StreamId upTo) implements StreamOperation {}
+
     /// Sets the last id, and creates the stream if there is none.
     ///
     /// @param added number of entries ever added; empty to keep the number
@@ -52,6 +55,12 @@ public sealed interface StreamOperation {
     /// @param after the group gets the entries after this id, and all that this replica does not
     ///   have yet
     record CreateGroup(Bytes group, StreamId after) implements StreamOperation {}
+
+    /// Creates a group that has skipped nothing, not even removed entries.
+    record RestoreGroup(Bytes group) implements StreamOperation {}
+
+    /// Records the entries up to an id as delivered to a consumer, and not as pending.
+    record MarkDelivered(Bytes group, Bytes consumer, StreamId upTo) implements StreamOperation {}
 
     /// Moves a group to the place after an id.
     record MoveGroup(Bytes group, StreamId after) implements StreamOperation {}
@@ -75,9 +84,11 @@ public sealed interface StreamOperation {
         }
     }
 
-    /// Makes entries pending for a consumer, even if they are pending for another one.
+    /// Makes entries pending for a consumer, even if they are pending for another one. Without
+    /// entries, it only shows that the consumer is alive.
     ///
-    /// @param millis recorded as the time of their delivery
+    /// @param millis recorded as the time of their delivery. Without entries: the time of the
+    ///   consumer's latest delivery, or 0 to keep it
     record Claim(Bytes group, Bytes consumer, long millis, List<Claimed> entries)
             implements StreamOperation {
         public Claim {

@@ -44,14 +44,21 @@ record StreamPreparation(EntryStream stream, ReplicaId self) {
                     stream.lanes().stream().allMatch(lane -> lane.countUpTo(upTo) == 0)
                             ? Prepared.nothing()
                             : Prepared.as(new StreamEffect.Trim(upTo));
+            case StreamOperation.TrimSparingLate(var upTo) ->
+                    of(new StreamOperation.Trim(stream.sparingLate(upTo)));
             case StreamOperation.SetLast(var id, var added) -> setLast(id, added);
             case StreamOperation.Reset() ->
                     stream.exists() ? Prepared.as(new StreamEffect.Reset()) : Prepared.nothing();
             case StreamOperation.CreateGroup(var group, var after) ->
-                    stream.hasGroup(group)
-                            ? Prepared.refused("the group '%s' exists".formatted(group))
-                            : Prepared.as(
-                                    new StreamEffect.CreateGroup(group, after, stream.upTo(after)));
+                    create(group, after, stream.upTo(after));
+            case StreamOperation.RestoreGroup(var group) ->
+                    create(group, StreamId.ZERO, VectorClock.EMPTY);
+            case StreamOperation.MarkDelivered(var group, var consumer, var upTo) ->
+                    ofGroup(
+                            group,
+                            _ ->
+                                    new StreamEffect.Deliver(
+                                            group, consumer, upTo, stream.upTo(upTo), List.of()));
             case StreamOperation.MoveGroup(var group, var after) ->
                     ofGroup(
                             group,
@@ -82,6 +89,12 @@ record StreamPreparation(EntryStream stream, ReplicaId self) {
 
     private static <T extends Comparable<T>> List<T> sorted(List<T> some) {
         return List.copyOf(new TreeSet<>(some));
+    }
+
+    private Prepared<StreamEffect> create(Bytes group, StreamId after, VectorClock skipped) {
+        return stream.hasGroup(group)
+                ? Prepared.refused("the group '%s' exists".formatted(group))
+                : Prepared.as(new StreamEffect.CreateGroup(group, after, skipped));
     }
 
     private Prepared<StreamEffect> ofGroup(Bytes name, Function<StreamGroup, StreamEffect> effect) {

@@ -2,10 +2,14 @@ package io.minidote.crdt;
 
 import io.minidote.base.Bytes;
 import io.minidote.clock.Dot;
+import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
 
 /// Remembers the entries that readers of streams had read when they got the last entry of an
 /// answer. So the id of that entry tells which entries they have not read yet, even those that
@@ -37,13 +41,27 @@ public final class StreamReaders {
                 };
     }
 
-    /// The entries read by a reader that names this id as its last one.
-    public VectorClock read(String reader, Bytes bucket, Bytes key, StreamId last, EntryStream in) {
-        Read read;
-        synchronized (this) {
-            read = known.get(new Place(reader, bucket, key, last));
-        }
-        return read == null ? in.readUpTo(last) : in.withoutReused(read.clock(), last, read.last());
+    /// The entries read by a reader that names this id: its last one, or that plus 1.
+    ///
+    /// @param replicas all known replicas
+    public VectorClock read(
+            String reader,
+            Bytes bucket,
+            Bytes key,
+            StreamId last,
+            EntryStream in,
+            Supplier<Collection<ReplicaId>> replicas) {
+        return find(new Place(reader, bucket, key, last))
+                .or(() ->
+                        last.previous()
+                                .flatMap(id -> find(new Place(reader, bucket, key, id)))
+                                .filter(_ -> !in.contains(last)))
+                .map(read -> in.withoutReused(read.clock(), last, read.last()))
+                .orElseGet(() -> in.readUpTo(last, replicas));
+    }
+
+    private synchronized Optional<Read> find(Place place) {
+        return Optional.ofNullable(known.get(place));
     }
 
     /// Remembers the entries read by a reader that will name the last of these entries.

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /// The operations and the codec of an [EntryStream].
 final class StreamType implements DataType<EntryStream, StreamOperation, StreamEffect> {
@@ -66,7 +67,7 @@ final class StreamType implements DataType<EntryStream, StreamOperation, StreamE
                         "trim",
                         "id",
                         "removes the entries with ids up to this one",
-                        ids -> new StreamOperation.Trim(ids.getFirst())),
+                        ids -> new StreamOperation.TrimSparingLate(ids.getFirst())),
                 ids(
                         "set_last",
                         "id",
@@ -180,6 +181,27 @@ final class StreamType implements DataType<EntryStream, StreamOperation, StreamE
 
     @Override
     public boolean inMaps() {
+        return false;
+    }
+
+    @Override
+    public boolean leavesAsItIs(Supplier<EntryStream> state, StreamEffect effect) {
+        return effect.isPoll();
+    }
+
+    /// A stream with consumers is kept as objects: its bytes lack [StreamGroup.Seen#active].
+    @Override
+    public int longestKept(EntryStream state) {
+        var longest = DataType.super.longestKept(state);
+        return longest > 0 && hasConsumers(state) ? 0 : longest;
+    }
+
+    private static boolean hasConsumers(EntryStream state) {
+        for (var group : state.groups().entries()) {
+            if (!group.getValue().combined().consumers().isEmpty()) {
+                return true;
+            }
+        }
         return false;
     }
 
@@ -386,7 +408,7 @@ final class StreamType implements DataType<EntryStream, StreamOperation, StreamE
         out.writeVarint(state.groups().size());
         for (var group : state.groups().sorted(Comparator.naturalOrder())) {
             out.writeBytes(group.getKey());
-            group.getValue().write(out, StreamType::writeGroup);
+            group.getValue().each().write(out, StreamType::writeGroup);
         }
     }
 
@@ -422,7 +444,7 @@ final class StreamType implements DataType<EntryStream, StreamOperation, StreamE
     @Override
     public EntryStream readState(CausalReader in) {
         var lanes = in.readAscending("lanes", StreamType::readLane, StreamLane::replica);
-        var groups = PersistentMap.<Bytes, DotFun<StreamGroup>>empty().builder();
+        var groups = PersistentMap.<Bytes, GroupCreations>empty().builder();
         for (var group :
                 in.readAscending(
                         "groups",
@@ -431,7 +453,7 @@ final class StreamType implements DataType<EntryStream, StreamOperation, StreamE
                                         reader.readBytes(),
                                         readSome(reader, StreamType::readGroup)),
                         Map.Entry::getKey)) {
-            groups.put(group.getKey(), group.getValue());
+            groups.put(group.getKey(), GroupCreations.of(group.getValue()));
         }
         return new EntryStream(lanes, groups.build());
     }

@@ -1,8 +1,6 @@
 package io.minidote.engine;
 
 import io.minidote.clock.VectorClock;
-import io.minidote.crdt.Crdt;
-import io.minidote.crdt.Key;
 import io.minidote.replica.Action;
 import io.minidote.replica.CallId;
 import io.minidote.replica.Input;
@@ -43,6 +41,9 @@ final class ClientRequests {
 
     /// When old versions are looked at again.
     private Instant nextLook = Instant.MIN;
+
+    /// Blocked updates know of the keys that expired up to this time, in milliseconds.
+    private long expiredUpTo;
 
     ClientRequests(ReplicaContext context, Writer writer) {
         this.context = context;
@@ -253,13 +254,7 @@ final class ClientRequests {
     /// Something may have happened that updates wait for.
     void serve() {
         decide();
-        if (!context.hasEnded && context.blockedUpdates.size() > 0) {
-            context.blockedUpdates.serve(object -> isThere(object), writer::tryAgain);
-        }
-    }
-
-    private <S extends Crdt<S, O, E>, O, E> boolean isThere(Key<S, O, E> object) {
-        return context.state.get(object, context.expiryTime()).exists();
+        writer.serveBlocked();
     }
 
     void giveUp(CallId id) {
@@ -271,6 +266,7 @@ final class ClientRequests {
         while (!undecided.isEmpty() && !undecided.element().deadline().isAfter(context.now)) {
             context.reply(undecided.remove().id(), new Response.Loading(context.progress()));
         }
+        reportExpired();
         context.blockedUpdates.late(context.steadyTime).forEach(writer::giveUp);
         waitingForDelivered.late(context.now).forEach(late -> late(late, context.delivered()));
         waitingForPublished
@@ -279,6 +275,15 @@ final class ClientRequests {
         var timeout = context.settings.openFor();
         open.values().removeIf(each -> each.since().plus(timeout).isBefore(context.steadyTime));
         endOld();
+    }
+
+    private void reportExpired() {
+        var now = context.expiryTime().millis();
+        if (context.blockedUpdates.size() > 0) {
+            var keys = context.state.expiryIndex().keys();
+            keys.between(expiredUpTo, now).forEach(context.blockedUpdates::expired);
+        }
+        expiredUpTo = now;
     }
 
     /// Ends the transactions that keep old versions of the data, if these take too much memory.

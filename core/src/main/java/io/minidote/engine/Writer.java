@@ -11,6 +11,7 @@ import io.minidote.clock.VectorClock;
 import io.minidote.codec.BriefCodec;
 import io.minidote.codec.FrameCodec;
 import io.minidote.crdt.BoundedCounter;
+import io.minidote.crdt.Crdt;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.Stamp;
 import io.minidote.execution.Expired;
@@ -122,6 +123,7 @@ final class Writer {
 
     void update(Input.Update update) {
         update(update.id(), update.intent()).ifPresent(what -> expect(update.id(), what));
+        serveBlocked();
     }
 
     private Optional<Intent.Outcome.Expects> update(CallId id, Intent intent) {
@@ -139,6 +141,7 @@ final class Writer {
             if (i < results.length) {
                 var part = new BatchPart(list, i);
                 update(part, batch.intent(i)).ifPresent(what -> part.done(what.otherwise()));
+                serveBlocked();
             }
         }
         shared.answer(updates.id(), results);
@@ -159,13 +162,28 @@ final class Writer {
                                     + " requests already wait for objects to come"));
         } else {
             context.blockedUpdates.add(id, expects, context.steadyTime);
+            if (!expects.meanwhile().isEmpty()) {
+                commitUnasked(expects.meanwhile(), Writer::draftEach);
+            }
         }
+    }
+
+    /// Tries the blocked updates whose objects have changed. It follows each update, so that the
+    /// next one can't take an element before them.
+    void serveBlocked() {
+        if (context.blockedUpdates.size() > 0 && !context.hasEnded) {
+            context.blockedUpdates.serve(object -> isThere(object), this::tryAgain);
+        }
+    }
+
+    private <S extends Crdt<S, O, E>, O, E> boolean isThere(Key<S, O, E> object) {
+        return context.state.get(object, context.expiryTime()).exists();
     }
 
     /// Runs a blocked update again.
     ///
     /// @return whether it is answered
-    boolean tryAgain(BlockedUpdates.Update update) {
+    private boolean tryAgain(BlockedUpdates.Update update) {
         return execute(update.id(), Optional.empty(), update.expects().again()).isEmpty();
     }
 
@@ -317,15 +335,14 @@ final class Writer {
     boolean handOver(
             List<Change<BoundedCounter, BoundedCounter.Operation, BoundedCounter.Effect>> shares) {
         var before = context.outbox.appended();
-        commitUnasked(shares, Writer::transfer);
+        commitUnasked(shares, Writer::draftEach);
         return context.outbox.appended() > before;
     }
 
-    private static void transfer(
-            TransactionBuilder builder,
-            List<Change<BoundedCounter, BoundedCounter.Operation, BoundedCounter.Effect>> shares) {
-        for (var share : shares) {
-            var _ = builder.update(share.key(), share.operation());
+    private static void draftEach(
+            TransactionBuilder builder, List<? extends Change<?, ?, ?>> changes) {
+        for (var change : changes) {
+            var _ = change.on(builder);
         }
     }
 

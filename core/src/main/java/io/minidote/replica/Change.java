@@ -11,7 +11,8 @@ import java.util.Optional;
 /// One operation on one object.
 public record Change<S extends Crdt<S, O, E>, O, E>(Key<S, O, E> key, O operation) {
 
-    private Prepared<E> on(Writing writing) {
+    /// Prepares it as the next change of a transaction.
+    public Prepared<E> on(Writing writing) {
         return writing.update(key, operation);
     }
 

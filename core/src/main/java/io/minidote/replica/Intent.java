@@ -68,7 +68,8 @@ public interface Intent {
                                             expects.objects(),
                                             expects.atMost(),
                                             answer.apply(expects.otherwise()),
-                                            expects.again().once(request, answer));
+                                            expects.again().once(request, answer),
+                                            expects.meanwhile());
                         },
                 bytes(),
                 Optional.of(request),
@@ -96,7 +97,13 @@ public interface Intent {
         /// @param atMost how long it waits for that
         /// @param otherwise what the asker is told when that is over, or when it cannot wait
         /// @param again what is tried then, as often as it expects something
-        record Expects(List<Key<?, ?, ?>> objects, Duration atMost, Object otherwise, Intent again)
+        /// @param meanwhile changes that are made when the wait begins, if there is room for them
+        record Expects(
+                List<Key<?, ?, ?>> objects,
+                Duration atMost,
+                Object otherwise,
+                Intent again,
+                List<Change<?, ?, ?>> meanwhile)
                 implements Outcome {
 
             /// Nothing is expected for longer.
@@ -104,12 +111,18 @@ public interface Intent {
 
             public Expects {
                 objects = List.copyOf(objects);
+                meanwhile = List.copyOf(meanwhile);
                 atMost = atMost.compareTo(FOR_EVER) < 0 ? atMost : FOR_EVER;
+            }
+
+            public Expects(
+                    List<Key<?, ?, ?>> objects, Duration atMost, Object otherwise, Intent again) {
+                this(objects, atMost, otherwise, again, List.of());
             }
 
             /// The same with something else around what is tried again.
             public Expects with(UnaryOperator<Intent> around) {
-                return new Expects(objects, atMost, otherwise, around.apply(again));
+                return new Expects(objects, atMost, otherwise, around.apply(again), meanwhile);
             }
         }
     }

@@ -3,6 +3,7 @@ package io.minidote.watch;
 import io.minidote.broadcast.Tagged;
 import io.minidote.crdt.EntryStream;
 import io.minidote.crdt.Key;
+import io.minidote.crdt.StreamEffect;
 import io.minidote.replica.CallId;
 import io.minidote.replica.Intent;
 import io.minidote.state.Location;
@@ -122,9 +123,17 @@ public final class BlockedUpdates {
         }
         for (var effect : tagged.payload().effects()) {
             var location = Location.of(effect.key());
-            if (expected.containsKey(location)) {
+            if (expected.containsKey(location)
+                    && !(effect.effect() instanceof StreamEffect change && change.isPoll())) {
                 touched.add(location);
             }
+        }
+    }
+
+    /// A key has expired.
+    public void expired(Location location) {
+        if (expected.containsKey(location)) {
+            touched.add(location);
         }
     }
 
@@ -135,7 +144,8 @@ public final class BlockedUpdates {
 
     /// Tries the updates that wait for changed objects. If the first one can't use an object, the
     /// later ones can't either, because they expect the same. Only readers of a stream are all
-    /// tried: they remove nothing, and each has read up to another entry.
+    /// tried: they remove nothing, and each has read up to another entry. They are also tried when
+    /// the stream is gone, which ends the wait of a consumer.
     ///
     /// @param isThere whether clients see the object
     /// @param answers tries an update again, and returns whether it is answered
@@ -144,7 +154,7 @@ public final class BlockedUpdates {
             var here = expected.getOrDefault(touched.removeFirst(), Collections.emptyMap());
             for (var object : List.copyOf(here.keySet())) {
                 if (object.type() == EntryStream.TYPE) {
-                    serveEach(object, isThere, answers);
+                    serveEach(object, answers);
                     continue;
                 }
                 var first = first(object);
@@ -156,16 +166,13 @@ public final class BlockedUpdates {
         }
     }
 
-    private void serveEach(
-            Key<?, ?, ?> stream, Predicate<Key<?, ?, ?>> isThere, Predicate<Update> answers) {
+    private void serveEach(Key<?, ?, ?> stream, Predicate<Update> answers) {
         var readers =
                 expected.getOrDefault(Location.of(stream), Collections.emptyMap())
                         .getOrDefault(stream, Collections.emptyNavigableMap());
-        if (isThere.test(stream)) {
-            for (var update : List.copyOf(readers.values())) {
-                if (updates.containsKey(update.id()) && answers.test(update)) {
-                    remove(update);
-                }
+        for (var update : List.copyOf(readers.values())) {
+            if (updates.containsKey(update.id()) && answers.test(update)) {
+                remove(update);
             }
         }
     }

@@ -72,6 +72,10 @@ class EntryStreamTest extends CrdtContract<EntryStream, StreamOperation, StreamE
         var groups = new TreeMap<Bytes, Group>();
         for (var name : stream.groupNames()) {
             var group = stream.group(name).orElseThrow();
+            var creations = stream.groups().find(name).orElseThrow();
+            if (state == stream) {
+                assertThat(group).isEqualTo(GroupCreations.of(creations.each()).combined());
+            }
             var pending = new TreeMap<StreamId, Bytes>();
             for (var each : group.pending().list()) {
                 pending.put(each.id(), each.delivery().consumer());
@@ -462,11 +466,12 @@ class EntryStreamTest extends CrdtContract<EntryStream, StreamOperation, StreamE
     void anIdTellsWhichEntriesItsWriterHadSeen() {
         var stream = ofTwo();
         assertThat(unread(stream, VectorClock.EMPTY)).containsExactly(1L, 2L, 3L, 4L, 5L, 6L);
-        assertThat(unread(stream, stream.readUpTo(new StreamId(3, 0))))
+        assertThat(unread(stream, stream.readUpTo(new StreamId(3, 0), List::of)))
                 .as("a reader of 3 need not have read the entries of b")
                 .containsExactly(2L, 4L, 5L, 6L);
-        assertThat(unread(stream, stream.readUpTo(new StreamId(5, 0)))).containsExactly(6L);
-        assertThat(unread(stream, stream.readUpTo(new StreamId(3, 7))))
+        assertThat(unread(stream, stream.readUpTo(new StreamId(5, 0), List::of)))
+                .containsExactly(6L);
+        assertThat(unread(stream, stream.readUpTo(new StreamId(3, 7), List::of)))
                 .as("an id without an entry counts as a number")
                 .containsExactly(4L, 5L, 6L);
     }
@@ -487,7 +492,7 @@ class EntryStreamTest extends CrdtContract<EntryStream, StreamOperation, StreamE
                         .effect();
         var more = add(apply(stream, effect, A, 4), A, 5, 11);
         var less = apply(more, new StreamEffect.Delete(List.of(id)), A, 6);
-        assertThat(unread(less, less.readUpTo(id)))
+        assertThat(unread(less, less.readUpTo(id, List::of)))
                 .as("6 was not known at a when it added the entry before")
                 .containsExactly(6L, 11L);
     }
@@ -504,6 +509,39 @@ class EntryStreamTest extends CrdtContract<EntryStream, StreamOperation, StreamE
         assertThat(StreamId.parse(Bytes.of("18446744073709551615-18446744073709551615"), 0))
                 .contains(StreamId.GREATEST);
         assertThat(StreamId.parse(Bytes.of("18446744073709551616-1"), 0)).isEmpty();
+    }
+
+    /// Combining the creations again would take time for each pending entry.
+    @Test
+    void aChangeOfAGroupThatWasCreatedTwiceLeavesOtherPendingEntriesInPlace() {
+        var name = GROUPS.getFirst();
+        var stream = EntryStream.EMPTY;
+        for (var at : List.of(A, B)) {
+            var claimed = List.of(new Claimed(new StreamId(at.incarnation(), 0), 1));
+            var first = new Dot(at, 1);
+            stream =
+                    apply(
+                            stream,
+                            new StreamEffect.CreateGroup(name, StreamId.ZERO, VectorClock.EMPTY),
+                            at,
+                            1);
+            stream =
+                    stream.apply(
+                            new StreamEffect.Claim(name, CONSUMERS.getFirst(), 5, claimed),
+                            new Stamp(first.plus(1), first, VectorClock.EMPTY, HybridTime.ZERO));
+        }
+        var before = stream.group(name).orElseThrow().pending();
+        var dot = new Dot(A, 3);
+        var after =
+                stream.apply(
+                        new StreamEffect.CreateConsumer(name, CONSUMERS.getLast()),
+                        new Stamp(
+                                dot,
+                                dot,
+                                VectorClock.EMPTY.with(A, 2).with(B, 2),
+                                HybridTime.ZERO));
+        assertThat(before.size()).isEqualTo(2);
+        assertThat(after.group(name).orElseThrow().pending()).isSameAs(before);
     }
 
     @Test

@@ -34,7 +34,7 @@ class StreamReadersTest {
     }
 
     private List<Long> read(String reader, long last, int most) {
-        var before = readers.read(reader, BUCKET, KEY, new StreamId(last, 0), stream);
+        var before = readers.read(reader, BUCKET, KEY, new StreamId(last, 0), stream, List::of);
         var answer = stream.unread(before, most);
         if (!answer.isEmpty()) {
             readers.answered(reader, BUCKET, KEY, before, answer);

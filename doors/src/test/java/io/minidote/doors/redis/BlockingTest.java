@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.minidote.doors.redis.options.Admin;
 import io.minidote.doors.redis.options.NodeInfo;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,6 +14,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Commands that wait for something to come.
 @Timeout(60)
@@ -252,12 +255,77 @@ class BlockingTest {
     }
 
     @Test
-    void aClosingDoorAnswersBlockedClients() throws Exception {
-        var me = waiting("BLPOP queue 0");
+    void aClosingDoorDisconnectsBlockedClientsWithoutAReply() throws Exception {
+        other.ask("XGROUP", "CREATE", "log", "g", "$", "MKSTREAM");
+        var all =
+                List.of(
+                        waiting("BRPOP queue 0"),
+                        waiting("BLMOVE queue other LEFT LEFT 0"),
+                        waiting("BZPOPMIN ranks 0"),
+                        waiting("XREAD BLOCK 0 STREAMS log $"),
+                        waiting("XREADGROUP GROUP g ann BLOCK 0 STREAMS log >"),
+                        waiting("WAIT 5 0"));
         var closing = CompletableFuture.runAsync(door::close);
-        assertThat(me.answer()).isEqualTo("-UNBLOCKED the door is closing, and nothing has come");
-        assertThat(me.answer()).isEqualTo("closed");
+        for (var client : all) {
+            assertThat(client.answer()).isEqualTo("closed");
+        }
         closing.get();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "BLPOP q 0, RPUSH q x, LPOP q",
+        "BLMOVE q r LEFT LEFT 0, LPUSH q x, RPOP q",
+        "BZPOPMIN q 0, ZADD q 1 x, ZPOPMIN q",
+        "XREAD BLOCK 0 STREAMS q $, XADD q 1-1 f x, XDEL q 1-1"
+    })
+    void aBlockedClientIsServedBeforeTheNextCommandOfAPipeline(
+            String waits, String adds, String takes) throws Exception {
+        var me = waiting(waits);
+        other.say(List.of(List.of(adds.split(" ")), List.of(takes.split(" "))));
+        other.answer();
+        assertThat(other.answer()).doesNotContain("x");
+        assertThat(me.answer()).contains("\"x\"");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "DEL log, -NOGROUP",
+        "SET log v, -WRONGTYPE",
+        "RENAME log other, -NOGROUP",
+        "MOVE log 1, -NOGROUP",
+        "FLUSHALL, -NOGROUP",
+        "SWAPDB 0 1, -NOGROUP"
+    })
+    void theRemovalOfAStreamEndsTheWaitOfConsumersOnly(String removes, String error)
+            throws Exception {
+        var reader = waiting("XREAD BLOCK 0 STREAMS log $");
+        for (var client : List.of(other, client(open("b")))) {
+            other.ask("XGROUP", "CREATE", "log", "g", "$", "MKSTREAM");
+            var consumer = waiting("XREADGROUP GROUP g ann BLOCK 0 STREAMS log >");
+            client.ask(removes.split(" "));
+            assertThat(consumer.answer()).startsWith(error);
+            other.ask("FLUSHALL");
+        }
+        other.ask("XADD", "log", "1-1", "n", "1");
+        assertThat(reader.answer()).contains("1-1");
+    }
+
+    @Test
+    void theExpiryOfAStreamEndsTheWaitOfConsumers() throws Exception {
+        other.ask("XGROUP", "CREATE", "log", "g", "$", "MKSTREAM");
+        other.ask("EXPIRE", "log", "100");
+        var consumer = waiting("XREADGROUP GROUP g ann BLOCK 0 STREAMS log >");
+        replicas.cut(); // the stream is hidden, but can't be removed
+        replicas.pass(Duration.ofSeconds(101));
+        assertThat(consumer.answer()).startsWith("-NOGROUP");
+    }
+
+    @Test
+    void aConsumerExistsWhileItWaits() throws Exception {
+        other.ask("XGROUP", "CREATE", "log", "g", "$", "MKSTREAM");
+        waiting("XREADGROUP GROUP g ann BLOCK 0 STREAMS log >");
+        assertThat(client(open("b")).ask("XINFO", "CONSUMERS", "log", "g")).contains("ann");
     }
 
     @Test

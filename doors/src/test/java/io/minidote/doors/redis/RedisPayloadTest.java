@@ -118,10 +118,15 @@ class RedisPayloadTest {
             there.ask("XACK", "k", "g", "2000-2");
             assertThat(here.ask("RESTORE", "k", "0", bytes(there.ask("DUMP", "k"))))
                     .isEqualTo("+OK");
+            there.ask("XADD", "read", "1-1", "a", "b");
+            there.ask("XGROUP", "CREATE", "read", "g", "0");
+            there.ask("XREADGROUP", "GROUP", "g", "ann", "STREAMS", "read", ">");
+            here.ask("RESTORE", "read", "0", bytes(there.ask("DUMP", "read")));
             for (var look :
                     List.of(
                             "XRANGE k - +",
                             "XPENDING k g",
+                            "XINFO GROUPS read",
                             "XGROUP CREATECONSUMER k g bob",
                             "XREADGROUP GROUP g carl COUNT 2 STREAMS k >",
                             "XREADGROUP GROUP g ann STREAMS k 0",

@@ -256,6 +256,9 @@ record Sequence(int seed, List<String> keys, List<List<String>> requests) {
         return name.endsWith("INCRBYFLOAT") && request.contains(MANY_DIGITS)
                 || name.equals("XADD") && request.contains("*")
                 || name.startsWith("XREAD") && request.contains("+")
+                // since Redis 7.2, an attempt that finds no entry creates its consumer, too
+                || name.equals("XGROUP")
+                        && request.stream().anyMatch("CREATECONSUMER"::equalsIgnoreCase)
                 || request.contains("NOVALUES")
                 || name.startsWith("Z") && request.contains(Usage.ZERO_BYTE)
                 || CommandTableTest.LATER_OPTIONS.contains(name.toLowerCase(Locale.ROOT))

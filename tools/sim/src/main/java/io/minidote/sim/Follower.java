@@ -150,7 +150,14 @@ final class Follower {
         var key = Journal.ENTRIES;
         var stream = view.read(key);
         var readers = memories.at(asked);
-        var before = readers.read(reader, key.bucket(), key.key(), known.last(), stream);
+        var before =
+                readers.read(
+                        reader,
+                        key.bucket(),
+                        key.key(),
+                        known.last(),
+                        stream,
+                        view.clock()::replicas);
         var answer = stream.unread(before, (int) chance.between(1, 8));
         if (!answer.isEmpty()) {
             readers.answered(reader, key.bucket(), key.key(), before, answer);

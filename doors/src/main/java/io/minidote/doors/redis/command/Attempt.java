@@ -33,12 +33,13 @@ public final class Attempt implements Writing {
     public static Intent.Outcome run(Writing writing, Command.Changing changing, Request request) {
         var attempt = new Attempt(writing);
         var answer = attempt.answer(changing, request);
-        return answer instanceof Answer.Later(var objects, var atMost, _, var again)
+        return answer instanceof Answer.Later(var objects, var atMost, _, var again, var meanwhile)
                 ? new Intent.Outcome.Expects(
                         objects,
                         atMost,
                         Answer.NO_ARRAY,
-                        later -> run(later, (then, _) -> again.apply(then), request))
+                        later -> run(later, (then, _) -> again.apply(then), request),
+                        meanwhile)
                 : attempt.outcome(answer);
     }
 

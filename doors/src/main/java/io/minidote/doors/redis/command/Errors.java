@@ -55,8 +55,6 @@ public final class Errors {
                             + " limit.client-output holds; take answers while sending");
     public static final Answer ANSWER_TOO_LONG =
             Answer.error("closing: an answer is longer than limit.client-output");
-    public static final Answer CLOSING =
-            new Answer.Failure("UNBLOCKED the door is closing, and nothing has come");
     public static final Answer OUT_OF_MEMORY =
             new Answer.Failure("OOM command not allowed when used memory > 'maxmemory'.");
     public static final Answer NO_PASSWORD =

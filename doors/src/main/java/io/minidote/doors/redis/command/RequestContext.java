@@ -1,7 +1,9 @@
 package io.minidote.doors.redis.command;
 
 import io.minidote.base.Bytes;
+import io.minidote.clock.ReplicaId;
 import io.minidote.crdt.StreamReaders;
+import java.util.Collection;
 
 /// What a command may ask of the door that its request came in by.
 public interface RequestContext {
@@ -30,6 +32,11 @@ public interface RequestContext {
 
     /// What readers of streams have read here.
     StreamReaders streamReaders();
+
+    ConsumerPolls consumerPolls();
+
+    /// The present and former members of the cluster.
+    Collection<ReplicaId> knownReplicas();
 
     /// All commands of the door.
     CommandTable commands();

@@ -263,9 +263,11 @@ public final class BlockingRequests {
         var client = connection.client();
         var waiting =
                 waiting((Response response) ->
-                        response instanceof Response.Acknowledged(var have)
-                                ? answer.apply(have)
-                                : answer(response));
+                        switch (response) {
+                            case Response.Acknowledged(var have) -> answer.apply(have);
+                            case Response.Stopped _ -> connection.endWithoutReply();
+                            default -> answer(response);
+                        });
         await(waiting, () -> client.acknowledged(clock, most, Instant.EPOCH, waiting));
         client.acknowledged(clock, most, Instant.now().plus(wait), waiting);
     }
@@ -394,13 +396,7 @@ public final class BlockingRequests {
         }
         administer(
                 List.of(Bytes.of("shutdown")),
-                answer -> {
-                    if (answer instanceof Answer.Failure) {
-                        return answer;
-                    }
-                    connection.endAfterThis();
-                    return new Answer.Silence();
-                });
+                answer -> answer instanceof Answer.Failure ? answer : connection.endWithoutReply());
     }
 
     private void administer(List<Bytes> words, UnaryOperator<Answer> meaning) {

@@ -251,6 +251,12 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Co
         var _ = channel.close();
     }
 
+    /// Closes the connection in place of a reply to the current request.
+    Answer endWithoutReply() {
+        endAfterThis();
+        return new Answer.Silence();
+    }
+
     /// Closes the connection after the reply to the current request.
     public void endAfterThis() {
         closing = true;
@@ -505,14 +511,15 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Co
     }
 
     /// Begins no further request, ends the wait of a blocked one, and closes once all are answered.
-    /// On the event loop.
+    /// A command that waits in vain gets no reply: workers reconnect after a lost connection, but
+    /// fail on an error. On the event loop.
     void finish() {
         if (outgoing.hasEnded()) {
             close();
             return;
         }
         closing = true;
-        var _ = session.unblock(Errors.CLOSING);
+        var _ = session.unblock(new Answer.Silence());
         blockingRequests.stop();
         settle();
     }

@@ -1,12 +1,14 @@
 package io.minidote.doors.redis.connection;
 
 import io.minidote.base.Bytes;
+import io.minidote.clock.ReplicaId;
 import io.minidote.crdt.StreamReaders;
 import io.minidote.doors.redis.backpressure.OutputBudget;
 import io.minidote.doors.redis.backpressure.Pause;
 import io.minidote.doors.redis.backpressure.WaitingLine;
 import io.minidote.doors.redis.command.CommandCategories;
 import io.minidote.doors.redis.command.CommandTable;
+import io.minidote.doors.redis.command.ConsumerPolls;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.data.Deleting;
 import io.minidote.doors.redis.data.Hints;
@@ -32,6 +34,8 @@ import io.netty.channel.Channel;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -84,6 +88,7 @@ public final class DoorContext implements ScriptContext {
     private final Map<Connection, Channel> connections = new ConcurrentHashMap<>();
     private final IdleClients idleClients = new IdleClients(this);
     private final StreamReaders streamReaders = new StreamReaders(STREAM_READERS);
+    private final ConsumerPolls consumerPolls = new ConsumerPolls(STREAM_READERS);
 
     /// `proto-max-bulk-len`: the maximum length of a value in bytes.
     private volatile int largestValue;
@@ -346,6 +351,19 @@ public final class DoorContext implements ScriptContext {
     @Override
     public StreamReaders streamReaders() {
         return streamReaders;
+    }
+
+    @Override
+    public ConsumerPolls consumerPolls() {
+        return consumerPolls;
+    }
+
+    @Override
+    public Collection<ReplicaId> knownReplicas() {
+        var membership = replica.view().membership();
+        var known = new ArrayList<>(membership.members());
+        known.addAll(membership.retired().keySet());
+        return known;
     }
 
     // --- measurements

@@ -233,6 +233,9 @@ public final class Session {
         var waiting =
                 waiting(response -> {
                     var answer = replyQueue.liftBarrier(answer(response, kept));
+                    if (response instanceof Response.Stopped) {
+                        return connection.endWithoutReply();
+                    }
                     return answer == Answer.NO_ARRAY ? withoutElement : answer;
                 });
         replyQueue.addBarrier(waiting);

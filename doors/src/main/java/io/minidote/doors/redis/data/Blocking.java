@@ -4,6 +4,7 @@ import io.minidote.base.Bytes;
 import io.minidote.crdt.Key;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.protocol.Answer;
+import io.minidote.replica.Change;
 import io.minidote.replica.Intent;
 import io.minidote.replica.Writing;
 import java.time.Duration;
@@ -48,7 +49,8 @@ final class Blocking {
                 now.apply(writing),
                 List.copyOf(objects),
                 millis == 0 ? Intent.Outcome.Expects.FOR_EVER : Duration.ofMillis((long) millis),
-                again);
+                again,
+                List.of());
     }
 
     /// The keys that do not exist or hold a value of this type.
@@ -63,13 +65,15 @@ final class Blocking {
             Answer found,
             List<Key<?, ?, ?>> objects,
             Duration atMost,
-            Function<Writing, Answer> again) {
+            Function<Writing, Answer> again,
+            List<Change<?, ?, ?>> meanwhile) {
         return found == Answer.NIL || found == Answer.NO_ARRAY
                 ? new Answer.Later(
                         objects,
                         atMost,
                         found,
-                        writing -> orLater(again.apply(writing), objects, atMost, again))
+                        writing -> orLater(again.apply(writing), objects, atMost, again, List.of()),
+                        meanwhile)
                 : found;
     }
 }

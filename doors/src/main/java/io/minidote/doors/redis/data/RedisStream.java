@@ -1,6 +1,7 @@
 package io.minidote.doors.redis.data;
 
 import io.minidote.base.Bytes;
+import io.minidote.crdt.StreamCopy;
 import io.minidote.crdt.StreamId;
 import io.minidote.crdt.StreamOperation;
 import io.minidote.crdt.StreamOperation.Claimed;
@@ -90,11 +91,9 @@ final class RedisStream {
     }
 
     private void readGroup(Bytes group) {
-        operations.add(
-                new StreamOperation.CreateGroup(group, new StreamId(in.number(), in.number())));
-        if (type >= SECOND) {
-            in.number(); // the number of entries that the group has read
-        }
+        var last = new StreamId(in.number(), in.number());
+        var read = type >= SECOND ? in.number() : -1; // -1 if Redis does not know it
+        operations.addAll(StreamCopy.group(group, last, read >= 0));
         var all = new HashMap<StreamId, Pending>();
         for (var left = in.length(); left > 0; left--) {
             all.put(in.id(), new Pending(in.time(), in.number()));

@@ -85,13 +85,8 @@ public final class StreamClaims {
                             instanceof Answer.Failure failure) {
                 return failure;
             }
-            return claimed.isEmpty()
-                    ? Answer.OK
-                    : RedisType.update(
-                            writing,
-                            key,
-                            new StreamOperation.Claim(group, request.word(3), millis, claimed),
-                            () -> Answer.OK);
+            return new StreamConsumer(request, request.word(1), group, request.word(3))
+                    .claim(writing, millis, claimed);
         }
     }
 

@@ -2,7 +2,6 @@ package io.minidote.doors.redis.data;
 
 import io.minidote.base.Bytes;
 import io.minidote.crdt.EntryStream;
-import io.minidote.crdt.Key;
 import io.minidote.crdt.StreamGroup;
 import io.minidote.crdt.StreamId;
 import io.minidote.crdt.StreamOperation;
@@ -97,18 +96,6 @@ public final class StreamGroups {
         return new Answer.Failure(
                 "NOGROUP No such consumer group '%s' for key name '%s'"
                         .formatted(Errors.shortened(group), Errors.shortened(key)));
-    }
-
-    /// Creates a consumer, if the group does not have it. Returns OK or the reason for a refusal.
-    static Answer meet(Writing writing, Request request, Bytes key, Bytes group, Bytes consumer) {
-        var object = new Key<>(request.bucket(), key, EntryStream.TYPE);
-        return writing.read(object).group(group).filter(known -> !known.has(consumer)).isPresent()
-                ? RedisType.update(
-                        writing,
-                        object,
-                        new StreamOperation.CreateConsumer(group, consumer),
-                        () -> Answer.OK)
-                : Answer.OK;
     }
 
     // --- XGROUP

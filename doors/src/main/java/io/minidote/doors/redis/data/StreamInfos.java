@@ -55,6 +55,9 @@ public final class StreamInfos {
 
     private static final int SHOWN = 10;
 
+    /// In place of a time, for a consumer that has got no entry yet.
+    private static final int NEVER = -1;
+
     private StreamInfos() {}
 
     private static Answer look(
@@ -86,7 +89,10 @@ public final class StreamInfos {
                                 context,
                                 request,
                                 stream ->
-                                        Answer.pairs(isFull ? full(stream, most) : brief(stream))));
+                                        Answer.pairs(
+                                                isFull
+                                                        ? full(request, stream, most)
+                                                        : brief(stream))));
     }
 
     private static SequencedMap<String, Answer> about(EntryStream stream) {
@@ -128,10 +134,13 @@ public final class StreamInfos {
         return entries.isEmpty() ? Answer.NIL : Streams.entry(entries.getFirst());
     }
 
-    private static SequencedMap<String, Answer> full(EntryStream stream, int most) {
+    private static SequencedMap<String, Answer> full(
+            Request request, EntryStream stream, int most) {
         var about = about(stream);
         about.put("entries", Streams.entries(stream.range(StreamId.ZERO, StreamId.GREATEST, most)));
-        about.put("groups", each(stream.groupNames(), name -> fullGroup(stream, name, most)));
+        about.put(
+                "groups",
+                each(stream.groupNames(), name -> fullGroup(request, stream, name, most)));
         return about;
     }
 
@@ -158,7 +167,7 @@ public final class StreamInfos {
         return about;
     }
 
-    private static Answer fullGroup(EntryStream stream, Bytes name, int most) {
+    private static Answer fullGroup(Request request, EntryStream stream, Bytes name, int most) {
         var group = stream.group(name).orElseThrow();
         var about = new LinkedHashMap<String, Answer>();
         about.put("name", new Answer.Bulk(name));
@@ -171,7 +180,10 @@ public final class StreamInfos {
                                 .<Answer>map(pending -> pending(pending, true))
                                 .toList()));
         about.put(
-                "consumers", each(group.consumerNames(), each -> fullConsumer(group, each, most)));
+                "consumers",
+                each(
+                        group.consumerNames(),
+                        each -> fullConsumer(group, named(request, name, each), most)));
         return Answer.pairs(about);
     }
 
@@ -186,10 +198,17 @@ public final class StreamInfos {
                         : List.of(id, millis, count));
     }
 
-    private static Answer fullConsumer(StreamGroup group, Bytes name, int most) {
+    private static StreamConsumer named(Request request, Bytes group, Bytes name) {
+        return new StreamConsumer(request, request.word(2), group, name);
+    }
+
+    private static Answer fullConsumer(StreamGroup group, StreamConsumer consumer, int most) {
+        var name = consumer.name();
+        var active = group.active(name);
         var about = new LinkedHashMap<String, Answer>();
         about.put("name", new Answer.Bulk(name));
-        about.put("seen-time", Answer.number(group.seen(name)));
+        about.put("seen-time", Answer.number(consumer.seen(group)));
+        about.put("active-time", Answer.number(active == 0 ? NEVER : active));
         about.put("pel-count", Answer.number(group.countOwned(name)));
         about.put(
                 "pending",
@@ -209,17 +228,25 @@ public final class StreamInfos {
                                 .map(group ->
                                         each(
                                                 group.consumerNames(),
-                                                name -> consumer(group, name, context.now())))
+                                                name ->
+                                                        consumer(
+                                                                request,
+                                                                group,
+                                                                name,
+                                                                context.now())))
                                 .orElseGet(() ->
                                         StreamGroups.noSuchGroup(
                                                 request.word(2), request.word(3))));
     }
 
-    private static Answer consumer(StreamGroup group, Bytes name, long now) {
+    private static Answer consumer(Request request, StreamGroup group, Bytes name, long now) {
+        var seen = named(request, request.word(3), name).seen(group);
+        var active = group.active(name);
         var about = new LinkedHashMap<String, Answer>();
         about.put("name", new Answer.Bulk(name));
         about.put("pending", Answer.number(group.countOwned(name)));
-        about.put("idle", Answer.number(Math.max(0, now - group.seen(name))));
+        about.put("idle", Answer.number(Math.max(0, now - seen)));
+        about.put("inactive", Answer.number(active == 0 ? NEVER : Math.max(0, now - active)));
         return Answer.pairs(about);
     }
 }

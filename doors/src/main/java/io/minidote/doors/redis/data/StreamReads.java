@@ -5,7 +5,6 @@ import io.minidote.clock.VectorClock;
 import io.minidote.crdt.EntryStream;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.StreamId;
-import io.minidote.crdt.StreamOperation;
 import io.minidote.crdt.StreamOperation.Claimed;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Command.Keys;
@@ -14,6 +13,7 @@ import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.protocol.Answer;
+import io.minidote.replica.Change;
 import io.minidote.replica.Intent;
 import io.minidote.replica.Writing;
 import java.time.Duration;
@@ -72,7 +72,12 @@ public final class StreamReads {
             Optional<Duration> atMost,
             boolean keeps,
             Bytes group,
-            Bytes consumer) {}
+            Bytes consumer) {
+
+        StreamConsumer consumerAt(Request request, Bytes key) {
+            return new StreamConsumer(request, key, group, consumer);
+        }
+    }
 
     private static Asked asked(Request request, OptionReader options, boolean ofGroup) {
         var count = 0L;
@@ -188,7 +193,8 @@ public final class StreamReads {
                 request,
                 asked,
                 unread(context, request, asked, places),
-                later -> unread(ReadContext.of(later), request, asked, places));
+                later -> unread(ReadContext.of(later), request, asked, places),
+                List.of());
     }
 
     /// The position of a reader, which is evaluated on the stream's state at each read.
@@ -222,7 +228,8 @@ public final class StreamReads {
                         request.bucket(),
                         asked.keys().get(i),
                         id.orElse(StreamId.ZERO),
-                        now);
+                        now,
+                        request.door()::knownReplicas);
     }
 
     private static Answer unread(
@@ -248,7 +255,11 @@ public final class StreamReads {
     }
 
     private static Answer orWait(
-            Request request, Asked asked, Answer found, Function<Writing, Answer> again) {
+            Request request,
+            Asked asked,
+            Answer found,
+            Function<Writing, Answer> again,
+            List<Change<?, ?, ?>> meanwhile) {
         return asked.atMost()
                 .map(atMost ->
                         Blocking.orLater(
@@ -258,7 +269,8 @@ public final class StreamReads {
                                                 new Key<>(request.bucket(), key, EntryStream.TYPE))
                                         .toList(),
                                 atMost,
-                                again))
+                                again,
+                                meanwhile))
                 .orElse(found);
     }
 
@@ -270,29 +282,35 @@ public final class StreamReads {
         if (options.failure().isPresent()) {
             return options.failure().get();
         }
+        var wrong = wrong(writing, request, asked);
+        if (wrong.isPresent()) {
+            return wrong.get();
+        }
+        var polls = new ArrayList<Change<?, ?, ?>>();
+        if (asked.atMost().isPresent()) {
+            for (var key : asked.keys()) {
+                asked.consumerAt(request, key).changeByPoll(writing).ifPresent(polls::add);
+            }
+        }
+        var found = deliver(writing, request, asked, true);
+        return orWait(request, asked, found, later -> again(later, request, asked), polls);
+    }
+
+    /// A stream or its group may have been removed during the wait.
+    private static Answer again(Writing writing, Request request, Asked asked) {
+        return wrong(writing, request, asked)
+                .orElseGet(() -> deliver(writing, request, asked, false));
+    }
+
+    private static Optional<Answer> wrong(Writing writing, Request request, Asked asked) {
         var context = ReadContext.of(writing);
         for (var i = 0; i < asked.keys().size(); i++) {
             var wrong = wrong(context, request, asked, i);
             if (wrong.isPresent()) {
-                return wrong.get();
+                return wrong;
             }
         }
-        var found = deliver(writing, request, asked);
-        return orWait(request, asked, found, later -> again(later, request, asked));
-    }
-
-    /// The group may have been destroyed during the wait.
-    private static Answer again(Writing writing, Request request, Asked asked) {
-        for (var key : asked.keys()) {
-            var stream = Streams.KIND.find(ReadContext.of(writing), request.bucket(), key);
-            if (stream.isPresent()
-                    && stream.get().exists()
-                    && !stream.get().hasGroup(asked.group())) {
-                return new Answer.Failure(
-                        "NOGROUP the consumer group this client was blocked on no longer exists");
-            }
-        }
-        return deliver(writing, request, asked);
+        return Optional.empty();
     }
 
     private static Optional<Answer> wrong(
@@ -336,14 +354,16 @@ public final class StreamReads {
         return id.text().equals(">");
     }
 
-    private static Answer deliver(Writing writing, Request request, Asked asked) {
+    /// @param polls whether an attempt that finds no new entry is recorded
+    private static Answer deliver(Writing writing, Request request, Asked asked, boolean polls) {
         var found = new ArrayList<Map.Entry<Answer, Answer>>();
         for (var i = 0; i < asked.keys().size(); i++) {
             var key = asked.keys().get(i);
+            var consumer = asked.consumerAt(request, key);
             var answer =
                     isNew(asked.ids().get(i))
-                            ? deliverNew(writing, request, key, asked)
-                            : deliverPending(writing, request, key, asked, asked.ids().get(i));
+                            ? deliverNew(writing, consumer, asked, polls)
+                            : deliverPending(writing, consumer, asked, asked.ids().get(i));
             if (answer instanceof Answer.Failure) {
                 return answer;
             }
@@ -354,27 +374,24 @@ public final class StreamReads {
         return found.isEmpty() ? Answer.NO_ARRAY : new Answer.Named(found);
     }
 
-    private static Answer deliverNew(Writing writing, Request request, Bytes key, Asked asked) {
-        var object = new Key<>(request.bucket(), key, EntryStream.TYPE);
-        var stream = writing.read(object);
-        var group = stream.group(asked.group());
-        var due = group.map(found -> stream.due(found, asked.most())).orElse(List.of());
-        return due.isEmpty()
-                ? Answer.NO_ARRAY
-                : RedisType.update(
-                        writing,
-                        object,
-                        new StreamOperation.Deliver(
-                                asked.group(), asked.consumer(), asked.most(), asked.keeps()),
-                        () -> Streams.entries(due));
+    private static Answer deliverNew(
+            Writing writing, StreamConsumer consumer, Asked asked, boolean polls) {
+        var stream = writing.read(consumer.stream());
+        var due = stream.due(stream.group(asked.group()).orElseThrow(), asked.most());
+        if (due.isEmpty()) {
+            return polls && consumer.poll(writing) instanceof Answer.Failure failure
+                    ? failure
+                    : Answer.NO_ARRAY;
+        }
+        var done = consumer.deliver(writing, asked.most(), asked.keeps());
+        return done instanceof Answer.Failure ? done : Streams.entries(due);
     }
 
     /// Returns the pending entries of the consumer, and counts another delivery of each. For a
     /// deleted entry, the reply contains only the id.
     private static Answer deliverPending(
-            Writing writing, Request request, Bytes key, Asked asked, Bytes last) {
-        var object = new Key<>(request.bucket(), key, EntryStream.TYPE);
-        var stream = writing.read(object);
+            Writing writing, StreamConsumer consumer, Asked asked, Bytes last) {
+        var stream = writing.read(consumer.stream());
         var group = stream.group(asked.group()).orElseThrow();
         var from = StreamId.parse(last, 0).orElseThrow().next();
         var answers = new ArrayList<Answer>();
@@ -391,18 +408,7 @@ public final class StreamReads {
                 again.add(new Claimed(id, group.find(id).orElseThrow().delivery().count() + 1));
             }
         }
-        var met =
-                again.isEmpty()
-                        ? StreamGroups.meet(writing, request, key, asked.group(), asked.consumer())
-                        : RedisType.update(
-                                writing,
-                                object,
-                                new StreamOperation.Claim(
-                                        asked.group(),
-                                        asked.consumer(),
-                                        writing.time().millis(),
-                                        again),
-                                () -> Answer.OK);
-        return met instanceof Answer.Failure ? met : new Answer.Many(answers);
+        var done = consumer.claim(writing, writing.time().millis(), again);
+        return done instanceof Answer.Failure ? done : new Answer.Many(answers);
     }
 }

@@ -7,7 +7,7 @@ import java.util.Optional;
 /// The limits of a stream, from the options of XADD and XTRIM.
 ///
 /// @param length the maximum number of entries
-/// @param least the smallest id that stays
+/// @param least the smallest id that stays, besides late entries: see [EntryStream#sparingLate]
 /// @param limit the maximum number of entries to remove at once
 /// @param step the number of removed entries is a multiple of this
 record Trimming(long length, StreamId least, long limit, int step) {
@@ -22,7 +22,8 @@ record Trimming(long length, StreamId least, long limit, int step) {
 
     /// The id up to which entries are removed; empty if none are.
     Optional<StreamId> upTo(EntryStream stream) {
-        var tooMany = Math.max(stream.size() - length, stream.countBelow(least));
+        var kept = least.previous().map(stream::sparingLate).flatMap(StreamId::next).orElse(least);
+        var tooMany = Math.max(stream.size() - length, stream.countBelow(kept));
         var all = tooMany >= stream.size() && tooMany <= limit;
         var gone = all ? tooMany : Math.min(tooMany, limit) / step * step;
         return gone <= 0 ? Optional.empty() : stream.upToAllBut(stream.size() - gone);

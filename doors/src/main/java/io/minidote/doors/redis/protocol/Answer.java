@@ -3,6 +3,7 @@ package io.minidote.doors.redis.protocol;
 import io.minidote.base.Bytes;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.Key;
+import io.minidote.replica.Change;
 import io.minidote.replica.Writing;
 import java.math.BigInteger;
 import java.time.Duration;
@@ -61,14 +62,17 @@ public sealed interface Answer {
     /// answer; if nothing comes in time, no array.
     ///
     /// @param again what is tried when one of them has come
+    /// @param meanwhile the changes that a waiting command makes; its other changes are dropped
     record Later(
             List<Key<?, ?, ?>> objects,
             Duration atMost,
             Answer now,
-            Function<Writing, Answer> again)
+            Function<Writing, Answer> again,
+            List<Change<?, ?, ?>> meanwhile)
             implements Answer {
         public Later {
             objects = List.copyOf(objects);
+            meanwhile = List.copyOf(meanwhile);
         }
     }
 

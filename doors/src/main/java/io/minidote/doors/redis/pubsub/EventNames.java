@@ -50,6 +50,12 @@ final class EventNames {
                     "lrem",
                     "ltrim");
 
+    /// Commands that give a key a whole value with its time to live, and their events.
+    private static final Set<String> COPIES =
+            Set.of("copy", "rename", "renamenx", "move", "restore");
+
+    private static final Set<String> COPIED = Set.of("copy_to", "rename_to", "move_to", "restore");
+
     private EventNames() {}
 
     /// The name for an effect; [#GONE] if the effect has no event of its own.
@@ -103,9 +109,8 @@ final class EventNames {
     ///
     /// @param name the result of [#of]
     static String of(Command command, Request request, String name) {
-        var copies = command.name().startsWith("rename") || command.name().equals("copy");
         if (name.equals("expire") || name.equals("persist")) {
-            return copies ? GONE : name;
+            return COPIES.contains(command.name()) ? GONE : name;
         }
         if (name.equals(GONE) && command.name().endsWith("store")
                 || name.equals("xsetid") && command.name().equals("xgroup|create")) {
@@ -128,6 +133,9 @@ final class EventNames {
             case "zmpop", "bzmpop" -> says(request, "MIN") ? "zpopmin" : "zpopmax";
             case "copy" -> "copy_to";
             case "rename", "renamenx" -> name.equals(GONE) ? GONE : "rename_to";
+            case "move" -> name.equals(GONE) ? GONE : "move_to";
+            case "restore" -> name.equals(GONE) ? GONE : "restore";
+            case "xclaim" -> name.equals("xgroup-setid") ? GONE : name;
             default -> name;
         };
     }
@@ -159,7 +167,7 @@ final class EventNames {
     /// The class of an event, as a letter of `notify-keyspace-events`.
     static char kind(String name, Effect<?, ?, ?> effect) {
         var type = effect.key().type();
-        if (name.equals("copy_to") || name.equals("rename_to") || type == Expiry.TYPE) {
+        if (COPIED.contains(name) || type == Expiry.TYPE) {
             return 'g';
         }
         if (type == StringValue.TYPE) {
