@@ -22,7 +22,7 @@ import java.util.stream.IntStream;
 public final class Registers implements Weighed {
 
     static final int INDEX_BITS = 14;
-    static final int COUNT = 1 << INDEX_BITS;
+    public static final int COUNT = 1 << INDEX_BITS;
 
     /// The rank of an element whose remaining hash is zero.
     static final int HIGHEST = Long.SIZE - INDEX_BITS + 1;
@@ -55,7 +55,7 @@ public final class Registers implements Weighed {
     }
 
     /// @param claims in any order, possibly several for one register
-    static Registers of(IntStream claims) {
+    public static Registers of(IntStream claims) {
         var sorted = claims.sorted().toArray();
         var size = 0;
         for (var i = 0; i < sorted.length; i++) {
@@ -80,7 +80,7 @@ public final class Registers implements Weighed {
         return new Registers(NONE.claims, ranks);
     }
 
-    static int claim(int register, int rank) {
+    public static int claim(int register, int rank) {
         return register << RANK_BITS | rank;
     }
 
@@ -98,7 +98,7 @@ public final class Registers implements Weighed {
         return claim & (1 << RANK_BITS) - 1;
     }
 
-    static boolean isClaim(int number) {
+    public static boolean isClaim(int number) {
         return register(number) < COUNT && rank(number) >= 1 && rank(number) <= HIGHEST;
     }
 
@@ -111,7 +111,7 @@ public final class Registers implements Weighed {
     }
 
     /// In ascending order of registers.
-    IntStream claims() {
+    public IntStream claims() {
         return hasRanks()
                 ? IntStream.range(0, COUNT)
                         .filter(register -> ranks[register] > 0)

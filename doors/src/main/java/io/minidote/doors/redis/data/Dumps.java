@@ -175,7 +175,12 @@ public final class Dumps {
         var made =
                 switch (value) {
                     case RedisPayload.Value.Text(var text) ->
-                            Strings.assign(writing, Strings.KIND.key(request, 1), text);
+                            RedisHyperLogLog.read(text)
+                                    .map(registers ->
+                                            HyperLogLogs.merge(writing, request, registers))
+                                    .orElseGet(() ->
+                                            Strings.assign(
+                                                    writing, Strings.KIND.key(request, 1), text));
                     case RedisPayload.Value.Elements(var elements) ->
                             RedisType.update(
                                     writing,

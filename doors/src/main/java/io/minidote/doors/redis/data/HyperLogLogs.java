@@ -15,10 +15,12 @@ import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.replica.Writing;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 
 /// Commands that count distinct elements, on objects of the type `hyperloglog`. In Redis these are
-/// strings. Here they are a type of their own, which string commands refuse.
+/// strings. Here they are a type of their own, which string commands refuse. A string with a
+/// HyperLogLog of Redis can be counted, and its first update converts it.
 public final class HyperLogLogs {
 
     static final RedisType<HyperLogLog, Operation, HyperLogLog.Effect> KIND =
@@ -67,7 +69,9 @@ public final class HyperLogLogs {
         var context = ReadContext.of(writing);
         var found = KIND.find(context, request.bucket(), request.word(1));
         if (found.isEmpty()) {
-            return wrongType(context, request.bucket(), request.word(1));
+            return convert(writing, request) instanceof Answer.Failure failure
+                    ? failure
+                    : add(writing, request);
         }
         var elements = request.from(2);
         var before = found.get();
@@ -89,19 +93,42 @@ public final class HyperLogLogs {
 
     private static Answer merge(Writing writing, Request request) {
         var context = ReadContext.of(writing);
-        if (KIND.find(context, request.bucket(), request.word(1)).isEmpty()) {
-            return wrongType(context, request.bucket(), request.word(1));
-        }
+        var isOther = KIND.find(context, request.bucket(), request.word(1)).isEmpty();
         return together(
                 context,
                 request.bucket(),
-                request.from(2),
+                request.from(isOther ? 1 : 2),
                 registers ->
-                        RedisType.update(
-                                writing,
-                                KIND.key(request, 1),
-                                new Operation.Merge(registers),
-                                () -> Answer.OK));
+                        isOther && convert(writing, request) instanceof Answer.Failure failure
+                                ? failure
+                                : merge(writing, request, registers));
+    }
+
+    /// Adds registers to the key in word 1. Returns OK or the reason for a refusal.
+    static Answer merge(Writing writing, Request request, Registers registers) {
+        return RedisType.update(
+                writing, KIND.key(request, 1), new Operation.Merge(registers), () -> Answer.OK);
+    }
+
+    /// Replaces the string at the key in word 1. The key is never empty, so it keeps its expiry.
+    private static Answer convert(Writing writing, Request request) {
+        var context = ReadContext.of(writing);
+        var bucket = request.bucket();
+        var key = request.word(1);
+        var merged =
+                inString(context, bucket, key)
+                        .map(registers -> merge(writing, request, registers))
+                        .orElseGet(() -> wrongType(context, bucket, key));
+        return merged instanceof Answer.Failure
+                ? merged
+                : KeySpace.clear(
+                        writing, bucket, key, writing.types(bucket, key), HyperLogLog.TYPE);
+    }
+
+    private static Optional<Registers> inString(ReadContext context, Bytes bucket, Bytes key) {
+        return Strings.KIND
+                .find(context, bucket, key)
+                .flatMap(string -> RedisHyperLogLog.read(string.value()));
     }
 
     /// Makes a reply from the union of several keys.
@@ -112,11 +139,14 @@ public final class HyperLogLogs {
             Function<Registers, Answer> answer) {
         var registers = Registers.NONE;
         for (var key : keys) {
-            var found = KIND.find(context, bucket, key);
+            var found =
+                    KIND.find(context, bucket, key)
+                            .map(HyperLogLog::registers)
+                            .or(() -> inString(context, bucket, key));
             if (found.isEmpty()) {
                 return wrongType(context, bucket, key);
             }
-            registers = registers.with(found.get().registers());
+            registers = registers.with(found.get());
         }
         return answer.apply(registers);
     }

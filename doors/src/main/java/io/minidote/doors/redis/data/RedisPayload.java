@@ -8,10 +8,12 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.OptionalDouble;
+import java.util.stream.IntStream;
 
 /// The format of Redis's DUMP and FUNCTION DUMP: a value as in an RDB file, the version of that
 /// format, and a checksum.
@@ -30,6 +32,14 @@ public final class RedisPayload {
     private static final long POLYNOMIAL = 0x95ac9329ac4bc9b5L;
 
     private static final int LONGEST = 512 << 20;
+
+    /// The kinds of nodes in a list: one element, or several in one string.
+    private static final int PLAIN = 1;
+
+    private static final int PACKED = 2;
+
+    /// The count in the header of a listpack or ziplist whose entries were not counted.
+    private static final int UNCOUNTED = 0xffff;
 
     /// The value of a key, by its type.
     sealed interface Value {
@@ -56,6 +66,13 @@ public final class RedisPayload {
         }
     }
 
+    /// Refuses the payload unless a condition holds.
+    static void require(boolean condition) {
+        if (!condition) {
+            throw new Nonsense();
+        }
+    }
+
     private final ByteBuffer in;
 
     private RedisPayload(Bytes payload) {
@@ -72,7 +89,7 @@ public final class RedisPayload {
         var bytes = payload.toArray();
         var footer = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
         footer.position(bytes.length - FOOTER);
-        return footer.getShort() <= LATEST_VERSION
+        return Short.toUnsignedInt(footer.getShort()) <= LATEST_VERSION
                 && footer.getLong() == checksum(bytes, bytes.length - 8);
     }
 
@@ -129,13 +146,36 @@ public final class RedisPayload {
         try {
             var read = new RedisPayload(payload);
             var value = read.value(read.octet());
-            return read.in.hasRemaining() ? Optional.empty() : Optional.of(value);
+            return read.in.hasRemaining() || !isPossible(value)
+                    ? Optional.empty()
+                    : Optional.of(value);
         } catch (Nonsense
                 | BufferUnderflowException
                 | IndexOutOfBoundsException
                 | NoSuchElementException _) {
             return Optional.empty();
         }
+    }
+
+    /// Redis has no empty collections except streams, no repeated members and no score NaN.
+    private static boolean isPossible(Value value) {
+        return switch (value) {
+            case Value.Text _, Value.Entries _ -> true;
+            case Value.Elements(var elements) -> !elements.isEmpty();
+            case Value.Members(var members) -> areMembers(members);
+            case Value.Fields(var words) ->
+                    words.size() % 2 == 0
+                            && areMembers(
+                                    IntStream.range(0, words.size() / 2)
+                                            .mapToObj(i -> words.get(2 * i))
+                                            .toList());
+            case Value.Scores(var members, var scores) ->
+                    areMembers(members) && !scores.contains(Double.NaN);
+        };
+    }
+
+    private static boolean areMembers(List<Bytes> members) {
+        return !members.isEmpty() && new HashSet<>(members).size() == members.size();
     }
 
     private Value value(int type) {
@@ -167,14 +207,14 @@ public final class RedisPayload {
     /// An unsigned number.
     long number() {
         var first = octet();
+        require(first <= 0x81);
         return switch (first >> 6) {
             case 0 -> first;
             case 1 -> (first & 63) << 8 | octet();
-            case 2 ->
+            default ->
                     first == 0x80
                             ? Integer.toUnsignedLong(Integer.reverseBytes(in.getInt()))
                             : Long.reverseBytes(in.getLong());
-            default -> throw new Nonsense();
         };
     }
 
@@ -188,6 +228,7 @@ public final class RedisPayload {
     }
 
     static StreamId id(Bytes bytes) {
+        require(bytes.length() == 16);
         var both = ByteBuffer.wrap(bytes.toArray());
         return new StreamId(both.getLong(), both.getLong());
     }
@@ -309,9 +350,10 @@ public final class RedisPayload {
     private List<Bytes> quicklist(boolean named) {
         var elements = new ArrayList<Bytes>();
         for (var nodes = length(); nodes > 0; nodes--) {
-            var isPlain = named && length() == 1;
+            var container = named ? length() : PACKED;
+            require(container == PLAIN || container == PACKED);
             var node = string();
-            if (isPlain) {
+            if (container == PLAIN) {
                 elements.add(node);
             } else {
                 elements.addAll(named ? listpack(node) : ziplist(node));
@@ -340,6 +382,7 @@ public final class RedisPayload {
                                 default -> throw new Nonsense();
                             }));
         }
+        require(!all.hasRemaining());
         return integers;
     }
 
@@ -358,13 +401,14 @@ public final class RedisPayload {
 
     static List<Bytes> listpack(Bytes packed) {
         var all = buffer(packed);
-        all.position(6);
+        require(all.getInt() == packed.length());
+        var count = Short.toUnsignedInt(all.getShort());
         var entries = new ArrayList<Bytes>();
         while (true) {
             var from = all.position();
             var kind = all.get() & 0xff;
             if (kind == 0xff) {
-                return entries;
+                return complete(all, entries, count);
             }
             entries.add(
                     kind < 0x80
@@ -376,16 +420,24 @@ public final class RedisPayload {
                                             : kind < 0xf0
                                                     ? text(all, (kind & 15) << 8 | all.get() & 0xff)
                                                     : wide(all, kind));
-            var length = all.position() - from;
-            // Each entry is followed by its length, for reading the list backwards.
-            var behind =
-                    length <= 127
-                            ? 1
-                            : length < 1 << 14
-                                    ? 2
-                                    : length < 1 << 21 ? 3 : length < 1 << 28 ? 4 : 5;
-            all.position(all.position() + behind);
+            skipLength(all, all.position() - from);
         }
+    }
+
+    /// Each entry is followed by its length in groups of 7 bits, for reading the list backwards.
+    /// Redis writes 16,383 and 2,097,151 with a leading zero, so the length does not tell its size.
+    private static void skipLength(ByteBuffer all, int length) {
+        long read = all.get();
+        for (var size = 1; read != length; size++) {
+            var next = all.get();
+            require(size < 5 && next < 0);
+            read = (read << 7) | (next & 127);
+        }
+    }
+
+    private static List<Bytes> complete(ByteBuffer all, List<Bytes> entries, int count) {
+        require(!all.hasRemaining() && (count == UNCOUNTED || count == entries.size()));
+        return entries;
     }
 
     private static Bytes wide(ByteBuffer all, int kind) {
@@ -401,12 +453,14 @@ public final class RedisPayload {
 
     private static List<Bytes> ziplist(Bytes packed) {
         var all = buffer(packed);
-        all.position(10);
+        require(all.getInt() == packed.length());
+        all.getInt(); // the offset of the last entry
+        var count = Short.toUnsignedInt(all.getShort());
         var entries = new ArrayList<Bytes>();
         while (true) {
             var before = all.get() & 0xff;
             if (before == 0xff) {
-                return entries;
+                return complete(all, entries, count);
             }
             if (before == 0xfe) {
                 all.getInt();
@@ -424,7 +478,10 @@ public final class RedisPayload {
                                     case 0xe0 -> Bytes.of(all.getLong());
                                     case 0xf0 -> Bytes.of(threeBytes(all));
                                     case 0xfe -> Bytes.of(all.get());
-                                    default -> Bytes.of((kind & 15) - 1L);
+                                    default -> {
+                                        require(kind > 0xf0 && kind < 0xfe);
+                                        yield Bytes.of((kind & 15) - 1L);
+                                    }
                                 };
                     });
         }

@@ -30,6 +30,7 @@ final class RedisStream {
     private final RedisPayload in;
     private final int type;
     private final List<StreamOperation> operations = new ArrayList<>();
+    private StreamId previous = StreamId.ZERO;
 
     private RedisStream(RedisPayload in, int type) {
         this.in = in;
@@ -42,6 +43,7 @@ final class RedisStream {
             stream.readNode(RedisPayload.id(in.string()), RedisPayload.listpack(in.string()));
         }
         var size = in.number();
+        RedisPayload.require(size == stream.operations.size());
         var last = new StreamId(in.number(), in.number());
         if (type >= SECOND) {
             for (var i = 0; i < 4; i++) {
@@ -81,9 +83,12 @@ final class RedisStream {
             }
             next(words);
             if ((flags & DELETED) == 0) {
+                RedisPayload.require(!entry.isEmpty() && id.compareTo(previous) > 0);
+                previous = id;
                 operations.add(new StreamOperation.Restore(id, entry));
             }
         }
+        RedisPayload.require(!words.hasNext());
     }
 
     private static long next(Iterator<Bytes> words) {
