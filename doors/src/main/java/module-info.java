@@ -14,7 +14,7 @@ module io.minidote.doors {
     requires org.slf4j;
 
     exports io.minidote.doors.redis;
-    exports io.minidote.doors.redis.data to
+    exports io.minidote.doors.redis.backup to
             io.minidote.cli;
     exports io.minidote.doors.redis.options;
     exports io.minidote.doors.redis.protocol;

@@ -7,6 +7,8 @@ import java.io.PrintWriter;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -27,7 +29,7 @@ import picocli.CommandLine.Spec;
                     + " work.",
             "",
             "`minidote restore` brings it back, into this or another cluster. Users and their passwords"
-                    + " are not in the file.",
+                    + " are in the file only with --users.",
             "",
             "Examples:",
             "  minidote backup monday.backup",
@@ -46,6 +48,11 @@ final class BackupCommand implements Callable<Integer> {
                     "Save an earlier moment, as far back as the node's history reaches (default: now).")
     private @Nullable String moment;
 
+    @Option(
+            names = "--users",
+            description = "Also save the users, with the hashes of their passwords.")
+    private boolean users;
+
     @Parameters(
             paramLabel = "FILE",
             description = "The file to write; an existing one is replaced.")
@@ -54,7 +61,7 @@ final class BackupCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         var line = spec.commandLine();
-        var keys = save(target, Optional.ofNullable(moment), file, line.getErr());
+        var keys = save(target, Optional.ofNullable(moment), users, file, line.getErr());
         line.getOut()
                 .println(
                         String.format(
@@ -70,43 +77,69 @@ final class BackupCommand implements Callable<Integer> {
     ///
     /// @param moment a time or clock, for the data of an earlier moment
     /// @return the number of keys
-    static long save(Target target, Optional<String> moment, Path file, PrintWriter err)
+    static long save(
+            Target target, Optional<String> moment, boolean users, Path file, PrintWriter err)
             throws IOException {
         try (var connection = target.connect().inBytes().waiting(RespConnection.FOR_EVER)) {
-            var begun =
-                    moment.isPresent()
-                            ? connection.call(
-                                    "MINIDOTE.AT", moment.get(), "MINIDOTE.EXPORT", "BEGIN")
-                            : connection.call("MINIDOTE.EXPORT", "BEGIN");
+            var lines =
+                    users
+                            ? answered(call(connection, moment, "ACL", "LIST")).texts()
+                            : List.<String>of();
+            var begun = call(connection, moment, "MINIDOTE.EXPORT", "BEGIN", "PARTS");
+            if (begun.failsWith("ERR wrong number of arguments")) { // from an earlier release
+                begun = call(connection, moment, "MINIDOTE.EXPORT", "BEGIN");
+            }
             var head = answered(begun).many();
             var progress = new ProgressLine(err, "saved", head.get(1).number());
             try (var backup = new BackupFile.Writer(file, head.get(0).text())) {
-                // Requests the next part while the present one is written.
+                var keys = 0L;
+                // Requests the next entries while the present ones are written.
                 connection.send("MINIDOTE.EXPORT", "NEXT");
                 connection.flush();
-                for (var part = answered(connection.receive()).many();
-                        !part.isEmpty();
-                        part = answered(connection.receive()).many()) {
+                for (var entries = entries(connection.receive());
+                        !entries.isEmpty();
+                        entries = entries(connection.receive())) {
                     connection.send("MINIDOTE.EXPORT", "NEXT");
                     connection.flush();
-                    for (var i = 0; i < part.size(); i += 4) {
-                        backup.add(
-                                new BackupFile.Entry(
-                                        part.get(i).text(),
-                                        part.get(i + 1).text(),
-                                        part.get(i + 2).number(),
-                                        part.get(i + 3).text()));
+                    for (var entry : entries) {
+                        backup.add(entry);
+                        keys += entry.continues() ? 0 : 1;
                     }
-                    progress.at(backup.keys());
+                    progress.at(keys);
+                }
+                for (var line : lines) {
+                    backup.add(BackupUsers.entry(line));
                 }
                 backup.complete();
-                return backup.keys();
+                return keys;
             }
         } catch (FileSystemException failed) {
             throw failed;
         } catch (IOException lost) {
             throw lost(lost, "no backup was written");
         }
+    }
+
+    private static Reply call(RespConnection connection, Optional<String> moment, String... command)
+            throws IOException {
+        var words = new ArrayList<>(List.of(command));
+        moment.ifPresent(then -> words.addAll(0, List.of("MINIDOTE.AT", then)));
+        return connection.call(words);
+    }
+
+    /// @param reply to MINIDOTE.EXPORT NEXT
+    static List<BackupFile.Entry> entries(Reply reply) {
+        var words = answered(reply).many();
+        var entries = new ArrayList<BackupFile.Entry>();
+        for (var i = 0; i < words.size(); i += 4) {
+            entries.add(
+                    new BackupFile.Entry(
+                            words.get(i).text(),
+                            words.get(i + 1).text(),
+                            words.get(i + 2).number(),
+                            words.get(i + 3).text()));
+        }
+        return entries;
     }
 
     /// The error after the connection to the node was lost.

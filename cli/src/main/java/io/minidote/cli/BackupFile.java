@@ -1,5 +1,8 @@
 package io.minidote.cli;
 
+import io.minidote.base.Bytes;
+import io.minidote.doors.redis.backup.Part;
+import io.minidote.doors.users.Users;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
@@ -16,6 +19,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Optional;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 import java.util.zip.ZipException;
@@ -23,24 +27,71 @@ import java.util.zip.ZipException;
 /// A file with the data of all keys at one moment. `docs/formats.md` describes its bytes.
 ///
 /// Texts have one character for each byte. The file is compressed by gzip, whose checksum covers
-/// all of it. It ends with the number of its keys, so an incomplete file is recognized.
+/// all of it. It ends with the number of its entries, so an incomplete file is recognized.
 final class BackupFile {
 
     private static final String MAGIC = "MINIDOTE BACKUP 1\n";
     private static final int BUFFER = 1 << 16;
 
-    /// Maximum length of a text, above that of any value that a node accepts.
-    private static final int LONGEST = 600 << 20;
+    /// The bucket of the entries that are users.
+    static final String USERS = Users.BUCKET.text();
 
+    record Name(String bucket, String key) {
+
+        long bytes() {
+            return (long) bucket.length() + key.length();
+        }
+
+        @Override
+        public String toString() {
+            return BackupFile.bytes("'%s' in %s".formatted(key, bucket))
+                    .text()
+                    .replaceAll("\\p{Cntrl}", "?");
+        }
+    }
+
+    /// A key, a part of a large key, or a user.
+    ///
     /// @param expires in milliseconds since 1970; 0 without an expiry
     record Entry(String bucket, String key, long expires, String data) {
 
-        /// The name of the key in messages.
-        String name() {
-            var text =
-                    new String(key.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
-            return "'%s' in %s".formatted(text.replaceAll("\\p{Cntrl}", "?"), bucket);
+        Name name() {
+            return new Name(bucket, key);
         }
+
+        boolean isUser() {
+            return bucket.equals(USERS);
+        }
+
+        boolean isPart() {
+            return Part.isPart(head());
+        }
+
+        /// Whether it continues the key of the entry before it.
+        boolean continues() {
+            return Part.isContinuation(head());
+        }
+
+        private Bytes head() {
+            return bytes(data.substring(0, Math.min(data.length(), Part.HEAD)));
+        }
+
+        /// Empty if the data is damaged, or of a later release.
+        Optional<Part> part() {
+            return Part.read(bytes(data));
+        }
+
+        Entry with(Part part) {
+            return new Entry(
+                    bucket,
+                    key,
+                    expires,
+                    new String(part.write().toArray(), StandardCharsets.ISO_8859_1));
+        }
+    }
+
+    static Bytes bytes(String text) {
+        return Bytes.owning(text.getBytes(StandardCharsets.ISO_8859_1));
     }
 
     @FunctionalInterface
@@ -101,7 +152,7 @@ final class BackupFile {
         private final Path file;
         private final Path unfinished;
         private final DataOutputStream out;
-        private long keys;
+        private long entries;
         private boolean isComplete;
 
         Writer(Path file, String clock) throws IOException {
@@ -139,17 +190,13 @@ final class BackupFile {
             write(entry.key());
             out.writeLong(entry.expires());
             write(entry.data());
-            keys++;
-        }
-
-        long keys() {
-            return keys;
+            entries++;
         }
 
         /// Gives the file its final name.
         void complete() throws IOException {
             out.writeByte(0);
-            out.writeLong(keys);
+            out.writeLong(entries);
             out.close();
             try (var channel = FileChannel.open(unfinished)) {
                 channel.force(true);
@@ -184,9 +231,8 @@ final class BackupFile {
 
     /// Reads a complete backup.
     ///
-    /// @return the number of its keys
     /// @throws CommandFailed if the file is incomplete or no backup
-    static long read(Path file, Visitor visitor) throws IOException {
+    static void read(Path file, Visitor visitor) throws IOException {
         try (var in =
                 new DataInputStream(
                         new BufferedInputStream(
@@ -198,18 +244,17 @@ final class BackupFile {
                 throw refused(file, "is not a backup that this release knows");
             }
             var _ = text(in, file); // skips the clock, which is only informative
-            var keys = 0L;
+            var entries = 0L;
             while (in.readByte() == 1) {
                 var bucket = text(in, file);
                 var key = text(in, file);
                 var expires = in.readLong();
                 visitor.visit(new Entry(bucket, key, expires, text(in, file)));
-                keys++;
+                entries++;
             }
-            if (in.readLong() != keys || in.read() >= 0) {
-                throw refused(file, "is damaged: the number of its keys is wrong");
+            if (in.readLong() != entries || in.read() >= 0) {
+                throw refused(file, "is damaged: the number of its entries is wrong");
             }
-            return keys;
         } catch (EOFException _) {
             throw refused(file, "is cut short");
         } catch (ZipException damaged) {
@@ -219,7 +264,7 @@ final class BackupFile {
 
     private static String text(DataInputStream in, Path file) throws IOException {
         var length = in.readInt();
-        if (length < 0 || length > LONGEST) {
+        if (length < 0) {
             throw refused(file, "is damaged: a text has %d bytes".formatted(length));
         }
         var bytes = in.readNBytes(length);

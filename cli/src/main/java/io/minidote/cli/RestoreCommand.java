@@ -1,16 +1,14 @@
 package io.minidote.cli;
 
-import io.minidote.local.Reply;
 import io.minidote.local.RespConnection;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -29,20 +27,16 @@ import picocli.CommandLine.Spec;
             "Gives each key of a backup the data it had then, in the cluster of a running node. All nodes"
                     + " of the cluster receive it. Keys that are not in the backup stay, unless --flush is given.",
             "",
-            "The file is read to its end before anything is changed, and --flush deletes nothing unless all"
-                    + " reachable nodes have room for the backup. If the work is interrupted, start it again.",
+            "The file is read to its end before anything is changed, and --flush deletes nothing unless the"
+                    + " cluster can take the whole backup. If the work is interrupted, start it again.",
             "",
             "Examples:",
             "  minidote restore monday.backup",
             "  minidote restore --flush --at 6382 monday.backup",
+            "  minidote restore --check monday.backup             needs no node",
             "  minidote restore --moment 2026-01-31T08:30:00Z     from the node's own history"
         })
 final class RestoreCommand implements Callable<Integer> {
-
-    /// Limits of the requests without a reply: number and bytes.
-    private static final int WINDOW = 500;
-
-    private static final long WINDOW_BYTES = 8 << 20;
 
     /// Maximum number of problems in the output.
     private static final int SHOWN = 20;
@@ -50,8 +44,22 @@ final class RestoreCommand implements Callable<Integer> {
     @Spec private CommandSpec spec;
     @Mixin private Target target = new Target();
 
-    @Option(names = "--flush", description = "Delete all keys of all databases first.")
+    @Option(
+            names = "--flush",
+            description = "Delete all keys of all buckets first, scripts and functions included.")
     private boolean flush;
+
+    @Option(
+            names = "--check",
+            description =
+                    "Change nothing: only check the file, and with --flush that the cluster can take it.")
+    private boolean check;
+
+    @Option(
+            names = "--users",
+            description =
+                    "Also restore the users. With --flush, delete the users that the backup lacks.")
+    private boolean users;
 
     @Option(
             names = "--moment",
@@ -63,11 +71,7 @@ final class RestoreCommand implements Callable<Integer> {
     @Parameters(paramLabel = "FILE", arity = "0..1", description = "The backup.")
     private @Nullable Path file;
 
-    private long done;
-    private final List<String> problems = new ArrayList<>();
-
-    /// @param name of the key in messages
-    private record Sent(String name, long bytes) {}
+    private long sent;
 
     @Override
     public Integer call() throws IOException, InterruptedException {
@@ -76,83 +80,124 @@ final class RestoreCommand implements Callable<Integer> {
             throw new ParameterException(line, "Missing argument: either FILE or --moment");
         }
         if (file != null) {
-            restore(file, line.getErr());
-        } else {
-            var saved = Files.createTempFile("minidote-", ".backup");
-            try {
-                BackupCommand.save(target, Optional.ofNullable(moment), saved, line.getErr());
-                restore(saved, line.getErr());
-            } finally {
-                Files.deleteIfExists(saved);
-            }
+            return run(file).number();
         }
-        line.getOut()
-                .println(String.format(Locale.ROOT, "restored %,d keys", done - problems.size()));
-        if (problems.isEmpty()) {
-            return ExitCode.OK.number();
+        var saved = Files.createTempFile("minidote-", ".backup");
+        try {
+            BackupCommand.save(target, Optional.ofNullable(moment), users, saved, line.getErr());
+            return run(saved).number();
+        } finally {
+            Files.deleteIfExists(saved);
         }
-        line.getErr().println("not restored: " + problems.size() + " keys");
-        problems.stream().limit(SHOWN).forEach(each -> line.getErr().println("  " + each));
-        return ExitCode.FAILED.number();
     }
 
-    private void restore(Path backup, PrintWriter err) throws IOException, InterruptedException {
-        var size = new RestoredSize();
-        var total = BackupFile.read(backup, flush ? size::add : _ -> {});
-        var progress = new ProgressLine(err, "restored", total);
+    private ExitCode run(Path path) throws IOException, InterruptedException {
+        var backup = new BackupContents(path, flush || check);
+        if (check && !backup.damaged.isEmpty()) {
+            list("damaged, or of a later release", backup.damaged);
+            return ExitCode.DATA_REFUSED;
+        }
+        if (users && backup.users.count() == 0) {
+            throw new CommandFailed(
+                    ExitCode.FAILED, path + " has no users: `minidote backup --users` saves them");
+        }
+        if (check) {
+            say(
+                    "the backup is intact: %,d keys, %,d users, about %,d bytes of memory",
+                    backup.keys(), backup.users.count(), backup.size.memory());
+            if (!flush) {
+                return ExitCode.OK;
+            }
+        }
         try (var connection = target.connect().inBytes().waiting(RespConnection.FOR_EVER)) {
-            if (flush) {
-                size.check(connection);
-                BackupCommand.answered(connection.call("FLUSHALL"));
-            }
-            var sent = new ArrayDeque<Sent>();
-            var bytes = new long[1];
-            BackupFile.read(
-                    backup,
-                    entry -> {
-                        while (sent.size() >= WINDOW
-                                || !sent.isEmpty()
-                                        && bytes[0] + entry.data().length() > WINDOW_BYTES) {
-                            bytes[0] -= receive(connection, sent);
-                            progress.at(done);
-                        }
-                        connection.send(
-                                "MINIDOTE.IMPORT",
-                                entry.bucket(),
-                                entry.key(),
-                                Long.toString(entry.expires()),
-                                entry.data());
-                        sent.add(new Sent(entry.name(), entry.data().length()));
-                        bytes[0] += entry.data().length();
-                    });
-            while (!sent.isEmpty()) {
-                receive(connection, sent);
-                progress.at(done);
-            }
+            return restore(backup, connection);
         } catch (FileSystemException failed) {
             throw failed;
         } catch (IOException lost) {
             throw BackupCommand.lost(
                     lost,
-                    "%,d of %,d keys are restored; restore the backup again"
-                            .formatted(done - problems.size(), total));
+                    "at most %,d of %,d keys are restored; restore the backup again"
+                            .formatted(sent, backup.keys()));
         }
     }
 
-    /// Receives the reply to the oldest request.
-    private long receive(RespConnection connection, ArrayDeque<Sent> sent) throws IOException {
-        connection.flush();
-        var first = sent.remove();
-        if (connection.receive() instanceof Reply.Failure(var error)) {
-            if (!error.startsWith("ERR ")) { // such as OOM, which applies to all later keys too
-                throw new CommandFailed(
-                        ExitCode.FAILED,
-                        "stopped at %s, with %,d keys restored: %s. Mend that, and restore it again"
-                                .formatted(first.name(), done - problems.size(), error));
+    private ExitCode restore(BackupContents backup, RespConnection connection)
+            throws IOException, InterruptedException {
+        var limits = ImportLimits.ask(connection, flush);
+        var userRequests =
+                users ? backup.users.requests(connection, flush) : List.<List<String>>of();
+        var pipeline = new RestorePipeline(connection, limits);
+        if (flush) {
+            var deletion = new RestoreFlush(connection, limits, backup);
+            deletion.check();
+            if (check) {
+                say("the cluster can take it");
+                return ExitCode.OK;
             }
-            problems.add(first.name() + ": " + error.substring(4));
+            deletion.delete(pipeline);
         }
-        done++;
-        return first.bytes();
+        var undeleted = reasons(pipeline.problems);
+        pipeline.problems.clear();
+        restoreKeys(backup, pipeline, limits);
+        for (var request : userRequests) {
+            BackupCommand.answered(connection.call(request));
+        }
+        if (users) {
+            say("restored %,d users", backup.users.count());
+        } else if (backup.users.count() > 0) {
+            say("the backup also has %,d users, which --users restores", backup.users.count());
+        }
+        list("merged with the backup, because nothing can empty their sets", pipeline.kept);
+        list("not deleted", undeleted);
+        list("not restored", reasons(pipeline.problems));
+        return undeleted.isEmpty() && pipeline.problems.isEmpty() ? ExitCode.OK : ExitCode.FAILED;
+    }
+
+    private void restoreKeys(BackupContents backup, RestorePipeline pipeline, ImportLimits limits)
+            throws IOException {
+        var progress = new ProgressLine(spec.commandLine().getErr(), "restored", backup.keys());
+        pipeline.problems.putAll(backup.unfit(limits.part()));
+        try (var keys = new RestoredKeys(target, pipeline, limits)) {
+            BackupFile.read(
+                    backup.file,
+                    entry -> {
+                        if (!entry.isUser()) {
+                            sent += entry.continues() ? 0 : 1;
+                            keys.restore(entry);
+                            progress.at(sent);
+                        }
+                    });
+        }
+        pipeline.finish();
+        for (var name : pipeline.incomplete) {
+            pipeline.problems.putIfAbsent(
+                    name, "it lacks the elements that its set_2p has removed for ever");
+        }
+        say("restored %,d keys", backup.keys() - pipeline.problems.size());
+    }
+
+    private void say(String format, Object... values) {
+        spec.commandLine().getOut().println(String.format(Locale.ROOT, format, values));
+    }
+
+    private static List<String> reasons(Map<BackupFile.Name, String> problems) {
+        return problems.entrySet().stream()
+                .map(each -> each.getKey() + ": " + each.getValue())
+                .toList();
+    }
+
+    private void list(String heading, Collection<?> keys) {
+        if (!keys.isEmpty()) {
+            var err = spec.commandLine().getErr();
+            err.println(heading + ": " + keys.size() + " keys");
+            keys.stream().limit(SHOWN).forEach(each -> err.println("  " + each));
+        }
+    }
+
+    /// The error of a check that precedes all changes.
+    static CommandFailed refused(String why) {
+        return new CommandFailed(
+                ExitCode.FAILED,
+                "the cluster can't take the backup, so nothing was deleted: " + why);
     }
 }

@@ -1,17 +1,19 @@
 package io.minidote.cli;
 
-import io.minidote.base.Bytes;
-import io.minidote.doors.redis.data.ImportSize;
-import io.minidote.local.Reply;
+import static io.minidote.cli.RestoreCommand.refused;
+
+import io.minidote.doors.redis.backup.ImportSize;
+import io.minidote.doors.redis.backup.Part;
 import io.minidote.local.RespConnection;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /// The memory and disk space that each node needs for the data of a backup.
 final class RestoredSize {
@@ -23,24 +25,19 @@ final class RestoredSize {
 
     /// The limits of a node in bytes: `memory.max`, and the largest snapshot that fits on its disk.
     /// A value is empty if it is unknown or unlimited.
-    private record Room(String node, Optional<Long> memory, Optional<Long> disk) {}
+    private record Room(String node, String replica, Optional<Long> memory, Optional<Long> disk) {}
 
     private final ImportSize memory = new ImportSize();
     private long disk;
-    private Optional<BackupFile.Entry> first = Optional.empty();
-    private Optional<BackupFile.Entry> unreadable = Optional.empty();
 
-    void add(BackupFile.Entry entry) {
-        first = first.or(() -> Optional.of(entry));
-        if (!memory.add(
-                bytes(entry.bucket()), bytes(entry.key()), entry.expires(), bytes(entry.data()))) {
-            unreadable = unreadable.or(() -> Optional.of(entry));
-        }
+    /// @return false if a node would refuse the data
+    boolean add(BackupFile.Entry entry, Part part) {
         disk += entry.key().length() + entry.data().length();
-    }
-
-    private static Bytes bytes(String text) {
-        return Bytes.owning(text.getBytes(StandardCharsets.ISO_8859_1));
+        return memory.add(
+                BackupFile.bytes(entry.bucket()),
+                BackupFile.bytes(entry.key()),
+                entry.expires(),
+                part);
     }
 
     /// The approximate `used_memory` of a node with only this data.
@@ -51,19 +48,15 @@ final class RestoredSize {
     /// Checks, before any data is deleted, that the node and all members that it can reach have
     /// room for the backup once they are empty.
     ///
+    /// @return the ids of their replicas
     /// @throws CommandFailed if a node lacks room, or has not reported its limits
-    void check(RespConnection connection) throws IOException, InterruptedException {
-        if (unreadable.isPresent()) {
-            throw refused(
-                    "the data of %s is damaged, or of a later release"
-                            .formatted(unreadable.get().name()));
-        }
-        if (first.isPresent()) {
-            checkRight(connection, first.get());
-        }
+    Set<String> check(RespConnection connection) throws IOException, InterruptedException {
+        var self = info(connection, "replication").getOrDefault("replica", "");
+        var replicas = new HashSet<>(List.of(self));
         check(
                 new Room(
                         "this node",
+                        self,
                         value(info(connection, "memory"), "maxmemory"),
                         value(info(connection, "persistence"), "snapshot_max_bytes")));
         for (var member : members(connection)) {
@@ -73,7 +66,9 @@ final class RestoredSize {
                                 .formatted(member.node()));
             }
             check(member);
+            replicas.add(member.replica());
         }
+        return replicas;
     }
 
     private void check(Room room) {
@@ -114,11 +109,13 @@ final class RestoredSize {
                                     ? fields(value, ",", "=")
                                     : Map.<String, String>of();
                     if ("true".equals(member.get("connected"))
+                            && !"true".equals(member.get("cut_off"))
                             && List.of("member", "joining")
                                     .contains(member.getOrDefault("state", ""))) {
                         rooms.add(
                                 new Room(
                                         member.getOrDefault("name", ""),
+                                        member.getOrDefault("replica", ""),
                                         value(member, "memory_max_bytes"),
                                         value(member, "snapshot_max_bytes")));
                     }
@@ -131,7 +128,7 @@ final class RestoredSize {
         return fields(BackupCommand.answered(connection.call("INFO", section)).text(), "\\R", ":");
     }
 
-    private static Map<String, String> fields(String text, String between, String equals) {
+    static Map<String, String> fields(String text, String between, String equals) {
         var fields = new HashMap<String, String>();
         for (var field : text.split(between, -1)) {
             var end = field.indexOf(equals);
@@ -144,22 +141,5 @@ final class RestoredSize {
 
     private static Optional<Long> value(Map<String, String> fields, String name) {
         return Optional.ofNullable(fields.get(name)).map(Long::valueOf);
-    }
-
-    /// Checks the right to import by a request with empty data, which changes nothing. The node
-    /// refuses the command if the right is missing, and otherwise the data.
-    private static void checkRight(RespConnection connection, BackupFile.Entry entry)
-            throws IOException {
-        if (connection.call("MINIDOTE.IMPORT", entry.bucket(), entry.key(), "0", "")
-                        instanceof Reply.Failure(var error)
-                && !error.startsWith("ERR ")) {
-            throw refused(error);
-        }
-    }
-
-    private static CommandFailed refused(String why) {
-        return new CommandFailed(
-                ExitCode.FAILED,
-                "the cluster can't take the backup, so nothing was deleted: " + why);
     }
 }

@@ -111,6 +111,9 @@ final class Target {
     @ArgGroup(exclusive = false, heading = "%nTo log in:%n")
     private NodeAccess access = new NodeAccess();
 
+    /// The password from the terminal, for further connections.
+    private Optional<String> typed = Optional.empty();
+
     @Spec(Spec.Target.MIXEE)
     private @Nullable CommandSpec command;
 
@@ -231,7 +234,8 @@ final class Target {
             password = address.configured().flatMap(ConfiguredNode::password);
         }
         if (password.isEmpty() && (user.isPresent() || needsPassword(connection))) {
-            password = NodeAccess.ask(user.orElse("default"), address.toString());
+            typed = typed.or(() -> NodeAccess.ask(user.orElse("default"), address.toString()));
+            password = typed;
             if (password.isEmpty()) {
                 throw new CommandFailed(
                         ExitCode.FAILED,

@@ -219,8 +219,7 @@ class BackupTest {
         assertThat(atA.call("EXEC").many()).hasSize(3 * MANY_KEYS);
         var file = folder.resolve("many.backup");
         assertThat(run(a, "backup", file.toString()).exitCode()).isZero();
-        var size = new RestoredSize();
-        BackupFile.read(file, size::add);
+        var size = new BackupContents(file, true).size;
 
         var used =
                 atA.call("INFO", "memory")

@@ -29,6 +29,11 @@ public record GrowOnlyMap(Fields fields)
         return fields.get(field);
     }
 
+    /// All fields in ascending order, including those that clients do not see.
+    public List<Field<?, ?, ?>> names() {
+        return fields.fields();
+    }
+
     /// Number of fields.
     public int size() {
         return fields.shown();
@@ -49,6 +54,11 @@ public record GrowOnlyMap(Fields fields)
     @Override
     public Optional<Predicate<Field.Effect<?, ?, ?>>> undoes(Field.Change<?, ?, ?> change) {
         return fields.undoes(change);
+    }
+
+    @Override
+    public boolean mayDiffer(GrowOnlyMap earlier, Field.Change<?, ?, ?> change) {
+        return fields.differs(earlier.fields, change.field());
     }
 
     @Override

@@ -272,6 +272,11 @@ public record RecursiveResetMap(Fields fields)
 
     // --- contents
 
+    /// All fields in ascending order, including those that clients do not see.
+    public List<Field<?, ?, ?>> names() {
+        return fields.fields();
+    }
+
     /// Number of fields.
     public int size() {
         return fields.shown();

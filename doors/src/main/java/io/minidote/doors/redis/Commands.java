@@ -1,5 +1,6 @@
 package io.minidote.doors.redis;
 
+import io.minidote.doors.redis.backup.Imports;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.CommandTable;
 import io.minidote.doors.redis.command.Databases;
@@ -27,7 +28,6 @@ import io.minidote.doors.redis.data.FieldLifetimes;
 import io.minidote.doors.redis.data.Geo;
 import io.minidote.doors.redis.data.Hashes;
 import io.minidote.doors.redis.data.HyperLogLogs;
-import io.minidote.doors.redis.data.Imports;
 import io.minidote.doors.redis.data.KeySpace;
 import io.minidote.doors.redis.data.Lifetimes;
 import io.minidote.doors.redis.data.Lists;
@@ -97,7 +97,8 @@ public final class Commands {
                             Topology.COMMANDS,
                             UnsupportedCommands.COMMANDS,
                             AnyTypeCommands.COMMANDS,
-                            List.of(Exports.COMMAND, Imports.COMMAND))
+                            List.of(Exports.COMMAND),
+                            Imports.COMMANDS)
                     .flatMap(Collection::stream)
                     .toList();
 

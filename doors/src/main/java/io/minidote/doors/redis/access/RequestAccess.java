@@ -93,7 +93,9 @@ public record RequestAccess(Command asked, Request request) implements Access {
         }
         for (var i = 1; i < request.size(); i++) {
             if (request.word(i).equals(Users.BUCKET)) {
-                return !command.name().equals("minidote.update") || i == 1;
+                return i == 1
+                        || !List.of("minidote.update", "minidote.import", "minidote.clear")
+                                .contains(command.name());
             }
         }
         return false;

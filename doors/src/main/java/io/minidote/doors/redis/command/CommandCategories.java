@@ -59,7 +59,7 @@ public final class CommandCategories {
         except("dangerous keyspace slow write", "flushall flushdb restore");
         except("dangerous fast keyspace write", "swapdb");
         except("admin dangerous read slow", "minidote.export");
-        except("admin dangerous slow write", "minidote.import");
+        except("admin dangerous slow write", "minidote.import minidote.clear");
         except("dangerous list set slow sortedset write", "sort");
         except("dangerous list read set slow sortedset", "sort_ro");
     }

@@ -1,10 +1,14 @@
 package io.minidote.doors.redis.connection;
 
 import io.minidote.base.Bytes;
+import io.minidote.broadcast.Limits;
 import io.minidote.codec.ClockText;
+import io.minidote.crdt.BoundedCounter;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.Key;
+import io.minidote.crdt.StringValue;
+import io.minidote.doors.redis.backup.Part;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.command.ReadContext;
@@ -15,26 +19,38 @@ import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.users.Users;
 import io.minidote.membership.Upgrade;
 import io.minidote.state.View;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.WeakHashMap;
+import java.util.stream.Collectors;
 
-/// MINIDOTE.EXPORT: returns the data of all keys at one moment, in parts.
+/// MINIDOTE.EXPORT: returns the data of all keys at one moment, in several replies.
 ///
-/// An export keeps one view, so its parts belong to one causal cut, however long the client takes.
-/// It belongs to its connection, and is released with it.
+/// An export keeps one view, so its replies belong to one causal cut, however long the client
+/// takes. It belongs to its connection, and is released with it.
 public final class Exports {
 
     /// Maximum number of open exports. Each keeps a view, and so all data that was replaced since.
     private static final int OPEN = 4;
 
-    /// A part ends after the key with which it reaches this size or number of keys.
-    private static final long PART_BYTES = 1 << 20;
+    /// A reply ends after the entry with which it reaches this size or number of entries.
+    private static final long REPLY_BYTES = 1 << 20;
 
-    private static final int PART_KEYS = 1_000;
+    private static final int REPLY_ENTRIES = 1_000;
+
+    /// With PARTS, a key of more than this weight is divided.
+    private static final long LARGEST_WHOLE = 8 << 20;
+
+    /// The bytes of a request or transaction that are not available to its part.
+    private static final int HEADER_BYTES = 512;
+
+    /// The limit of a member that has not announced its own.
+    private static final int EARLIER_TRANSACTION = Limits.DEFAULT.earlierTransactionBytes();
 
     /// The number of keys that are read at a time.
     private static final int STEP = 64;
@@ -42,12 +58,15 @@ public final class Exports {
     public static final Command COMMAND =
             new ConnectionGroup("minidote")
                     .talk(
-                            "minidote.export BEGIN|NEXT|END",
+                            "minidote.export BEGIN|NEXT|END|LIMITS [PARTS|KEYS]",
                             Command.Manner.SAVES,
                             "Returns all data of one moment, for `minidote backup`. BEGIN answers the clock of"
-                                    + " that moment and the number of keys. Each NEXT answers a part:"
+                                    + " that moment and the number of keys. Each NEXT answers entries:"
                                     + " bucket, key, time of expiry in milliseconds (0: none) and"
-                                    + " data, for MINIDOTE.IMPORT; nothing at the end.",
+                                    + " data, for MINIDOTE.IMPORT; nothing at the end. After BEGIN PARTS a large"
+                                    + " key has several entries. After BEGIN KEYS the data only lists the rights of a counter_b."
+                                    + " LIMITS answers the largest argument and part of an import, whether all members are"
+                                    + " upgraded, and whether the user has every right.",
                             (connection, request) ->
                                     connection.door().exports().answer(connection, request));
 
@@ -57,8 +76,12 @@ public final class Exports {
     private final Map<Connection, Export> open = Collections.synchronizedMap(new WeakHashMap<>());
 
     private Answer answer(Connection connection, Request request) {
+        if (request.size() > 2 && !request.keyword(1).equals("BEGIN")) {
+            return Errors.SYNTAX;
+        }
         return switch (request.keyword(1)) {
-            case "BEGIN" -> begin(connection, connection.client().view());
+            case "LIMITS" -> limits(connection);
+            case "BEGIN" -> begin(connection, request, connection.client().view());
             case "NEXT" -> {
                 var export = open.get(connection);
                 yield export == null ? NONE_OPEN : export.next();
@@ -68,14 +91,42 @@ public final class Exports {
         };
     }
 
+    private static Answer limits(Connection connection) {
+        var view = connection.client().view();
+        var limits = connection.door().options().limits();
+        var argument = Math.min(limits.bulk(), connection.door().largestValue());
+        var request = Math.min(limits.query(), (limits.arguments() - 4L) * argument);
+        int transaction =
+                Upgrade.of(view.membership(), view::read)
+                        .smallest(EARLIER_TRANSACTION)
+                        .map(Map.Entry::getValue)
+                        .orElse(EARLIER_TRANSACTION);
+        return new Answer.Many(
+                List.of(
+                        Answer.number(argument),
+                        Answer.number(Math.min(request, transaction) - HEADER_BYTES),
+                        Answer.number(view.isUpgraded() ? 1 : 0),
+                        Answer.number(connection.login().mayEverything(view) ? 1 : 0)));
+    }
+
     /// @param view the exported moment
-    Answer begin(Connection connection, View view) {
+    Answer begin(Connection connection, Request request, View view) {
+        var form = request.size() == 3 ? request.keyword(2) : "";
+        if (request.size() > 2 && !form.equals("PARTS") && !form.equals("KEYS")) {
+            return Errors.SYNTAX;
+        }
         open.keySet().removeIf(Connection::hasLeft);
         if (open.size() >= OPEN && !open.containsKey(connection)) {
             return new Answer.Failure(
                     "BUSY %d exports are open, which is the maximum".formatted(OPEN));
         }
-        var export = new Export(view);
+        var export =
+                new Export(
+                        view,
+                        form,
+                        Math.min(
+                                LARGEST_WHOLE,
+                                connection.door().options().limits().clientOutput() / 4));
         open.put(connection, export);
         return export.begin();
     }
@@ -88,18 +139,33 @@ public final class Exports {
         private final List<Bytes> buckets;
         private final Iterator<Bytes> others;
 
+        /// The option of BEGIN, or empty.
+        private final String form;
+
+        private final long largest;
+
         private Bytes bucket = Bytes.EMPTY;
         private long place;
 
-        Export(View view) {
+        /// The keys before [#place] that have not been exported.
+        private final Deque<Map.Entry<Bytes, List<DataType<?, ?, ?>>>> waiting = new ArrayDeque<>();
+
+        private Bytes key = Bytes.EMPTY;
+
+        /// The data of [#key] that has not been exported.
+        private Iterator<Bytes> data = Collections.emptyIterator();
+
+        Export(View view, String form, long largest) {
             this.view = view;
+            this.form = form;
+            this.largest = largest;
             context = ReadContext.of(view, () -> view.time().instant());
             buckets = view.objects().buckets().stream().filter(Export::isExported).toList();
             others = buckets.iterator();
         }
 
         /// Whether a backup contains a bucket. It lacks the releases of members, which each
-        /// announces for itself, and the users, because a file must not contain their passwords.
+        /// announces for itself, and the users, which only ACL commands may show.
         private static boolean isExported(Bytes bucket) {
             return !bucket.equals(Upgrade.BUCKET) && !bucket.equals(Users.BUCKET);
         }
@@ -114,11 +180,26 @@ public final class Exports {
 
         Answer next() {
             var found = new ArrayList<Answer>();
-            var bytes = new long[1];
-            while (bytes[0] < PART_BYTES && found.size() < 4 * PART_KEYS) {
+            var bytes = 0L;
+            while (bytes < Math.min(REPLY_BYTES, largest)
+                    && found.size() < 4 * REPLY_ENTRIES
+                    && (data.hasNext() || nextKey())) {
+                var next = data.next();
+                bytes += bucket.weight() + key.weight() + next.length();
+                found.add(new Answer.Bulk(bucket));
+                found.add(new Answer.Bulk(key));
+                found.add(Answer.number(Lifetimes.due(context, bucket, key).orElse(0)));
+                found.add(new Answer.Bulk(next));
+            }
+            return new Answer.Many(found);
+        }
+
+        /// @return false after the last key
+        private boolean nextKey() {
+            while (waiting.isEmpty()) {
                 if (place == 0) {
                     if (!others.hasNext()) {
-                        break;
+                        return false;
                     }
                     bucket = others.next();
                 }
@@ -127,31 +208,49 @@ public final class Exports {
                                 .walk(
                                         place,
                                         STEP,
-                                        (key, types) -> {
-                                            var data = data(key, types);
-                                            bytes[0] += key.length() + data.length();
-                                            found.add(new Answer.Bulk(bucket));
-                                            found.add(new Answer.Bulk(key));
-                                            found.add(
-                                                    Answer.number(
-                                                            Lifetimes.due(context, bucket, key)
-                                                                    .orElse(0)));
-                                            found.add(new Answer.Bulk(data));
-                                        });
+                                        (name, types) -> waiting.add(Map.entry(name, types)));
             }
-            return new Answer.Many(found);
+            var next = waiting.remove();
+            key = next.getKey();
+            data = form.equals("KEYS") ? List.of(rights()).iterator() : data(next.getValue());
+            return true;
         }
 
-        private Bytes data(Bytes key, List<DataType<?, ?, ?>> types) {
-            return Payload.write(
-                    types.stream()
-                            .<Payload.Item<?, ?, ?>>map(type -> item(new Key<>(bucket, key, type)))
-                            .toList());
+        /// The rights of the key's `counter_b`, as `replica=number,…`.
+        private Bytes rights() {
+            return Bytes.of(
+                    view
+                            .read(new Key<>(bucket, key, BoundedCounter.TYPE))
+                            .rights()
+                            .entrySet()
+                            .stream()
+                            .map(held -> held.getKey() + "=" + held.getValue())
+                            .collect(Collectors.joining(",")));
+        }
+
+        private Iterator<Bytes> data(List<DataType<?, ?, ?>> types) {
+            var items = types.stream().<Payload.Item<?, ?, ?>>map(type -> item(type)).toList();
+            if (form.equals("PARTS") && items.stream().mapToLong(Export::size).sum() > largest) {
+                return Part.of(items).divided(0, largest).stream().map(Part::write).iterator();
+            }
+            var values = items.stream().<Payload.Item<?, ?, ?>>map(item -> value(item)).toList();
+            return List.of(Payload.write(values)).iterator();
+        }
+
+        /// An edit can make a string much longer than its weight.
+        private static long size(Payload.Item<?, ?, ?> item) {
+            return item.state() instanceof StringValue string
+                    ? string.length()
+                    : item.state().weight();
+        }
+
+        private <S extends Crdt<S, O, E>, O, E> Payload.Item<S, O, E> item(DataType<S, O, E> type) {
+            return new Payload.Item<>(type, view.read(new Key<>(bucket, key, type)));
         }
 
         /// An object with only the value if operations can create it; otherwise the whole object.
-        private <S extends Crdt<S, O, E>, O, E> Payload.Item<S, O, E> item(Key<S, O, E> key) {
-            var item = new Payload.Item<>(key.type(), view.read(key));
+        private static <S extends Crdt<S, O, E>, O, E> Payload.Item<S, O, E> value(
+                Payload.Item<S, O, E> item) {
             return item.anew().orElse(item);
         }
     }

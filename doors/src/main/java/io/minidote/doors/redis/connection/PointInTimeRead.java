@@ -92,7 +92,7 @@ sealed interface PointInTimeRead {
         }
         if (command == Exports.COMMAND && request.keyword(1).equals("BEGIN")) {
             var exports = connection.door().exports();
-            return new Question(then, Scope.ALL, view -> exports.begin(connection, view));
+            return new Question(then, Scope.ALL, view -> exports.begin(connection, request, view));
         }
         var scope = RequestKeys.of(command, words).map(Scope::of).orElse(Scope.ALL);
         return switch (command.action()) {

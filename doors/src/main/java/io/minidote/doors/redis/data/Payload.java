@@ -44,19 +44,18 @@ public final class Payload {
         /// them is refused.
         static <S extends Crdt<S, O, E>, O, E> Optional<Item<S, O, E>> of(
                 DataType<S, O, E> type, List<O> operations) {
-            return of(type, operations, new Dot(MAKER, 1), HybridTime.ZERO);
-        }
-
-        /// The same for a transaction of a given replica.
-        static <S extends Crdt<S, O, E>, O, E> Optional<Item<S, O, E>> of(
-                DataType<S, O, E> type, List<O> operations, Dot first, HybridTime time) {
+            var first = new Dot(MAKER, 1);
             var draft =
                     new Draft<>(
                             type.empty(),
                             type.empty(),
                             first.replica(),
                             offset ->
-                                    new Stamp(first.plus(offset), first, VectorClock.EMPTY, time));
+                                    new Stamp(
+                                            first.plus(offset),
+                                            first,
+                                            VectorClock.EMPTY,
+                                            HybridTime.ZERO));
             var offset = 0;
             for (var operation : operations) {
                 if (draft.update(operation, offset++) instanceof Prepared.Refused<E>) {

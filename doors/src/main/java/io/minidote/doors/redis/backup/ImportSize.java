@@ -1,0 +1,103 @@
+package io.minidote.doors.redis.backup;
+
+import io.minidote.base.Bytes;
+import io.minidote.clock.Dot;
+import io.minidote.clock.HybridTime;
+import io.minidote.clock.ReplicaId;
+import io.minidote.clock.VectorClock;
+import io.minidote.crdt.Crdt;
+import io.minidote.crdt.Expiry;
+import io.minidote.crdt.Field;
+import io.minidote.crdt.Key;
+import io.minidote.crdt.Prepared;
+import io.minidote.crdt.Stamp;
+import io.minidote.state.Objects;
+import io.minidote.state.ObjectsBuilder;
+import io.minidote.store.Chunks;
+import io.minidote.store.Layout;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/// Calculates the memory that a node needs for the data of MINIDOTE.IMPORT, without a node.
+///
+/// It gives the data the same memory layout as a node, one batch at a time, and drops each batch
+/// after measuring it.
+public final class ImportSize {
+
+    /// The layout of a node, with its tables in the heap.
+    private static final Layout LAYOUT = Layout.OUTSIDE.taking(Chunks.IN_HEAP);
+
+    /// The counter of a typical update: a node keeps dot and time with each value, and large
+    /// numbers take more bytes.
+    private static final Dot UPDATE = new Dot(new ReplicaId("import", 0), 1 << 20);
+
+    private static final HybridTime TIME = HybridTime.at(Instant.parse("2026-01-01T00:00:00Z"));
+
+    private static final long BATCH_BYTES = 16 << 20;
+
+    private ObjectsBuilder batch = Objects.in(LAYOUT);
+    private long measured;
+
+    /// The objects of the latest key, which further parts may continue.
+    private final Map<Key<?, ?, ?>, Crdt<?, ?, ?>> open = new LinkedHashMap<>();
+
+    private Dot next = UPDATE;
+
+    /// Adds the data of one MINIDOTE.IMPORT.
+    ///
+    /// @return false if a data type refuses one of its operations
+    public boolean add(Bytes bucket, Bytes key, long expires, Part part) {
+        if (!part.continues()) {
+            endKey();
+        }
+        for (var piece : part.pieces()) {
+            for (var change : Operations.of(piece)) {
+                if (!apply(bucket, key, change)) {
+                    return false;
+                }
+            }
+        }
+        var life = new Expiry.Operation.ExpireAt(Math.min(expires, Expiry.LATEST));
+        return expires == 0
+                || apply(bucket, key, new Field<>(Bytes.EMPTY, Expiry.TYPE).change(life));
+    }
+
+    private <S extends Crdt<S, O, E>, O, E> boolean apply(
+            Bytes bucket, Bytes key, Field.Change<S, O, E> change) {
+        var object = new Key<>(bucket, key, change.field().type());
+        var prepared = state(object).prepare(change.operation(), UPDATE.replica());
+        if (prepared instanceof Prepared.Effect<E>(var effect)) {
+            open.put(
+                    object,
+                    state(object).apply(effect, new Stamp(next, UPDATE, VectorClock.EMPTY, TIME)));
+            next = next.plus(1);
+        }
+        return !(prepared instanceof Prepared.Refused<E>);
+    }
+
+    @SuppressWarnings("unchecked") // a state is stored under a key of its type
+    private <S extends Crdt<S, O, E>, O, E> S state(Key<S, O, E> key) {
+        return (S) open.getOrDefault(key, key.type().empty());
+    }
+
+    private <S extends Crdt<S, O, E>, O, E> void put(Key<S, O, E> key) {
+        batch.put(key, state(key).stabilize(VectorClock.upTo(next)));
+    }
+
+    private void endKey() {
+        open.keySet().forEach(key -> put(key));
+        open.clear();
+        next = UPDATE;
+        if (batch.weight() >= BATCH_BYTES) {
+            measured += batch.build().weight();
+            batch = Objects.in(LAYOUT);
+        }
+    }
+
+    /// The result, after the last part.
+    public long bytes() {
+        endKey();
+        return measured + batch.build().weight();
+    }
+}

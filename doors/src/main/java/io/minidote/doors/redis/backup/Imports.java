@@ -1,0 +1,143 @@
+package io.minidote.doors.redis.backup;
+
+import io.minidote.base.ByteWriter;
+import io.minidote.base.Bytes;
+import io.minidote.crdt.BoundedCounter;
+import io.minidote.crdt.TwoPhaseSet;
+import io.minidote.doors.redis.command.Command;
+import io.minidote.doors.redis.command.CommandGroup;
+import io.minidote.doors.redis.command.Errors;
+import io.minidote.doors.redis.command.Request;
+import io.minidote.doors.redis.data.Lifetimes;
+import io.minidote.doors.redis.protocol.Answer;
+import io.minidote.replica.Writing;
+import java.math.BigInteger;
+import java.util.List;
+
+/// MINIDOTE.IMPORT gives a key the data that MINIDOTE.EXPORT returned. MINIDOTE.CLEAR empties a
+/// key.
+///
+/// The data becomes operations of this replica; no state is copied. So it can be imported into any
+/// cluster, and brings back no replica ids.
+public final class Imports {
+
+    private static final CommandGroup MINIDOTE = new CommandGroup("minidote");
+
+    public static final List<Command> COMMANDS =
+            List.of(
+                    MINIDOTE.write(
+                            "minidote.import bucket key expires data …",
+                            Command.Manner.ADDS,
+                            new Command.Keys(2, 2, 1),
+                            "Gives a key the data that MINIDOTE.EXPORT returned, in place of what it holds."
+                                    + " A later part of a key adds to the earlier ones. *expires* is a time in"
+                                    + " milliseconds, or 0. Several *data* are joined. Answers INCOMPLETE if a"
+                                    + " set_2p in a map_go refuses removed elements.",
+                            "as RESTORE with REPLACE: concurrent updates survive, except at a key with a set_2p",
+                            Imports::restore),
+                    MINIDOTE.write(
+                            "minidote.clear bucket key [bytes]",
+                            Command.Manner.TAKES,
+                            new Command.Keys(2, 2, 1),
+                            "Empties a key of any type, for `minidote restore`. Answers KEPT if a set remains"
+                                    + " that nothing can empty. *bytes* limits the transaction: repeat the"
+                                    + " command while it answers MORE.",
+                            "as DEL; as MINIDOTE.DEL with *bytes*, and at a key with a set_2p",
+                            Imports::clear));
+
+    /// Begins the error after which a retry can succeed, because the rights are on their way.
+    public static final String LACKS_RIGHTS =
+            "lowering the counter_b needs rights of other replicas";
+
+    static final Answer MORE = new Answer.Status("MORE");
+    private static final Answer KEPT = new Answer.Status("KEPT");
+    private static final Answer INCOMPLETE = new Answer.Status("INCOMPLETE");
+
+    private Imports() {}
+
+    private static Answer clear(Writing writing, Request request) {
+        if (request.size() > 4) {
+            return Errors.SYNTAX;
+        }
+        var bucket = request.word(1);
+        var key = request.word(2);
+        var isLimited = request.size() == 4;
+        var room = isLimited ? request.word(3).integer().orElse(0) : Long.MAX_VALUE;
+        if (room < 1) {
+            return Errors.NOT_AN_INTEGER;
+        }
+        var wins = isLimited || request.deleting().wins(writing, bucket, key);
+        var answer = new Clearing(writing, bucket, key, room).clear(BigInteger.ZERO, wins);
+        return answer.equals(Answer.OK) && !writing.types(bucket, key).isEmpty() ? KEPT : answer;
+    }
+
+    private static Answer restore(Writing writing, Request request) {
+        var due = request.word(3).integer().orElse(-1);
+        if (due < 0) {
+            return Errors.NOT_AN_INTEGER;
+        }
+        return Part.read(joined(request.from(4)))
+                .map(part -> restore(writing, request.word(1), request.word(2), due, part))
+                .orElseGet(() ->
+                        Answer.error("the data of this key is damaged, or of an unknown version"));
+    }
+
+    private static Bytes joined(List<Bytes> words) {
+        if (words.size() == 1) {
+            return words.getFirst();
+        }
+        var out = new ByteWriter();
+        words.forEach(out::writeRaw);
+        return out.toBytes();
+    }
+
+    /// Each part sets the expiry, so a key that expires between two parts leaves no rest.
+    private static Answer restore(Writing writing, Bytes bucket, Bytes key, long due, Part part) {
+        if (!part.continues()) {
+            var wins = part.pieces().stream().anyMatch(piece -> piece.type() == TwoPhaseSet.TYPE);
+            var cleared =
+                    new Clearing(writing, bucket, key, Long.MAX_VALUE)
+                            .clear(part.boundedValue().orElse(BigInteger.ZERO), wins);
+            if (cleared instanceof Answer.Failure) {
+                return cleared;
+            }
+        }
+        var isOver = due > 0 && due <= writing.time().millis();
+        var answer = Answer.OK;
+        for (var piece : part.pieces()) {
+            if (piece.type() == BoundedCounter.TYPE
+                    || isOver && piece.path().getFirst().type().reset().isPresent()) {
+                continue;
+            }
+            if (add(writing, bucket, key, piece) instanceof Answer.Failure failure) {
+                if (piece.type() != TwoPhaseSet.TYPE) {
+                    return failure;
+                }
+                piece.singles().forEach(single -> add(writing, bucket, key, single));
+                answer = INCOMPLETE;
+            }
+        }
+        var life = due == 0 ? Lifetimes.Life.DROPPED : new Lifetimes.Life.Until(due);
+        return !isOver
+                        && Lifetimes.give(writing, bucket, key, life)
+                                instanceof Answer.Failure failure
+                ? failure
+                : answer;
+    }
+
+    private static Answer add(Writing writing, Bytes bucket, Bytes key, Piece piece) {
+        if (piece.isConcurrent()) {
+            return Answer.error(
+                    "a register_mv has %d concurrent values, of which one must be assigned: %s"
+                            .formatted(
+                                    piece.words().size(),
+                                    Errors.shortened(piece.words().toString())));
+        }
+        for (var change : Operations.of(piece)) {
+            if (Operations.run(writing, bucket, key, change) instanceof Answer.Failure failure) {
+                return failure;
+            }
+        }
+        return Answer.OK;
+    }
+}

@@ -1,0 +1,167 @@
+package io.minidote.doors.redis.backup;
+
+import io.minidote.base.ByteReader;
+import io.minidote.base.ByteWriter;
+import io.minidote.base.Bytes;
+import io.minidote.clock.CausalReader;
+import io.minidote.crdt.BoundedCounter;
+import io.minidote.crdt.DataType;
+import io.minidote.crdt.DataTypes;
+import io.minidote.crdt.Field;
+import io.minidote.crdt.MultiValueRegister;
+import io.minidote.crdt.StringValue;
+import java.math.BigInteger;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// A piece of the value of a key: one operation, in a form that can be written and divided.
+///
+/// @param path the object at the key, with an empty name, then the fields of nested maps
+public record Piece(List<Field<?, ?, ?>> path, Verb verb, List<Bytes> words) {
+
+    /// Upper bounds of the bytes that a transaction needs beside the names and words.
+    private static final int PER_PIECE = 256;
+
+    private static final int PER_WORD = 5;
+
+    /// Backups contain the ordinals, so new verbs go to the end.
+    public enum Verb {
+        ADD,
+        ASSIGN,
+        APPEND,
+        ENTRY,
+        LAST_ID,
+        GROUP,
+        DELIVERED,
+        DELETE_CONSUMER,
+        CLAIM
+    }
+
+    /// The type of the object that it changes.
+    DataType<?, ?, ?> type() {
+        return path.getLast().type();
+    }
+
+    /// Upper bound of its size in a part or a transaction, without bucket and key.
+    long bytes() {
+        var bytes = bytes(path);
+        for (var word : words) {
+            bytes += word.length() + PER_WORD;
+        }
+        return bytes;
+    }
+
+    /// The same for an operation without words.
+    static long bytes(List<Field<?, ?, ?>> path) {
+        long bytes = PER_PIECE;
+        for (var field : path) {
+            bytes += field.key().length() + 2 * PER_WORD;
+        }
+        return bytes;
+    }
+
+    /// Upper bound of the size of the largest piece that remains after every possible division.
+    public long indivisibleBytes() {
+        var empty = bytes(path);
+        if (type() == StringValue.TYPE) {
+            return empty + PER_PIECE + PER_WORD;
+        }
+        var longest = words.stream().mapToLong(Bytes::length).max().orElse(0);
+        return verb == Verb.ADD || isConcurrent() ? empty + longest + PER_WORD : bytes();
+    }
+
+    /// Whether it has several values of a `register_mv`. Only concurrent transactions assign them.
+    public boolean isConcurrent() {
+        return type() == MultiValueRegister.TYPE && words.size() > 1;
+    }
+
+    /// One piece for each word.
+    public List<Piece> singles() {
+        return words.stream().map(word -> with(List.of(word))).toList();
+    }
+
+    /// The value that it gives to a `counter_b`; empty for other types.
+    Optional<BigInteger> boundedValue() {
+        return type() == BoundedCounter.TYPE
+                ? Optional.of(new BigInteger(words.getFirst().toArray()))
+                : Optional.empty();
+    }
+
+    /// Pieces with the same result, of at most `most` bytes as far as its elements allow.
+    List<Piece> divided(long most) {
+        if (bytes() <= most) {
+            return List.of(this);
+        }
+        var room = (int) Math.max(PER_PIECE, most - bytes(path) - PER_WORD);
+        if (type() == StringValue.TYPE && words.getFirst().length() > room) {
+            return slices(words.getFirst(), room);
+        }
+        return verb == Verb.ADD ? groups(room) : List.of(this);
+    }
+
+    private List<Piece> slices(Bytes text, int room) {
+        var pieces = new ArrayList<Piece>();
+        for (var from = 0; from < text.length(); from += room) {
+            var slice = text.slice(from, Math.min(text.length(), from + room));
+            pieces.add(new Piece(path, from == 0 ? verb : Verb.APPEND, List.of(slice)));
+        }
+        return pieces;
+    }
+
+    private List<Piece> groups(int room) {
+        var pieces = new ArrayList<Piece>();
+        var from = 0;
+        var bytes = 0L;
+        for (var i = 0; i < words.size(); i++) {
+            var more = words.get(i).length() + PER_WORD;
+            if (i > from && bytes + more > room) {
+                pieces.add(with(words.subList(from, i)));
+                from = i;
+                bytes = 0;
+            }
+            bytes += more;
+        }
+        pieces.add(with(words.subList(from, words.size())));
+        return pieces;
+    }
+
+    private Piece with(List<Bytes> others) {
+        return new Piece(path, verb, others);
+    }
+
+    void write(ByteWriter out) {
+        out.writeVarint(path.size());
+        for (var field : path) {
+            out.writeBytes(field.key());
+            out.writeVarint(DataTypes.number(field.type()));
+        }
+        out.writeVarint(verb.ordinal());
+        out.writeVarint(words.size());
+        words.forEach(out::writeBytes);
+    }
+
+    static Piece read(ByteReader in) {
+        var start = in.position();
+        var path = new ArrayList<Field<?, ?, ?>>();
+        for (var left = in.readVarint(CausalReader.DEEPEST + 1, "a depth"); left > 0; left--) {
+            var name = in.readBytes();
+            var number = (int) in.readVarint(Integer.MAX_VALUE, "a data type's number");
+            DataType<?, ?, ?> type =
+                    DataTypes.numbered(number)
+                            .orElseThrow(() ->
+                                    in.malformed(start, "a data type", Integer.toString(number)));
+            path.add(new Field<>(name, type));
+        }
+        var verb = Verb.values()[(int) in.readVarint(Verb.values().length - 1, "a verb")];
+        var words = new ArrayList<Bytes>();
+        for (var left = in.readCount("words"); left > 0; left--) {
+            words.add(in.readBytes());
+        }
+        var piece = new Piece(path, verb, words);
+        if (!Operations.isValid(piece)) {
+            throw in.malformed(start, "an operation of its type", verb.name());
+        }
+        return piece;
+    }
+}
