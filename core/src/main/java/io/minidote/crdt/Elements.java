@@ -1,6 +1,7 @@
 package io.minidote.crdt;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.Fingerprint;
 import io.minidote.base.Weighed;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
@@ -73,13 +74,16 @@ public final class Elements implements Weighed {
         if (text.length() == 0 || !isText(text)) {
             return Optional.empty();
         }
-        var ends = new int[text.length()];
         var count = 0;
-        for (var at = 0; at < text.length(); ) {
-            at += lengthOfCharacter(text.at(at));
-            ends[count++] = at;
+        for (var at = 0; at < text.length(); at += lengthOfCharacter(text.at(at))) {
+            count++;
         }
-        return Optional.of(of(text, Arrays.copyOf(ends, count)));
+        var ends = count == text.length() ? SINGLE_BYTES : new int[count];
+        for (int i = 0, at = 0; i < ends.length; i++) {
+            at += lengthOfCharacter(text.at(at));
+            ends[i] = at;
+        }
+        return Optional.of(new Elements(text, ends));
     }
 
     private static boolean isText(Bytes bytes) {
@@ -120,6 +124,20 @@ public final class Elements implements Weighed {
 
     public Bytes get(int index) {
         return bytes.slice(end(index - 1), end(index));
+    }
+
+    /// The length of the longest element.
+    public int longest() {
+        var longest = ends.length == 0 ? 1 : 0;
+        for (var i = 0; i < ends.length; i++) {
+            longest = Math.max(longest, ends[i] - end(i - 1));
+        }
+        return longest;
+    }
+
+    void addTo(Fingerprint print) {
+        print.add(bytes).add(ends.length);
+        Arrays.stream(ends).forEach(print::add);
     }
 
     /// All elements joined.

@@ -11,6 +11,11 @@ import java.util.stream.Collectors;
 /// be one of a map.
 final class NestedSyntax {
 
+    private static final Bytes UPDATE = Bytes.of("update");
+
+    /// Bounds the recursion of the parser. The map itself refuses smaller depths.
+    private static final int DEEPEST_PARSED = 2 * Fields.DEEPEST;
+
     private NestedSyntax() {}
 
     static <O> Syntax<O> update(Function<Field.Change<?, ?, ?>, O> operation) {
@@ -33,6 +38,11 @@ final class NestedSyntax {
                     "update takes a key, a type and an operation with its arguments, not %d"
                                     .formatted(words.size())
                             + " arguments");
+        }
+        var depth = depth(words);
+        if (depth > DEEPEST_PARSED) {
+            return new Syntax.Parsed.Malformed<>(
+                    "objects lie at most %d deep in maps, not %d".formatted(Fields.DEEPEST, depth));
         }
         return field(words.get(0), words.get(1))
                 .<Syntax.Parsed<Field.Change<?, ?, ?>>>map(field -> change(field, words))
@@ -59,6 +69,14 @@ final class NestedSyntax {
                                         .map(Syntax::toString)
                                         .collect(Collectors.joining(", ")),
                                 name));
+    }
+
+    private static int depth(List<Bytes> words) {
+        var depth = 1;
+        while (3 * depth <= words.size() && words.get(3 * depth - 1).equals(UPDATE)) {
+            depth++;
+        }
+        return depth;
     }
 
     static <O> Syntax<O> remove(Function<List<Field<?, ?, ?>>, O> operation) {

@@ -10,6 +10,7 @@ import io.minidote.membership.RemovalDecision;
 import io.minidote.replica.CallId;
 import io.minidote.replica.Input;
 import io.minidote.replica.Response;
+import io.minidote.state.SealedAnswer;
 import io.minidote.transaction.Transaction;
 import java.util.Collections;
 import java.util.Optional;
@@ -81,7 +82,11 @@ final class ReissueHandler {
                         HybridTime.ZERO);
         var once = update.payload().once();
         var elsewhere =
-                once.flatMap(each -> context.state.answers().find(each.request())).isPresent();
+                once.flatMap(each ->
+                                context.state
+                                        .answers()
+                                        .find(each.request(), SealedAnswer.user(each.answer())))
+                        .isPresent();
         SortedMap<Integer, String> refused =
                 elsewhere ? Collections.emptySortedMap() : builder.reissue(update, reissuedDots);
         if (!refused.isEmpty()) {

@@ -9,6 +9,7 @@ import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.VectorClock;
 import io.minidote.codec.BriefCodec;
+import io.minidote.codec.ClockText;
 import io.minidote.codec.FrameCodec;
 import io.minidote.crdt.BoundedCounter;
 import io.minidote.crdt.Crdt;
@@ -24,13 +25,12 @@ import io.minidote.replica.CallId;
 import io.minidote.replica.Change;
 import io.minidote.replica.Input;
 import io.minidote.replica.Intent;
-import io.minidote.replica.RequestId;
+import io.minidote.replica.NamedRequest;
 import io.minidote.replica.Response;
 import io.minidote.replica.Writing;
 import io.minidote.state.Location;
 import io.minidote.state.View;
 import io.minidote.transaction.Effect;
-import io.minidote.transaction.RequestRecord;
 import io.minidote.transaction.Transaction;
 import io.minidote.watch.BlockedUpdates;
 import java.util.ArrayDeque;
@@ -193,12 +193,18 @@ final class Writer {
     }
 
     /// Answers a repeated request with the first reply, whichever replica gave that. If the first
-    /// one is not on disk yet, the answer waits for it.
+    /// one is not on disk yet, the answer waits for it. Refuses another request under a used id.
     ///
-    /// @return whether the request is a repetition
+    /// @return whether the request is answered
     boolean answerAgain(CallId id, Intent intent) {
-        var known = intent.request().map(RequestId::bytes).flatMap(context.state.answers()::find);
-        known.ifPresent(first -> replyUpdated(id, first.answer()));
+        var known = intent.request().flatMap(request -> request.outcomeIn(context.state.answers()));
+        known.ifPresent(outcome -> {
+            if (outcome instanceof Intent.Outcome.Done(var first)) {
+                replyUpdated(id, first);
+            } else if (outcome instanceof Intent.Outcome.Refused(var why)) {
+                context.reply(id, new Response.Refused(why));
+            }
+        });
         return known.isPresent();
     }
 
@@ -267,12 +273,8 @@ final class Writer {
                 return Optional.of(expects);
             }
             case Intent.Outcome.Refused(var why) -> context.reply(id, new Response.Refused(why));
-            case Intent.Outcome.Done(var result) -> {
-                var once =
-                        intent.request()
-                                .map(request -> new RequestRecord(request.bytes(), (Bytes) result));
-                commitDraft(id, draft, once, result);
-            }
+            case Intent.Outcome.Done(var result) ->
+                    commitDraft(id, draft, intent.request(), result);
         }
         draft.lacking().forEach(this::requestRights);
         return Optional.empty();
@@ -288,8 +290,9 @@ final class Writer {
 
     /// Commits the drafted changes as one transaction and answers the request, or refuses it.
     void commitDraft(
-            CallId id, TransactionDraft draft, Optional<RequestRecord> once, Object result) {
+            CallId id, TransactionDraft draft, Optional<NamedRequest> request, Object result) {
         var effects = draft.end();
+        var once = request.map(named -> named.record(remembered((Bytes) result, effects)));
         var announced = draft.announced();
         if (effects.isEmpty() && once.isEmpty() && announced.isEmpty()) {
             replyUpdated(id, result);
@@ -322,6 +325,14 @@ final class Writer {
             apply(draft, tagged, own);
             replyUpdated(id, result);
         }
+    }
+
+    private Bytes remembered(Bytes answer, List<Effect<?, ?, ?>> effects) {
+        if (!answer.equals(NamedRequest.CLOCK_AS_ANSWER)) {
+            return answer;
+        }
+        var after = context.delivered().join(VectorClock.upTo(nextDot().plus(dots(effects) - 1L)));
+        return Bytes.of(ClockText.print(context.membership().abridged(after)));
     }
 
     /// Removes expired keys, as far as there is room.

@@ -14,6 +14,7 @@ import io.minidote.membership.Membership;
 import io.minidote.replica.Change;
 import io.minidote.replica.Intent;
 import io.minidote.replica.ReadMark;
+import io.minidote.replica.ValueLimit;
 import io.minidote.replica.Writing;
 import io.minidote.state.Bucket;
 import io.minidote.state.Location;
@@ -153,7 +154,13 @@ public final class InteractiveTransaction implements Writing {
 
     @Override
     public <S extends Crdt<S, O, E>, O, E> Prepared<E> update(Key<S, O, E> key, O operation) {
-        var prepared = builder.update(key, operation);
+        return update(key, operation, ValueLimit.NONE);
+    }
+
+    /// The same within `limit.value`. The check does not count as a read of the object.
+    public <S extends Crdt<S, O, E>, O, E> Prepared<E> update(
+            Key<S, O, E> key, O operation, ValueLimit limit) {
+        var prepared = limit.update(builder, key, operation);
         if (!(prepared instanceof Prepared.Refused<E>)) {
             changes.add(new Change<>(key, operation));
         }

@@ -16,6 +16,10 @@ public record Change<S extends Crdt<S, O, E>, O, E>(Key<S, O, E> key, O operatio
         return writing.update(key, operation);
     }
 
+    private Prepared<E> on(Writing writing, ValueLimit limit) {
+        return limit.update(writing, key, operation);
+    }
+
     /// The change that a plain update stands for.
     public static Change<?, ?, ?> of(PlainUpdate update) {
         return of(update.key(), update.operation());
@@ -29,15 +33,20 @@ public record Change<S extends Crdt<S, O, E>, O, E>(Key<S, O, E> key, O operatio
 
     /// All of these changes, from left to right, or none of them.
     public static Intent all(List<Change<?, ?, ?>> changes) {
-        return new All(List.copyOf(changes));
+        return all(changes, ValueLimit.NONE);
     }
 
-    private record All(List<Change<?, ?, ?>> changes) implements Intent {
+    /// The same; none of them happens if one extends a string beyond the limit.
+    public static Intent all(List<Change<?, ?, ?>> changes, ValueLimit limit) {
+        return new All(List.copyOf(changes), limit);
+    }
+
+    private record All(List<Change<?, ?, ?>> changes, ValueLimit limit) implements Intent {
 
         @Override
         public Outcome on(Writing writing) {
             for (var change : changes) {
-                if (change.on(writing) instanceof Prepared.Refused<?>(var why)) {
+                if (change.on(writing, limit) instanceof Prepared.Refused<?>(var why)) {
                     return new Outcome.Refused(change.key() + ": " + why);
                 }
             }

@@ -23,7 +23,7 @@ public interface Intent {
 
     /// The id by which the client may repeat the request without running it again; empty if it has
     /// none.
-    default Optional<RequestId> request() {
+    default Optional<NamedRequest> request() {
         return Optional.empty();
     }
 
@@ -54,10 +54,15 @@ public interface Intent {
         return new Labelled(this::on, bytes, request(), this);
     }
 
+    /// The same intent, done once under an id, whichever user and request come with it.
+    default Intent once(RequestId id, Function<Object, Bytes> answer) {
+        return once(new NamedRequest(id, Optional.empty(), true), answer);
+    }
+
     /// The same intent, done once however often it is asked for under this name.
     ///
     /// @param answer made from the result; it is kept for repetitions of the request
-    default Intent once(RequestId request, Function<Object, Bytes> answer) {
+    default Intent once(NamedRequest request, Function<Object, Bytes> answer) {
         return new Labelled(
                 writing ->
                         switch (on(writing)) {

@@ -10,7 +10,7 @@ import java.util.function.Function;
 record Labelled(
         Function<Writing, Intent.Outcome> doing,
         long bytes,
-        Optional<RequestId> request,
+        Optional<NamedRequest> request,
         Intent like)
         implements Intent {
 

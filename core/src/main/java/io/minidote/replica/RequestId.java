@@ -4,7 +4,7 @@ import io.minidote.base.Bytes;
 import io.minidote.base.Weighed;
 
 /// Names what a client means to do once, however often it asks for it. The client chooses it: no
-/// two things that are to be done have the same one, in the whole cluster.
+/// two requests of one user have the same one, in the whole cluster.
 ///
 /// @param bytes from 1 to [#LONGEST]
 public record RequestId(Bytes bytes) implements Comparable<RequestId>, Weighed {

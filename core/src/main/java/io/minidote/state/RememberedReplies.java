@@ -1,6 +1,7 @@
 package io.minidote.state;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.Fingerprint;
 import io.minidote.base.PersistentMap;
 import io.minidote.base.PersistentSortedSet;
 import io.minidote.base.Weighed;
@@ -13,6 +14,9 @@ import java.util.Optional;
 /// The answers to requests with an id, so that a repeated request gets its answer without running
 /// again. An immutable value.
 ///
+/// Each user has its own ids. If several users choose the same id, the earliest answer is kept
+/// under the id itself, where earlier releases look for it. The others are kept under an alias.
+///
 /// Replicas with equal clocks may remember different answers, because each drops them by its own
 /// [DedupWindow]. So they are not included in a [Digest].
 ///
@@ -24,10 +28,15 @@ public record RememberedReplies(
     public static final RememberedReplies NONE =
             new RememberedReplies(PersistentMap.empty(), PersistentSortedSet.empty());
 
-    /// @param answer the answer to the client
+    /// @param answer the answer to the client, usually as a [SealedAnswer]
     /// @param time commit time of the transaction
     /// @param by the first dot of the transaction
     public record Answer(Bytes answer, HybridTime time, Dot by) implements Weighed {
+
+        private Optional<Bytes> user() {
+            return SealedAnswer.user(answer);
+        }
+
         @Override
         public long weight() {
             return Weighed.object(12) + answer.weight() + time.weight() + by.weight();
@@ -69,19 +78,49 @@ public record RememberedReplies(
         return byId.find(request);
     }
 
+    /// The answer to a request of a user, or one under this id whose user is unknown.
+    ///
+    /// @param user its fingerprint; empty to accept the answer to any user
+    public Optional<Answer> find(Bytes request, Optional<Bytes> user) {
+        if (user.isEmpty()) {
+            return find(request);
+        }
+        return find(alias(request, user.get()))
+                .or(() ->
+                        find(request)
+                                .filter(answer ->
+                                        answer.user().map(user.get()::equals).orElse(true)));
+    }
+
+    private static Bytes alias(Bytes request, Bytes user) {
+        return new Fingerprint().add(user).add(request).finish();
+    }
+
     /// Adds an answer. Two replicas may have answered the same request concurrently; then the
     /// answer that was committed first is kept at all replicas.
     public RememberedReplies with(Bytes request, Answer answer) {
-        var known = byId.find(request);
         var moment = moment(request, answer);
+        if (byTime.contains(moment)) {
+            return this; // a merged state may have under an alias what this one has under the id
+        }
+        var known = byId.find(request);
         if (known.isEmpty()) {
             return new RememberedReplies(byId.with(request, answer), byTime.with(moment));
         }
         var before = moment(request, known.get());
         return before.compareTo(moment) <= 0
-                ? this
+                ? withLater(request, known.get(), answer)
                 : new RememberedReplies(
-                        byId.with(request, answer), byTime.without(before).with(moment));
+                                byId.with(request, answer), byTime.without(before).with(moment))
+                        .withLater(request, answer, known.get());
+    }
+
+    /// Keeps the later of two answers under one id if it is for another user.
+    private RememberedReplies withLater(Bytes request, Answer first, Answer later) {
+        var user = later.user();
+        return user.isEmpty() || user.equals(first.user())
+                ? this
+                : with(alias(request, user.get()), later);
     }
 
     /// The answers of two replicas together.

@@ -3,12 +3,14 @@ package io.minidote.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.Fingerprint;
 import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.AddWinsSet;
 import io.minidote.crdt.Key;
+import io.minidote.crdt.OperationParts;
 import io.minidote.crdt.ResettableCounter;
 import io.minidote.engine.Cluster.Asked;
 import io.minidote.engine.Cluster.Machine;
@@ -16,11 +18,13 @@ import io.minidote.replica.Action;
 import io.minidote.replica.Change;
 import io.minidote.replica.Input;
 import io.minidote.replica.Intent;
+import io.minidote.replica.NamedRequest;
 import io.minidote.replica.RequestId;
 import io.minidote.replica.Response;
 import io.minidote.state.DedupWindow;
 import io.minidote.state.MemoryLimit;
 import io.minidote.state.RememberedReplies;
+import io.minidote.state.SealedAnswer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -71,6 +75,69 @@ class RequestsTest {
         var appended = a.log.size();
         assertDoneOnce(a);
         assertThat(a.log).hasSize(appended);
+    }
+
+    private static Response ask(Machine machine, String user, String content, String answer) {
+        var named =
+                NamedRequest.of(
+                        REQUEST,
+                        Bytes.of(user),
+                        new Fingerprint().add(content),
+                        user.equals("admin"));
+        return machine.update(
+                VectorClock.EMPTY,
+                Change.all(List.of(increment(1))).once(named, _ -> Bytes.of(answer)));
+    }
+
+    @Test
+    void usersThatChooseOneIdConcurrentlyKeepTheirOwnAnswers() {
+        var cluster = Cluster.running("a", "b");
+        var a = cluster.machine("a");
+        var b = cluster.machine("b");
+        ask(a, "ann", "x", "for ann");
+        ask(b, "bob", "x", "for bob");
+        var ofA = a.view.answers();
+        var ofB = b.view.answers();
+        assertThat(ofB.size()).isEqualTo(1);
+        cluster.settle();
+        for (var machine : List.of(a, b)) {
+            assertThat(told(ask(machine, "ann", "x", "again"))).isEqualTo(Bytes.of("for ann"));
+            assertThat(told(ask(machine, "bob", "x", "again"))).isEqualTo(Bytes.of("for bob"));
+            assertThat(ask(machine, "ann", "y", "other")).isEqualTo(NamedRequest.USED);
+            assertThat(ask(machine, "bob", "y", "other")).isEqualTo(NamedRequest.USED);
+            assertThat(machine.value(COUNTER)).isEqualTo(2L);
+            var both = machine.view.answers();
+            assertThat(
+                            List.of(
+                                    ofA.merge(ofB),
+                                    ofB.merge(ofA),
+                                    ofA.merge(both),
+                                    ofB.merge(both),
+                                    both.merge(ofB),
+                                    RememberedReplies.NONE.merge(both)))
+                    .containsOnly(both);
+        }
+    }
+
+    @Test
+    void answerOfAnEarlierReleaseIsOnlyForUsersThatMayReadAll() {
+        var a = Cluster.running("a").machine("a");
+        ask(a, "secret");
+        assertThat(told(ask(a, "admin", "x", "again"))).isEqualTo(Bytes.of("secret"));
+        assertThat(ask(a, "bob", "x", "again")).isEqualTo(NamedRequest.USED_BY_UNKNOWN);
+        assertThat(a.value(COUNTER)).isEqualTo(1L);
+    }
+
+    /// Later releases must compute the same seal, and earlier ones read two replies.
+    @Test
+    void storedAnswerKeepsItsBytes() {
+        var content = OperationParts.addTo(new Fingerprint(), List.of(increment(1)));
+        var replies = Bytes.of("\4:1\r\n\4:1\r\n");
+        var stored = NamedRequest.of(REQUEST, Bytes.of("ann"), content, false).record(replies);
+        assertThat(stored.request()).isEqualTo(REQUEST.bytes());
+        assertThat(stored.answer().text())
+                .isEqualTo("\4:1\r\n\52|1\r\n+seal\r\n+jcxSJ1kTUHxqcjjma7TFbXnD\r\n:1\r\n");
+        assertThat(SealedAnswer.of(stored.answer()).orElseThrow().answer()).isEqualTo(replies);
     }
 
     @Test

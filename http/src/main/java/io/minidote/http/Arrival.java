@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.codec.http.HttpObjectAggregator;
 import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.Future;
 import java.time.Duration;
@@ -64,6 +65,10 @@ final class Arrival extends ChannelInboundHandlerAdapter {
             context.fireChannelRead(message);
         } else {
             ReferenceCountUtil.release(message);
+            // Frees the partial body at once, so that the other requests can still arrive.
+            context.pipeline().remove(HttpObjectAggregator.class);
+            input.giveBack(bytes);
+            bytes = 0;
             connection.refuse(
                     new Problem(
                                     ProblemType.BUSY,

@@ -6,6 +6,7 @@ import io.minidote.clock.VectorClock;
 import io.minidote.codec.ClockText;
 import io.minidote.doors.users.Identity;
 import io.minidote.replica.RequestId;
+import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.http.HttpHeaders;
 import java.time.Duration;
 import java.util.List;
@@ -19,6 +20,7 @@ import tools.jackson.databind.JsonNode;
 /// @param method such as `GET`; `HEAD` is treated as `GET`
 /// @param variables of the route's path, by name
 /// @param query parameters after the path
+/// @param body lies outside the heap, and is valid until the route has answered
 /// @param address of the client
 /// @param user empty if there are no users, or if the request needs none
 record Call(
@@ -27,7 +29,7 @@ record Call(
         Map<String, Bytes> variables,
         Map<String, List<String>> query,
         HttpHeaders headers,
-        byte[] body,
+        ByteBuf body,
         String address,
         Optional<Identity> user) {
 
@@ -41,6 +43,11 @@ record Call(
 
     private static final String PREFER = "Prefer";
     private static final Pattern WAIT = Pattern.compile("(?:^|[,;] *)wait=([0-9]{1,5})(?:$|[ ,;])");
+
+    private static final Pattern MINIMAL =
+            Pattern.compile(
+                    "(?:^|[,;])\\s*return\\s*=\\s*\"?minimal\"?\\s*(?:$|[,;])",
+                    Pattern.CASE_INSENSITIVE);
 
     Call with(Map<String, Bytes> pathVariables) {
         return new Call(method, path, pathVariables, query, headers, body, address, user);
@@ -97,7 +104,11 @@ record Call(
     }
 
     JsonNode json() {
-        return Json.read(body);
+        var weight = JsonWeight.of(body);
+        RequestMemory.takeForRequest(weight.kept() + weight.buffers());
+        var json = Json.read(body);
+        RequestMemory.keepOnly(weight.kept());
+        return json;
     }
 
     /// The clock of the client. The request waits until this node has everything that it covers.
@@ -136,8 +147,16 @@ record Call(
     /// The time for which the client is willing to wait until this node has everything that its
     /// clock covers.
     Duration patience(Duration usual) {
-        var prefer = headers.get(PREFER);
-        var wait = WAIT.matcher(prefer == null ? "" : prefer);
+        var wait = WAIT.matcher(preferences());
         return wait.find() ? Duration.ofSeconds(Long.parseLong(wait.group(1))) : usual;
+    }
+
+    /// Whether the client wants no values in the reply to an update (RFC 7240).
+    boolean prefersMinimal() {
+        return MINIMAL.matcher(preferences()).find();
+    }
+
+    private String preferences() {
+        return String.join(",", headers.getAll(PREFER));
     }
 }

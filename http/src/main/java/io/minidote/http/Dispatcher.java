@@ -17,7 +17,7 @@ final class Dispatcher {
     private static final String HEADERS =
             "Authorization, Content-Type, Prefer, " + Call.CLOCK + ", " + Call.REQUEST_ID;
     private static final String SEEN =
-            "Location, Idempotent-Replayed, " + Call.CLOCK + ", Retry-After";
+            "Location, Idempotent-Replayed, Preference-Applied, " + Call.CLOCK + ", Retry-After";
 
     /// Requests that browsers and monitoring repeat, and that are not about data.
     private static final Set<String> MONITORING = Set.of("/v1/pulse", "/v1/status", "/metrics");

@@ -126,8 +126,8 @@ final class Gate {
     }
 
     /// The use of the keys of objects, as rights are defined for it.
-    static List<KeyUse> uses(List<? extends Key<?, ?, ?>> objects, boolean writes) {
-        return objects.stream().map(each -> new KeyUse(each.key(), true, writes)).toList();
+    static List<KeyUse> uses(List<? extends Key<?, ?, ?>> objects, boolean reads, boolean writes) {
+        return objects.stream().map(each -> new KeyUse(each.key(), reads, writes)).toList();
     }
 
     /// Refuses the bucket with the users. It has their passwords, and only ACL may read and change

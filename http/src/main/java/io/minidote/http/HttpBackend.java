@@ -28,6 +28,11 @@ public interface HttpBackend {
         return Map.of();
     }
 
+    /// The heap that one large request may take now.
+    default long roomForRequest() {
+        return node().map(Node::roomForRequest).orElse(Runtime.getRuntime().maxMemory() / 8);
+    }
+
     /// A node without a Redis door, as in a program that embeds it.
     static HttpBackend of(Node node) {
         return new HttpBackend() {

@@ -2,7 +2,6 @@ package io.minidote.http;
 
 import io.minidote.doors.redis.TlsGate;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -170,7 +169,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         answering = true;
         isLast |= !HttpUtil.isKeepAlive(request);
         var call = call(request);
-        Thread.ofVirtual().name("http-request").start(() -> answer(call));
+        Thread.ofVirtual().name("http-request").start(() -> door.memory().run(() -> answer(call)));
     }
 
     /// Part of a request has arrived: continues to read.
@@ -206,7 +205,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
                 Map.of(),
                 parameters(uri),
                 request.headers().copy(),
-                ByteBufUtil.getBytes(request.content()),
+                request.content().retain(),
                 address(),
                 Optional.empty());
     }
@@ -224,15 +223,22 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
 
     private void answer(Call call) {
         try {
-            door.output().awaitRoom();
-            reply(call);
+            reply(dispatch(call));
         } catch (InterruptedException | RejectedExecutionException closed) {
             LOG.debug("{} was answered after the door had closed", call.path());
         }
     }
 
-    private void reply(Call call) {
-        var answered = door.dispatcher().answer(call);
+    private Dispatcher.Answered dispatch(Call call) throws InterruptedException {
+        try {
+            door.output().awaitRoom();
+            return door.dispatcher().answer(call);
+        } finally {
+            call.body().release();
+        }
+    }
+
+    private void reply(Dispatcher.Answered answered) {
         switch (answered.answer()) {
             case Reply reply ->
                     send(
@@ -373,6 +379,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     }
 
     private void sendParts(byte[]... parts) throws InterruptedException {
+        RequestMemory.release(); // from here on the parts count as output
         var content = Unpooled.wrappedBuffer(parts.length, parts);
         untaken.waits(content.readableBytes());
         var written = write(content);

@@ -27,6 +27,7 @@ public final class HttpDoor implements AutoCloseable {
     private final TlsGate.Failures failures = new TlsGate.Failures();
     private final InputBudget input;
     private final OutputBudget output;
+    private final RequestMemory memory;
     private final Dispatcher dispatcher;
     private final EventLoopGroup loops;
     private final Channel listening;
@@ -36,6 +37,11 @@ public final class HttpDoor implements AutoCloseable {
         this.options = options;
         input = new InputBudget(options.limits().input());
         output = new OutputBudget(options.limits().output(), statistics);
+        memory =
+                new RequestMemory(
+                        backend::roomForRequest,
+                        Math.min(Runtime.getRuntime().maxMemory() / 16, backend.roomForRequest()),
+                        options.limits().output());
         var gate = new Gate(backend.replica(), backend.users());
         var pulse = new Pulse(backend, statistics);
         var friends = new ArrayList<>(options.origins());
@@ -107,6 +113,10 @@ public final class HttpDoor implements AutoCloseable {
 
     InputBudget input() {
         return input;
+    }
+
+    RequestMemory memory() {
+        return memory;
     }
 
     OutputBudget output() {

@@ -2,6 +2,11 @@ package io.minidote.http;
 
 import io.minidote.base.Bytes;
 import io.minidote.base.Excerpt;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufInputStream;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import java.io.InputStream;
 import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -9,12 +14,16 @@ import java.util.Base64;
 import java.util.List;
 import java.util.regex.Pattern;
 import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.core.StreamReadFeature;
 import tools.jackson.core.json.JsonFactory;
 import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JacksonSerializable;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.SerializationContext;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.jsontype.TypeSerializer;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -26,6 +35,13 @@ final class Json {
     private static final int DEEPEST = 100;
     private static final int LONGEST_NUMBER = 400;
     private static final String BASE64 = "base64";
+    private static final int LONG = 1024;
+
+    /// The heap for a text in a tree, without its characters.
+    private static final int NODE = 60;
+
+    /// The heap for an object with few members in a tree.
+    static final int OBJECT = 240;
 
     /// Advice in the library's messages that is meant for its callers and not for clients.
     private static final Pattern ADVICE =
@@ -57,15 +73,25 @@ final class Json {
     }
 
     static byte[] write(JsonNode node) {
-        return MAPPER.writeValueAsBytes(node);
+        var buffer = new ReplyBuffer();
+        try {
+            MAPPER.writeValue(buffer, node);
+        } catch (JacksonException failed) {
+            throw failed.getCause() instanceof Problem problem ? problem : failed;
+        }
+        return buffer.toArray();
     }
 
     static JsonNode read(byte[] body) {
-        if (body.length == 0) {
+        return read(Unpooled.wrappedBuffer(body));
+    }
+
+    static JsonNode read(ByteBuf body) {
+        if (!body.isReadable()) {
             throw new Problem(ProblemType.MALFORMED, "the body is empty, but must be JSON");
         }
         try {
-            return MAPPER.readTree(body);
+            return MAPPER.readTree((InputStream) new ByteBufInputStream(body.duplicate()));
         } catch (JacksonException wrong) {
             var place = wrong.getLocation();
             throw new Problem(
@@ -98,10 +124,44 @@ final class Json {
     }
 
     static JsonNode of(Bytes bytes) {
-        var text = bytes.text();
-        return Bytes.of(text).equals(bytes)
-                ? MAPPER.getNodeFactory().stringNode(text)
+        RequestMemory.takeForReply(NODE + 2L * bytes.length());
+        return isText(bytes)
+                ? MAPPER.getNodeFactory().stringNode(bytes.text())
                 : object().put(BASE64, Base64.getEncoder().encodeToString(bytes.toArray()));
+    }
+
+    /// The same for a node that is only written. Long bytes are not copied before that.
+    static JsonNode forWriting(Bytes bytes) {
+        return bytes.length() < LONG
+                ? of(bytes)
+                : MAPPER.getNodeFactory().pojoNode(new LongBytes(bytes));
+    }
+
+    private record LongBytes(Bytes bytes) implements JacksonSerializable {
+
+        @Override
+        public void serialize(JsonGenerator out, SerializationContext context) {
+            if (isText(bytes)) {
+                out.writeUTF8String(bytes.toArray(), 0, bytes.length());
+            } else {
+                out.writeStartObject()
+                        .writeBinaryProperty(BASE64, bytes.toArray())
+                        .writeEndObject();
+            }
+        }
+
+        @Override
+        public void serializeWithType(
+                JsonGenerator out, SerializationContext context, TypeSerializer type) {
+            serialize(out, context);
+        }
+    }
+
+    private static boolean isText(Bytes bytes) {
+        return bytes.length() < LONG
+                ? Bytes.of(bytes.text()).equals(bytes)
+                : ByteBufUtil.isText(
+                        Unpooled.wrappedBuffer(bytes.asBuffer()), StandardCharsets.UTF_8);
     }
 
     /// @param what the name of the value in an error

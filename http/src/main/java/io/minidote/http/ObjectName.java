@@ -6,6 +6,7 @@ import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.DataTypes;
 import io.minidote.crdt.Key;
+import io.minidote.crdt.PartialValue;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
 import java.util.stream.Collectors;
@@ -97,7 +98,7 @@ final class ObjectName {
         var json = json();
         json.set("value", Values.of(state, most));
         if (most != Values.ALL) {
-            json.put("size", Values.size(state));
+            json.put("size", PartialValue.size(state));
         }
         return json;
     }

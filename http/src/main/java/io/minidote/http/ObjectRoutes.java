@@ -131,8 +131,7 @@ final class ObjectRoutes {
     }
 
     private Reply apply(Call call, List<Change<?, ?, ?>> changes) {
-        var update = new ObjectUpdate(changes);
-        return update.one(call, replica, replica.update(call, update));
+        return new ObjectUpdate(call, replica, ObjectUpdate.Form.OBJECT, changes).run();
     }
 
     private static <S extends Crdt<S, O, E>, O, E> Change<S, O, E> reset(Key<S, O, E> key) {
@@ -150,7 +149,6 @@ final class ObjectRoutes {
     private Reply updateAll(Call call) {
         var json = call.json();
         Json.demandOnly(json, "the body", "updates");
-        var update = ObjectUpdate.parse(json);
-        return update.all(call, replica, replica.update(call, update));
+        return ObjectUpdate.parse(call, replica, json).run();
     }
 }

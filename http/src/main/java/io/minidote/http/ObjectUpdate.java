@@ -1,40 +1,84 @@
 package io.minidote.http;
 
+import io.minidote.base.Bytes;
+import io.minidote.base.Fingerprint;
+import io.minidote.base.Weighed;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.Key;
+import io.minidote.crdt.OperationParts;
 import io.minidote.doors.users.Access;
+import io.minidote.doors.users.Access.KeyUse;
+import io.minidote.doors.users.Identity;
 import io.minidote.doors.users.UserData;
+import io.minidote.node.Setting;
 import io.minidote.replica.Change;
+import io.minidote.replica.ChangeSize;
 import io.minidote.replica.Intent;
+import io.minidote.replica.NamedRequest;
+import io.minidote.replica.RequestId;
 import io.minidote.replica.Response;
+import io.minidote.state.PointInTime;
+import io.minidote.state.Scope;
+import io.minidote.state.View;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
-import java.util.SequencedMap;
+import java.util.function.Function;
 import tools.jackson.databind.JsonNode;
 
 /// The updates of one request. They are one transaction, and the reply has the new values of the
-/// objects.
+/// objects, unless the client prefers a minimal one.
+///
+/// With a request id, a short reply is remembered. For a longer one only the clock is remembered,
+/// and a repetition reads the objects at that clock.
 final class ObjectUpdate {
 
+    /// The forms of a reply.
+    enum Form {
+        OBJECT,
+        LIST
+    }
+
     private static final String REPEATED = "Idempotent-Replayed";
+    private static final int LONGEST_REMEMBERED = 1024;
 
+    /// The writer prints no heavier objects to see whether their reply is short.
+    private static final int HEAVIEST_PRINTED = 16 * LONGEST_REMEMBERED;
+
+    private final Call call;
+    private final ReplicaRequests replica;
+    private final Form form;
     private final List<Change<?, ?, ?>> changes;
+    private final ChangeSize size;
+    private final List<Key<?, ?, ?>> keys;
+    private final boolean minimal;
 
-    /// The objects directly after the updates; empty if a request with the same id was done before.
-    private volatile Optional<SequencedMap<Key<?, ?, ?>, Crdt<?, ?, ?>>> states = Optional.empty();
+    /// The objects directly after the updates, as far as the reply needs them; empty for a
+    /// repetition.
+    private volatile Optional<List<Crdt<?, ?, ?>>> states = Optional.empty();
 
     /// The reason why the user lacks a right; empty if it has all rights.
     private volatile Optional<Problem> denied = Optional.empty();
 
-    ObjectUpdate(List<Change<?, ?, ?>> changes) {
+    /// @throws Problem if the changes exceed a limit
+    ObjectUpdate(Call call, ReplicaRequests replica, Form form, List<Change<?, ?, ?>> changes) {
+        this.call = call;
+        this.replica = replica;
+        this.form = form;
         this.changes = List.copyOf(changes);
-        changes.forEach(change -> Gate.demandOpen(change.key().bucket()));
+        minimal = call.prefersMinimal();
+        size = ChangeSize.of(changes);
+        var tooLong = replica.valueLimit().refusal(size.longest());
+        if (tooLong.isPresent()) {
+            throw new Problem(ProblemType.TOO_LARGE, tooLong.get()).with("limit", "limit.value");
+        }
+        RequestMemory.takeForRequest(size.heap());
+        keys = changes.stream().<Key<?, ?, ?>>map(Change::key).distinct().toList();
+        keys.forEach(key -> Gate.demandOpen(key.bucket()));
     }
 
     /// The updates in the member `updates` of the request's body.
-    static ObjectUpdate parse(JsonNode json) {
+    static ObjectUpdate parse(Call call, ReplicaRequests replica, JsonNode json) {
         var changes = new ArrayList<Change<?, ?, ?>>();
         for (var each : ObjectRoutes.elements(json, "updates")) {
             var key = ObjectName.parse(each, "one of updates");
@@ -43,67 +87,119 @@ final class ObjectUpdate {
             }
             changes.addAll(Operations.parse(key, each.path("do")));
         }
-        return new ObjectUpdate(changes);
+        return new ObjectUpdate(call, replica, Form.LIST, changes);
     }
 
-    /// Makes all updates or none. Rights are checked where the updates happen, so that a right
-    /// removed before them no longer counts.
-    Intent intent(Gate gate, Call call) {
-        var all = Change.all(changes);
-        var keys = changes.stream().<Key<?, ?, ?>>map(Change::key).toList();
-        var access = Access.of(Gate.UPDATE, Gate.uses(keys, true));
-        return writing -> {
-            denied = gate.refusal(call, UserData.of(writing), access);
-            if (denied.isPresent()) {
-                return new Intent.Outcome.Refused("the user lacks the right to this update");
-            }
-            var outcome = all.on(writing);
-            if (outcome instanceof Intent.Outcome.Done) {
-                var after = new LinkedHashMap<Key<?, ?, ?>, Crdt<?, ?, ?>>();
-                changes.forEach(change -> after.put(change.key(), writing.read(change.key())));
-                states = Optional.of(after);
-            }
-            return outcome;
-        };
+    /// Makes the updates as a transaction of their own.
+    Reply run() {
+        return reply(replica.update(call, intent()));
     }
 
-    private Response.Updated updated(Response response) {
-        if (response instanceof Response.Updated updated) {
-            return updated;
+    private List<KeyUse> uses() {
+        return Gate.uses(keys, !minimal, true);
+    }
+
+    /// Makes all updates or none, only once if the request has an id. Rights are checked where the
+    /// updates happen, so that a right removed before them no longer counts.
+    Intent intent() {
+        var all = Change.all(changes, replica.valueLimit());
+        var access = Access.of(Gate.UPDATE, uses());
+        Intent checked =
+                writing -> {
+                    denied = replica.gate().refusal(call, UserData.of(writing), access);
+                    if (denied.isPresent()) {
+                        return new Intent.Outcome.Refused(
+                                "the user lacks the right to this update");
+                    }
+                    var outcome = all.on(writing);
+                    if (outcome instanceof Intent.Outcome.Done) {
+                        states = Optional.of(minimal ? List.of() : read(writing::read));
+                    }
+                    return outcome;
+                };
+        var intent = checked.holding(size.bytes());
+        return call.requestId().map(id -> intent.once(named(id), _ -> remembered())).orElse(intent);
+    }
+
+    private List<Crdt<?, ?, ?>> read(Function<Key<?, ?, ?>, Crdt<?, ?, ?>> objects) {
+        return keys.stream().map(objects).toList();
+    }
+
+    private NamedRequest named(RequestId id) {
+        var user = call.user().map(Identity::name).orElse(NamedRequest.DEFAULT_USER);
+        var content = new Fingerprint().add(form == Form.OBJECT ? "http object" : "http list");
+        return NamedRequest.of(id, user, OperationParts.addTo(content, changes), false);
+    }
+
+    private Bytes remembered() {
+        var after = states.orElseThrow();
+        if (minimal || size.bytes() + Weighed.list(after) > HEAVIEST_PRINTED) {
+            return NamedRequest.CLOCK_AS_ANSWER;
         }
-        throw denied.orElseGet(() -> Problem.of(response));
+        var body = print(after);
+        return body.length > LONGEST_REMEMBERED ? NamedRequest.CLOCK_AS_ANSWER : Bytes.owning(body);
     }
 
-    /// The reply to an update of a single object.
-    Reply one(Call call, ReplicaRequests replica, Response response) {
-        var updated = updated(response);
-        var first = after(replica).firstEntry();
-        var body = ObjectName.of(first.getKey()).json(first.getValue(), Values.ALL);
-        return reply(body, call, replica, updated);
+    Reply reply(Response response) {
+        if (!(response instanceof Response.Updated updated)) {
+            throw denied.orElseGet(() -> Problem.of(response));
+        }
+        RequestMemory.keepOnly(2 * size.bytes()); // the changes, with their lists and records
+        var isRepeated = states.isEmpty();
+        if (isRepeated) {
+            replica.gate().demand(call, UserData.of(replica.access().view()), Gate.UPDATE, uses());
+        }
+        var reply =
+                minimal
+                        ? Reply.json(Json.object()).with("Preference-Applied", "return=minimal")
+                        : new Reply(200, Reply.JSON, body(updated.result()));
+        return (isRepeated ? reply.with(REPEATED, "true") : reply).at(replica.seen(call, updated));
     }
 
-    Reply all(Call call, ReplicaRequests replica, Response response) {
-        var updated = updated(response);
-        var body = Json.object();
-        var objects = body.putArray("objects");
-        after(replica)
-                .forEach((key, state) -> objects.add(ObjectName.of(key).json(state, Values.ALL)));
-        return reply(body, call, replica, updated);
+    private byte[] body(Object result) {
+        if (result instanceof Bytes body && body.length() > 0 && body.at(0) == '{') {
+            return body.toArray();
+        }
+        if (states.isEmpty()) {
+            return print(read(viewAt((Bytes) result)::read));
+        }
+        try {
+            return print(states.get());
+        } catch (Problem noRoom) {
+            // A client would repeat the update after "busy".
+            throw noRoom.type() == ProblemType.BUSY
+                    ? new Problem(
+                            ProblemType.TOO_LONG,
+                            "the update has happened, but other large requests take the heap for its reply")
+                    : noRoom;
+        }
     }
 
-    private Reply reply(
-            JsonNode body, Call call, ReplicaRequests replica, Response.Updated updated) {
-        var reply = Reply.json(body).at(replica.seen(call, updated));
-        return states.isPresent() ? reply : reply.with(REPEATED, "true");
+    /// The view at a remembered clock. It is the newest view if history no longer has that moment,
+    /// or if an earlier release has remembered no clock.
+    private View viewAt(Bytes clock) {
+        var newest = replica.access().view();
+        if (clock.length() == 0) {
+            return newest;
+        }
+        var then = new PointInTime.Had(Call.clock(clock.text(), "the remembered clock"));
+        var scope = Scope.of(keys.stream().map(Key::key).toList());
+        var response =
+                ReplicaRequests.ask(answer ->
+                        replica.access().earlier(then, scope, replica.deadline(call), answer));
+        if (response instanceof Response.Busy busy
+                && busy.limit().equals(Setting.LIMIT_EARLIER_VIEWS.key())) {
+            throw Problem.of(busy);
+        }
+        return response instanceof Response.Covered(var view) ? view : newest;
     }
 
-    /// For a repeated request, the objects at this moment.
-    private SequencedMap<Key<?, ?, ?>, Crdt<?, ?, ?>> after(ReplicaRequests replica) {
-        return states.orElseGet(() -> {
-            var view = replica.access().view();
-            var now = new LinkedHashMap<Key<?, ?, ?>, Crdt<?, ?, ?>>();
-            changes.forEach(change -> now.put(change.key(), view.read(change.key())));
-            return now;
-        });
+    private byte[] print(List<Crdt<?, ?, ?>> after) {
+        var objects = Json.array();
+        for (var i = 0; i < keys.size(); i++) {
+            objects.add(ObjectName.of(keys.get(i)).json(after.get(i), Values.ALL));
+        }
+        return Json.write(
+                form == Form.OBJECT ? objects.path(0) : Json.object().set("objects", objects));
     }
 }

@@ -119,11 +119,11 @@ final class OpenApi {
         header(
                 parameters.putObject("Prefer"),
                 "Prefer",
-                "`wait=10` waits up to 10 seconds for what the clock covers.");
+                "`wait=10` waits up to 10 seconds for what the clock covers. With `return=minimal`, the reply to an update is `{}`, and the user needs no right to read.");
         header(
                 parameters.putObject("RequestId"),
                 Call.REQUEST_ID,
-                "Any text that no other request has. A repeated request with it does not update again.");
+                "Any text that no other request of this user has. A repetition does not update again, and gets the first reply.");
     }
 
     private static void header(ObjectNode parameter, String name, String description) {

@@ -23,10 +23,18 @@ final class PrintedChange {
 
     private volatile WeakReference<Printed> last = new WeakReference<>(null);
 
+    /// The object with its value; only its name if there is no room for the value.
     byte[] json(Key<?, ?, ?> object, Crdt<?, ?, ?> state) {
         var printed = last.get();
         if (printed == null || printed.state != state || !printed.object.equals(object)) {
-            printed = new Printed(object, state);
+            try {
+                printed = new Printed(object, state);
+            } catch (Problem tooLong) {
+                RequestMemory.release();
+                return Json.write(ObjectName.of(object).json());
+            } finally {
+                RequestMemory.release();
+            }
             last = new WeakReference<>(printed);
         }
         return printed.json;

@@ -3,6 +3,7 @@ package io.minidote.http;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.codec.ClockText;
+import io.minidote.replica.NamedRequest;
 import io.minidote.replica.Response;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -12,6 +13,7 @@ import java.util.SequencedMap;
 final class Problem extends RuntimeException {
 
     private static final long serialVersionUID = 1;
+    private static final int LONGEST = 4096;
     private static final String CONTENT = "application/problem+json";
 
     /// The member with the methods that an address accepts.
@@ -22,8 +24,19 @@ final class Problem extends RuntimeException {
 
     /// @param detail names the thing, the value found, and the expected one
     Problem(ProblemType type, String detail, Object... values) {
-        super(values.length == 0 ? detail : detail.formatted(values), null, false, false);
+        super(
+                shortened(values.length == 0 ? detail : detail.formatted(values)),
+                null,
+                false,
+                false);
         this.type = type;
+    }
+
+    /// A detail may quote an argument of any length.
+    private static String shortened(String detail) {
+        return detail.length() <= LONGEST
+                ? detail
+                : detail.substring(0, detail.offsetByCodePoints(LONGEST, -1)) + "…";
     }
 
     /// Adds a member for programs: a text, a number, or a map of these.
@@ -43,7 +56,7 @@ final class Problem extends RuntimeException {
         body.put("status", type.status);
         body.put("detail", getMessage());
         members.forEach((name, value) -> body.set(name, Json.MAPPER.valueToTree(value)));
-        var reply = new Reply(type.status, CONTENT, Json.write(body));
+        var reply = new Reply(type.status, CONTENT, Json.MAPPER.writeValueAsBytes(body));
         if (members.get(ALLOWED) instanceof List<?> methods) {
             return reply.with("Allow", String.join(", ", methods.toArray(String[]::new)));
         }
@@ -56,6 +69,10 @@ final class Problem extends RuntimeException {
     /// The problem for a response that is not the expected one.
     static Problem of(Response response) {
         return switch (response) {
+            case Response.Refused refused
+                    when refused.equals(NamedRequest.USED)
+                            || refused.equals(NamedRequest.USED_BY_UNKNOWN) ->
+                    new Problem(ProblemType.ID_USED, NamedRequest.USED.why());
             case Response.Refused(var why) -> new Problem(ProblemType.REFUSED, why);
             case Response.Late(var lacking) ->
                     new Problem(ProblemType.BEHIND, "this node still lacks %s", lacking)

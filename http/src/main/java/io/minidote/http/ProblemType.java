@@ -62,8 +62,13 @@ enum ProblemType {
     TOO_LARGE(
             413,
             "The request is too large",
-            "The body, or the line and headers before it, exceed a limit.",
-            "`detail` names the limit, which can be raised."),
+            "The body, a value in it, or the line and headers before it, exceed a limit; or the request needs more heap than is free. Nothing has happened.",
+            "Send smaller requests, or raise the limit that `detail` names."),
+    ID_USED(
+            422,
+            "The request id was used for another request",
+            "This user has sent other updates with the same `Idempotency-Key`. Nothing has happened.",
+            "Choose a new id for each request."),
     FAILED(
             500,
             "An internal error occurred",
@@ -92,8 +97,8 @@ enum ProblemType {
     TOO_LONG(
             507,
             "The reply is too long",
-            "The reply would exceed limit.http-output. If the request was an update, it has happened.",
-            "Read fewer objects at once, or a part of them with `?elements=`; or raise the limit."),
+            "The reply would exceed limit.http-output or the free heap. If the request was an update, it has happened.",
+            "Read fewer objects at once, or a part of them with `?elements=`; update with `Prefer: return=minimal`; or raise the limit."),
     FULL(
             507,
             "There is no room for more data",

@@ -1,13 +1,16 @@
 package io.minidote.http;
 
-import io.minidote.base.Bytes;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Key;
 import io.minidote.doors.users.Access.KeyUse;
 import io.minidote.doors.users.UserData;
+import io.minidote.node.Configuration;
+import io.minidote.node.Node;
+import io.minidote.node.Setting;
 import io.minidote.replica.Intent;
 import io.minidote.replica.ReplicaAccess;
 import io.minidote.replica.Response;
+import io.minidote.replica.ValueLimit;
 import io.minidote.state.PointInTime;
 import io.minidote.state.Scope;
 import io.minidote.state.View;
@@ -27,14 +30,16 @@ final class ReplicaRequests {
 
     private static final Pattern TIME = Pattern.compile("[0-9]{4}-[0-9]{2}-[0-9]{2}T.*");
 
+    private final HttpBackend backend;
     private final ReplicaAccess replica;
     private final Gate gate;
     private final Duration patience;
 
     /// @param patience the default time for which a request waits until the replica has everything
     ///   that the client's clock covers
-    ReplicaRequests(ReplicaAccess replica, Gate gate, Duration patience) {
-        this.replica = replica;
+    ReplicaRequests(HttpBackend backend, Gate gate, Duration patience) {
+        this.backend = backend;
+        replica = backend.replica();
         this.gate = gate;
         this.patience = patience;
     }
@@ -84,7 +89,7 @@ final class ReplicaRequests {
     /// @param moment a time or a clock; empty for the newest view
     View viewOf(List<Key<?, ?, ?>> objects, Call call, String moment) {
         objects.forEach(object -> Gate.demandOpen(object.bucket()));
-        var newest = view(call, Gate.READ, Gate.uses(objects, false));
+        var newest = view(call, Gate.READ, Gate.uses(objects, true, false));
         if (moment.isEmpty()) {
             return newest;
         }
@@ -119,19 +124,17 @@ final class ReplicaRequests {
         throw Problem.of(response);
     }
 
-    /// Makes an update, only once if the request has an id.
-    Response update(Call call, ObjectUpdate update) {
-        var intent = named(call, update.intent(gate, call));
+    ValueLimit valueLimit() {
+        var configuration =
+                backend.node().map(Node::configuration).orElseGet(Configuration::defaults);
+        return new ValueLimit(configuration.get(Setting.LIMIT_VALUE));
+    }
+
+    Response update(Call call, Intent intent) {
         return ask(answer -> {
             replica.update(call.clock(), deadline(call), intent, answer);
             replica.flush();
         });
-    }
-
-    static Intent named(Call call, Intent intent) {
-        var request = call.requestId();
-        var weighed = intent.holding(call.body().length);
-        return request.isPresent() ? weighed.once(request.get(), _ -> Bytes.EMPTY) : weighed;
     }
 
     /// The client's clock after the reply to an update.

@@ -15,7 +15,7 @@ final class Routes {
             OutputBudget output,
             HttpStatistics http,
             Pulse pulse) {
-        var replica = new ReplicaRequests(backend.replica(), gate, options.sessionTimeout());
+        var replica = new ReplicaRequests(backend, gate, options.sessionTimeout());
         var routes = new ArrayList<Route>();
         routes.addAll(new ObjectRoutes(replica).routes());
         routes.addAll(new TransactionRoutes(replica).routes());

@@ -124,22 +124,28 @@ final class TransactionRoutes {
     private Reply commit(Call call) {
         var json = call.json();
         Json.demandOnly(json, "the body", "updates", "unchanged");
-        var update = ObjectUpdate.parse(json);
+        var update = ObjectUpdate.parse(call, replica, json);
+        var intent = update.intent();
         var unchanged =
                 json.has("unchanged")
                         ? ObjectRoutes.keys(json, "unchanged")
                         : List.<Key<?, ?, ?>>of();
+        if (!unchanged.isEmpty()) {
+            var _ =
+                    replica.viewOf(
+                            unchanged, call, ""); // the reply tells whether they have changed
+        }
         var id = call.variable(TRANSACTION);
         var transaction = open.remove(id.text());
         if (transaction == null && call.requestId().isEmpty()) {
             throw notOpen(id);
         }
         var number = transaction == null ? -1 : transaction.number();
-        var intent = ReplicaRequests.named(call, update.intent(replica.gate(), call));
+
         var response =
                 ReplicaRequests.ask(
                         answer -> replica.access().commit(number, unchanged, intent, answer));
-        return update.all(call, replica, response);
+        return update.reply(response);
     }
 
     private Reply abort(Call call) {

@@ -3,6 +3,7 @@ package io.minidote.http;
 import io.minidote.base.Bytes;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.Field;
+import io.minidote.crdt.PartialValue;
 import java.math.BigInteger;
 import java.util.Collection;
 import java.util.Map;
@@ -25,7 +26,8 @@ final class Values {
     ///
     /// @param most the maximum number of elements of a set, list or map
     static JsonNode of(Crdt<?, ?, ?> state, int most) {
-        var value = state.value();
+        RequestMemory.takeForReply(Json.OBJECT + PartialValue.heap(state, most));
+        var value = PartialValue.of(state, most);
         return value instanceof Bytes && !state.exists()
                 ? Json.MAPPER.getNodeFactory().nullNode()
                 : of(value, most);
@@ -34,7 +36,7 @@ final class Values {
     private static JsonNode of(Object value, int most) {
         var nodes = Json.MAPPER.getNodeFactory();
         return switch (value) {
-            case Bytes bytes -> Json.of(bytes);
+            case Bytes bytes -> Json.forWriting(bytes);
             case Boolean truth -> nodes.booleanNode(truth);
             case Long number -> of(BigInteger.valueOf(number));
             case BigInteger number -> of(number);
@@ -62,6 +64,7 @@ final class Values {
 
     /// The fields of a map are sorted by name; the members of a sorted set, by score.
     private static JsonNode of(Map<?, ?> map, int most) {
+        RequestMemory.takeForReply((long) Json.OBJECT * Math.min(most, map.size()));
         return map instanceof SortedMap<?, ?> ? fields(map, most) : members(map, most);
     }
 
@@ -96,14 +99,5 @@ final class Values {
     private static String name(Bytes key) {
         var node = Json.of(key);
         return node.isString() ? node.stringValue() : "base64:" + node.path("base64").stringValue();
-    }
-
-    /// The number of elements of a set, list or map.
-    static int size(Crdt<?, ?, ?> state) {
-        return switch (state.value()) {
-            case Map<?, ?> map -> map.size();
-            case Collection<?> elements -> elements.size();
-            default -> 0;
-        };
     }
 }

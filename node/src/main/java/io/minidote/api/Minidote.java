@@ -1,9 +1,11 @@
 package io.minidote.api;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.Fingerprint;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.Key;
+import io.minidote.crdt.OperationParts;
 import io.minidote.execution.InteractiveTransaction;
 import io.minidote.link.MemoryNetwork;
 import io.minidote.link.PeerAddress;
@@ -12,9 +14,11 @@ import io.minidote.node.Node;
 import io.minidote.node.Setting;
 import io.minidote.replica.Change;
 import io.minidote.replica.Intent;
+import io.minidote.replica.NamedRequest;
 import io.minidote.replica.ReplicaAccess.Serving;
 import io.minidote.replica.RequestId;
 import io.minidote.replica.Response;
+import io.minidote.replica.ValueLimit;
 import io.minidote.replica.Watched;
 import io.minidote.state.PointInTime;
 import io.minidote.state.Scope;
@@ -47,10 +51,15 @@ public final class Minidote extends Database implements AutoCloseable {
 
     private final Node node;
     private final Duration timeout;
+    private final Admission admission;
 
     private Minidote(Node node) {
         this.node = node;
         timeout = node.configuration().get(Setting.SESSION_TIMEOUT);
+        admission =
+                new Admission(
+                        new ValueLimit(node.configuration().get(Setting.LIMIT_VALUE)),
+                        node::roomForRequest);
     }
 
     /// Opens a node and begins to run; [#awaitServing] waits until it serves. A node without peers
@@ -152,12 +161,14 @@ public final class Minidote extends Database implements AutoCloseable {
     ///
     /// @return a clock that covers `clock` and these changes
     public VectorClock updateObjects(List<Change<?, ?, ?>> changes, VectorClock clock) {
-        return updated(askToUpdate(Change.all(changes), clock).join()).join(clock);
+        return updated(askToUpdate(admission.intent(changes), clock).join()).join(clock);
     }
 
     /// The same, once: a replica that has the changes of this request does not repeat them. A
     /// caller without an answer may ask again, here or elsewhere, within `dedup.window`. A
     /// repetition waits for a first attempt that is still on its way.
+    ///
+    /// @throws NotDone.Refused if the id was used for other changes
     public VectorClock updateObjects(
             List<Change<?, ?, ?>> changes, VectorClock clock, RequestId request) {
         return updated(askToUpdate(once(changes, request), clock).join()).join(clock);
@@ -166,7 +177,7 @@ public final class Minidote extends Database implements AutoCloseable {
     /// Makes all changes from left to right, or none of them, without waiting for it.
     public CompletableFuture<VectorClock> updateObjectsAsync(
             List<Change<?, ?, ?>> changes, VectorClock clock) {
-        return updateAsync(Change.all(changes), clock);
+        return updateAsync(admission.intent(changes), clock);
     }
 
     /// The same, once.
@@ -180,12 +191,15 @@ public final class Minidote extends Database implements AutoCloseable {
                 .thenApplyAsync(response -> updated(response).join(clock), ELSEWHERE);
     }
 
-    private static Intent once(List<Change<?, ?, ?>> changes, RequestId request) {
-        return once(Change.all(changes), request);
+    private Intent once(List<Change<?, ?, ?>> changes, RequestId request) {
+        return once(admission.intent(changes), request, changes);
     }
 
-    static Intent once(Intent intent, RequestId request) {
-        return intent.once(request, _ -> Bytes.EMPTY);
+    /// @param content the changes or keys by which a repetition is recognized
+    static Intent once(Intent intent, RequestId request, Object content) {
+        var print = OperationParts.addTo(new Fingerprint().add("java"), content);
+        return intent.once(
+                NamedRequest.of(request, NamedRequest.DEFAULT_USER, print, true), _ -> Bytes.EMPTY);
     }
 
     private CompletableFuture<Response> askToUpdate(Intent intent, VectorClock clock) {
@@ -320,7 +334,8 @@ public final class Minidote extends Database implements AutoCloseable {
     public Transaction transaction(VectorClock clock) {
         var response = ask(answer -> node.open(clock, deadline(), answer)).join();
         if (response instanceof Response.Opened(var number, var at, var view, _)) {
-            return new Transaction(this, number, new InteractiveTransaction(at, view, view.time()));
+            return new Transaction(
+                    this, admission, number, new InteractiveTransaction(at, view, view.time()));
         }
         throw NotDone.because(response);
     }

@@ -6,10 +6,12 @@ import io.minidote.crdt.Key;
 import io.minidote.crdt.Prepared;
 import io.minidote.execution.InteractiveTransaction;
 import io.minidote.replica.Change;
+import io.minidote.replica.ChangeSize;
 import io.minidote.replica.Intent;
 import io.minidote.replica.RequestId;
 import io.minidote.state.TakenBack;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /// An interactive transaction: sees one moment and what it has done itself, and happens as a whole
@@ -27,14 +29,24 @@ public final class Transaction extends Database implements AutoCloseable {
     }
 
     private final Minidote database;
+    private final Admission admission;
     private final long number;
     private final InteractiveTransaction sketch;
     private boolean ifUnchanged;
     private Consumer<VectorClock> onCommit = _ -> {};
     private State state = State.OPEN;
 
-    Transaction(Minidote database, long number, InteractiveTransaction sketch) {
+    /// The first key that it read, or its first change. Later steps may differ when the transaction
+    /// runs again, because they depend on the data.
+    private Optional<Object> firstStep = Optional.empty();
+
+    /// The heap for its changes, which are made twice: here, and by the commit.
+    private long heap;
+
+    Transaction(
+            Minidote database, Admission admission, long number, InteractiveTransaction sketch) {
         this.database = database;
+        this.admission = admission;
         this.number = number;
         this.sketch = sketch;
     }
@@ -59,6 +71,7 @@ public final class Transaction extends Database implements AutoCloseable {
     @Override
     public <S extends Crdt<S, O, E>, O, E> S read(Key<S, O, E> key) {
         requireOpen();
+        firstStep = firstStep.or(() -> Optional.of(key));
         try {
             return sketch.read(key);
         } catch (TakenBack ended) {
@@ -79,10 +92,17 @@ public final class Transaction extends Database implements AutoCloseable {
     }
 
     private <S extends Crdt<S, O, E>, O, E> void update(Change<S, O, E> change) {
-        if (sketch.update(change.key(), change.operation())
+        firstStep = firstStep.or(() -> Optional.of(change));
+        var size = ChangeSize.of(List.of(change));
+        var refusal = admission.refusal(size, heap + size.heap());
+        if (refusal.isPresent()) {
+            throw new NotDone.Refused(refusal.get());
+        }
+        if (sketch.update(change.key(), change.operation(), admission.limit())
                 instanceof Prepared.Refused<E>(var why)) {
             throw new NotDone.Refused(change.key() + ": " + why);
         }
+        heap += 2 * size.heap();
     }
 
     /// Makes it happen, everywhere and as a whole.
@@ -96,10 +116,14 @@ public final class Transaction extends Database implements AutoCloseable {
 
     /// The same, once: if a transaction with this request id has happened, this one does not. A
     /// caller without an answer to a commit may run the whole transaction again, here or elsewhere.
+    ///
+    /// @throws NotDone.Refused if the id was used for a request that began with another read or
+    ///   change
     public VectorClock commit(RequestId request) {
         requireOpen();
         state = State.COMMITTED;
-        return committed(database.commit(number, unchanged(), Minidote.once(intent(), request)));
+        return committed(
+                database.commit(number, unchanged(), Minidote.once(intent(), request, firstStep)));
     }
 
     private Intent intent() {

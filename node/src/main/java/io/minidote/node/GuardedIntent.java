@@ -2,7 +2,7 @@ package io.minidote.node;
 
 import io.minidote.base.Invariant.InvariantBroken;
 import io.minidote.replica.Intent;
-import io.minidote.replica.RequestId;
+import io.minidote.replica.NamedRequest;
 import io.minidote.replica.Writing;
 import io.minidote.state.Location;
 import java.util.Optional;
@@ -35,7 +35,7 @@ record GuardedIntent(Intent intent) implements Intent {
     }
 
     @Override
-    public Optional<RequestId> request() {
+    public Optional<NamedRequest> request() {
         return intent.request();
     }
 

@@ -88,7 +88,14 @@ public final class User {
 
     /// Whether it may read a key, by some command.
     public boolean mayRead(Bytes key) {
-        var use = new Access.KeyUse(key, true, false);
+        return allows(new Access.KeyUse(key, true, false));
+    }
+
+    public boolean mayReadAllKeys() {
+        return mayEverything || allows(new Access.KeyUse(Bytes.EMPTY, true, false, true));
+    }
+
+    private boolean allows(Access.KeyUse use) {
         return Stream.concat(Stream.of(root), selectors.stream())
                 .anyMatch(selector -> selector.allows(use));
     }

@@ -3,9 +3,11 @@ package io.minidote.doors.redis.command;
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
+import io.minidote.base.Fingerprint;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.protocol.RespWriter;
 import io.minidote.replica.Intent;
+import io.minidote.replica.NamedRequest;
 import io.minidote.replica.RequestId;
 import io.minidote.replica.Response;
 import io.netty.buffer.Unpooled;
@@ -23,19 +25,42 @@ public final class StoredReply {
             new Answer.Written(Bytes.of("*-1\r\n"), Bytes.of("_\r\n"));
 
     private final RequestId request;
+    private final Bytes user;
+    private final boolean readsAll;
+    private final Fingerprint content = new Fingerprint().add("redis");
     private final long longest;
 
     /// What is answered where nothing is kept.
     private volatile Optional<Answer> notDone = Optional.empty();
 
+    /// @param readsAll whether the user may read all keys
     /// @param longest how many bytes an answer may have
-    public StoredReply(RequestId request, long longest) {
+    public StoredReply(RequestId request, Bytes user, boolean readsAll, long longest) {
         this.request = request;
+        this.user = user;
+        this.readsAll = readsAll;
         this.longest = longest;
     }
 
+    /// Adds a command to those by which a repetition is recognized. EVAL counts as EVALSHA, because
+    /// client libraries change between the two by themselves.
+    public void include(Request command) {
+        var name = command.keyword(0);
+        content.add(command.bucket()).add(command.size());
+        switch (name) {
+            case "EVAL" ->
+                    content.add("EVALSHA").add(Request.upper(ScriptHash.of(command.word(1))));
+            case "EVALSHA" -> content.add(name).add(command.keyword(1));
+            default -> content.add(name).add(command.size() > 1 ? command.word(1) : Bytes.EMPTY);
+        }
+        command.from(Math.min(2, command.size())).forEach(content::add);
+    }
+
     public Intent once(Intent intent) {
-        return keeping(intent).once(request, answer -> write((Answer) answer));
+        return keeping(intent)
+                .once(
+                        NamedRequest.of(request, user, content, readsAll),
+                        answer -> write((Answer) answer));
     }
 
     private Intent keeping(Intent intent) {
@@ -55,7 +80,7 @@ public final class StoredReply {
         return answer instanceof Answer.Failure || answer == Answer.NO_ARRAY;
     }
 
-    /// The result of a search for an earlier moment.
+    /// The answer of an update that has done nothing, or else `otherwise`.
     public Answer answer(Response response, Answer otherwise) {
         return response instanceof Response.Refused ? notDone.orElse(otherwise) : otherwise;
     }

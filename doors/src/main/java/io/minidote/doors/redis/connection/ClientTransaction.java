@@ -168,6 +168,7 @@ public final class ClientTransaction {
         } else if (kept.isPresent() && said.talks()) {
             connection.replyQueue().reply(Errors.ONLY_DATA_IS_KEPT);
         } else {
+            kept.ifPresent(reply -> said.requests().forEach(reply::include));
             said.beginTracking();
             connection
                     .replyQueue()
@@ -281,6 +282,7 @@ public final class ClientTransaction {
             return;
         }
         close();
+        kept.ifPresent(reply -> done.first().ifPresent(reply::include));
         connection.session().commit(done, unchanged, kept);
     }
 }

@@ -14,6 +14,7 @@ import io.minidote.doors.redis.data.StreamReads;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.script.Scripts;
 import io.minidote.doors.redis.statistics.ClientInfo;
+import io.minidote.doors.users.User;
 import io.minidote.doors.users.UserData;
 import io.minidote.replica.ReplicaAccess;
 import io.minidote.replica.RequestId;
@@ -357,7 +358,13 @@ public final class CommandDispatcher {
             refuse(wrong.get());
             return;
         }
-        var kept = new StoredReply(new RequestId(id), door.options().limits().clientOutput());
+        var kept =
+                new StoredReply(
+                        new RequestId(id),
+                        login.name(),
+                        login.now().filter(User::mayReadAllKeys).isPresent(),
+                        door.options().limits().clientOutput());
+        kept.include(asked);
         var inside = transaction.isQueueing() || transaction.interactive().isPresent();
         switch (command.get().action()) {
             case Action.Write(var changing) when !inside ->

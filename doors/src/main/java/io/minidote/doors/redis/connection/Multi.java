@@ -107,6 +107,10 @@ final class Multi {
                                 || each.command().runsScripts());
     }
 
+    List<Request> requests() {
+        return queue.stream().map(Queued::request).toList();
+    }
+
     /// The last command, which represents the whole queue.
     Request last() {
         return queue.getLast().request();
@@ -115,11 +119,7 @@ final class Multi {
     /// Determines for which reader the keys of each command are remembered.
     void beginTracking() {
         if (connection.tracking().isOn() || talks()) {
-            var requests =
-                    connection
-                            .tracking()
-                            .beginTransaction(
-                                    queue.stream().map(Queued::request).toList(), choseCaching);
+            var requests = connection.tracking().beginTransaction(requests(), choseCaching);
             for (var i = 0; i < queue.size(); i++) {
                 queue.set(i, new Queued(queue.get(i).command(), requests.get(i)));
             }

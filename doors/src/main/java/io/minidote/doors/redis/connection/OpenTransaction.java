@@ -26,6 +26,7 @@ final class OpenTransaction {
 
     private String over = "";
     private long bytes;
+    private Optional<Request> first = Optional.empty();
 
     /// @param number the replica's number of the transaction
     OpenTransaction(long number, InteractiveTransaction sketch, Limits limits) {
@@ -57,6 +58,7 @@ final class OpenTransaction {
 
     /// Runs a command that reads or changes data.
     Answer answer(Command command, Request request) {
+        first = first.or(() -> Optional.of(request));
         bytes += request.weight();
         if (bytes > limits.query()) {
             end("its commands have more than %d bytes (limit.query)".formatted(limits.query()));
@@ -85,6 +87,12 @@ final class OpenTransaction {
             end("a command failed after some of its changes: " + why);
         }
         return answer;
+    }
+
+    /// The first command. Later ones may differ when the client runs the transaction again, because
+    /// they depend on the answers.
+    Optional<Request> first() {
+        return first;
     }
 
     long weight() {

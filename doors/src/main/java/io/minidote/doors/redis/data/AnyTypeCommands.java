@@ -16,6 +16,7 @@ import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.protocol.Answer;
+import io.minidote.replica.ValueLimit;
 import io.minidote.replica.Writing;
 import java.util.ArrayList;
 import java.util.List;
@@ -94,7 +95,8 @@ public final class AnyTypeCommands {
                             update(
                                     writing,
                                     new Key<>(request.word(1), request.word(3), type),
-                                    operation);
+                                    operation,
+                                    new ValueLimit(request.door().largestValue()));
                 };
             }
         }
@@ -109,8 +111,8 @@ public final class AnyTypeCommands {
     }
 
     private static <S extends Crdt<S, O, E>, O, E> Answer update(
-            Writing writing, Key<S, O, E> key, O operation) {
-        return switch (writing.update(key, operation)) {
+            Writing writing, Key<S, O, E> key, O operation, ValueLimit limit) {
+        return switch (limit.update(writing, key, operation)) {
             case Prepared.Refused<E>(var why) -> Answer.error(why);
             case Prepared.Effect<E> _, Prepared.Nothing<E> _ -> Answer.OK;
         };

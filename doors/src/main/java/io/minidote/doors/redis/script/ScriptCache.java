@@ -1,12 +1,9 @@
 package io.minidote.doors.redis.script;
 
 import io.minidote.base.Bytes;
+import io.minidote.doors.redis.command.ScriptHash;
 import io.minidote.lua.Chunk;
 import io.minidote.lua.LuaString;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -30,12 +27,7 @@ public final class ScriptCache {
     private long bytes;
 
     static Bytes hash(Bytes text) {
-        try {
-            var hash = MessageDigest.getInstance("SHA-1").digest(text.toArray());
-            return Bytes.owning(HexFormat.of().formatHex(hash).getBytes(StandardCharsets.US_ASCII));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("each JDK has SHA-1", e);
-        }
+        return ScriptHash.of(text);
     }
 
     synchronized Optional<Script> find(Bytes hash) {

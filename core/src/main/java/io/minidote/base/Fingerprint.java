@@ -1,0 +1,42 @@
+package io.minidote.base;
+
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Base64;
+
+/// A short hash of a series of byte strings: the first 72 bits of their SHA-256, in base64.
+public final class Fingerprint {
+
+    /// In characters.
+    public static final int LENGTH = 12;
+
+    private final MessageDigest digest;
+
+    public Fingerprint() {
+        try {
+            digest = MessageDigest.getInstance("SHA-256");
+        } catch (NoSuchAlgorithmException impossible) {
+            throw new IllegalStateException("each JDK has SHA-256", impossible);
+        }
+    }
+
+    public Fingerprint add(Bytes part) {
+        add(part.length());
+        digest.update(part.asBuffer());
+        return this;
+    }
+
+    public Fingerprint add(String part) {
+        return add(Bytes.of(part));
+    }
+
+    public Fingerprint add(int part) {
+        digest.update(ByteBuffer.allocate(Integer.BYTES).putInt(part).array());
+        return this;
+    }
+
+    public Bytes finish() {
+        return Bytes.copyOf(Base64.getUrlEncoder().encode(digest.digest()), 0, LENGTH);
+    }
+}

@@ -1,0 +1,67 @@
+package io.minidote.replica;
+
+import io.minidote.base.Bytes;
+import io.minidote.crdt.Elements;
+import io.minidote.crdt.OperationParts;
+import java.util.List;
+
+/// The size of the changes of one request, measured before the writer runs them.
+public final class ChangeSize {
+
+    /// The heap for the draft, the effect and the new object of a change.
+    private static final int PER_CHANGE = 500;
+
+    /// The heap for an element or another part of an operation, while it is put into its object.
+    private static final int PER_PART = 100;
+
+    /// The bytes of a value are copied to its object, to the frame, and to the frame's buffer.
+    private static final int COPIES = 3;
+
+    private long changes;
+    private long parts;
+    private long bytes;
+    private int longest;
+
+    private ChangeSize() {}
+
+    public static ChangeSize of(List<Change<?, ?, ?>> changes) {
+        var size = new ChangeSize();
+        for (var change : changes) {
+            size.changes++;
+            size.addBytes(change.key().bucket());
+            size.addBytes(change.key().key());
+            OperationParts.forEach(change.operation(), size::add);
+        }
+        return size;
+    }
+
+    private void add(Object part) {
+        parts++;
+        if (part instanceof Bytes value) {
+            addBytes(value);
+        } else if (part instanceof Elements elements) {
+            bytes += elements.weight();
+            longest = Math.max(longest, elements.longest());
+        }
+    }
+
+    private void addBytes(Bytes value) {
+        bytes += value.weight();
+        longest = Math.max(longest, value.length());
+    }
+
+    /// The memory that the changes hold while they wait.
+    public long bytes() {
+        return bytes;
+    }
+
+    /// The length of the longest key or value.
+    public int longest() {
+        return longest;
+    }
+
+    /// An estimate of the heap that the writer needs for the changes.
+    public long heap() {
+        return PER_CHANGE * changes + PER_PART * parts + COPIES * bytes;
+    }
+}

@@ -1,0 +1,177 @@
+package io.minidote.http;
+
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+
+/// Limits the heap in which requests are parsed, carried out and answered. A request announces
+/// memory before it allocates it.
+///
+/// Small requests share a pool. A request that does not fit into the pool waits for its turn as the
+/// only large one, and may then take all the room that the node has. The large request never waits
+/// for memory, so requests cannot block each other.
+final class RequestMemory {
+
+    /// Every request may take this much without a check.
+    private static final int FREE = 16 << 10;
+
+    private static final int PATIENCE_SECONDS = 30;
+
+    private static final ScopedValue<Share> CURRENT = ScopedValue.newInstance();
+
+    private final LongSupplier room;
+    private final long pool;
+    private final long longestReply;
+    private final AtomicLong pooled = new AtomicLong();
+    private final Semaphore turn = new Semaphore(1, true);
+
+    /// @param room the heap that the large request may take now
+    /// @param pool the heap of all small requests together
+    /// @param longestReply `limit.http-output`
+    RequestMemory(LongSupplier room, long pool, long longestReply) {
+        this.room = room;
+        this.pool = pool;
+        this.longestReply = longestReply;
+    }
+
+    /// Runs a request on this thread. The static methods of this class refer to it; on other
+    /// threads they do nothing.
+    void run(Runnable request) {
+        var share = new Share();
+        try {
+            ScopedValue.where(CURRENT, share).run(request);
+        } finally {
+            share.release();
+        }
+    }
+
+    /// Announces memory for reading or carrying out the request.
+    ///
+    /// @throws Problem if there is no room
+    static void takeForRequest(long bytes) {
+        if (CURRENT.isBound()) {
+            CURRENT.get().take(bytes, ProblemType.TOO_LARGE);
+        }
+    }
+
+    /// The same for building the reply.
+    static void takeForReply(long bytes) {
+        if (CURRENT.isBound()) {
+            CURRENT.get().take(bytes, ProblemType.TOO_LONG);
+        }
+    }
+
+    /// @throws Problem if a reply of this length exceeds `limit.http-output`
+    static void demandReplyFits(long length) {
+        if (CURRENT.isBound()) {
+            CURRENT.get().demandReplyFits(length);
+        }
+    }
+
+    /// Announces that the request now uses only this much. A large request keeps its turn.
+    static void keepOnly(long bytes) {
+        if (CURRENT.isBound()) {
+            CURRENT.get().keepOnly(bytes);
+        }
+    }
+
+    /// Gives back all memory and the turn, for a request that continues.
+    static void release() {
+        if (CURRENT.isBound()) {
+            CURRENT.get().release();
+        }
+    }
+
+    /// The memory of one request.
+    private final class Share {
+
+        private long taken;
+
+        /// The request may take this much without a further check.
+        private long granted = FREE;
+
+        private long fromPool;
+        private boolean hasTurn;
+
+        void take(long bytes, ProblemType otherwise) {
+            taken += bytes;
+            if (taken <= granted || !hasTurn && takeFromPool()) {
+                return;
+            }
+            if (!hasTurn) {
+                awaitTurn();
+            }
+            granted = room.getAsLong();
+            if (taken > granted) {
+                throw new Problem(
+                                otherwise,
+                                "the request needs at least %d bytes of heap, and %d are free for it:"
+                                        + " divide it, or raise -Xmx",
+                                taken,
+                                granted)
+                        .with("limit", "heap");
+            }
+        }
+
+        /// One request gets at most a quarter of the pool.
+        private boolean takeFromPool() {
+            var more = taken - fromPool;
+            if (taken > pool / 4
+                    || pooled.getAndUpdate(all -> all + more <= pool ? all + more : all) + more
+                            > pool) {
+                return false;
+            }
+            fromPool = taken;
+            granted = taken + FREE;
+            return true;
+        }
+
+        private void awaitTurn() {
+            try {
+                hasTurn = turn.tryAcquire(PATIENCE_SECONDS, TimeUnit.SECONDS);
+            } catch (InterruptedException _) {
+                Thread.currentThread().interrupt();
+            }
+            if (!hasTurn) {
+                throw new Problem(ProblemType.BUSY, "other large requests take the free heap")
+                        .with("limit", "heap");
+            }
+            leavePool();
+        }
+
+        void demandReplyFits(long length) {
+            if (length > longestReply) {
+                throw new Problem(
+                                ProblemType.TOO_LONG,
+                                "the reply would have more than the %d bytes of limit.http-output",
+                                longestReply)
+                        .with("limit", "limit.http-output");
+            }
+        }
+
+        void keepOnly(long bytes) {
+            taken = Math.min(taken, bytes);
+            if (hasTurn) {
+                granted = 0; // the data may have grown, so the room is measured again
+            }
+        }
+
+        private void leavePool() {
+            if (fromPool > 0) {
+                pooled.addAndGet(-fromPool);
+                fromPool = 0;
+            }
+        }
+
+        void release() {
+            leavePool();
+            taken = 0;
+            granted = FREE;
+            if (hasTurn) {
+                hasTurn = false;
+                turn.release();
+            }
+        }
+    }
+}
