@@ -129,6 +129,11 @@ final class Server implements AutoCloseable {
         }
 
         @Override
+        public Optional<RedisDoor> redisDoor() {
+            return Optional.of(door);
+        }
+
+        @Override
         public Optional<Users> users() {
             return Optional.of(door.users());
         }

@@ -8,10 +8,13 @@ import io.minidote.doors.users.Identity;
 import io.minidote.replica.RequestId;
 import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.http.HttpHeaders;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import tools.jackson.databind.JsonNode;
 
@@ -19,7 +22,7 @@ import tools.jackson.databind.JsonNode;
 ///
 /// @param method such as `GET`; `HEAD` is treated as `GET`
 /// @param variables of the route's path, by name
-/// @param query parameters after the path
+/// @param query parameters after the path, with one character for each byte
 /// @param body lies outside the heap, and is valid until the route has answered
 /// @param address of the client
 /// @param user empty if there are no users, or if the request needs none
@@ -41,6 +44,8 @@ record Call(
     /// Replaces the parameters if they cannot be decoded.
     static final String MALFORMED = "%";
 
+    private static final Bytes IN_PARAMETER = Bytes.of("-");
+
     private static final String PREFER = "Prefer";
     private static final Pattern WAIT = Pattern.compile("(?:^|[,;] *)wait=([0-9]{1,5})(?:$|[ ,;])");
 
@@ -49,8 +54,18 @@ record Call(
                     "(?:^|[,;])\\s*return\\s*=\\s*\"?minimal\"?\\s*(?:$|[,;])",
                     Pattern.CASE_INSENSITIVE);
 
+    /// A variable that is `-` takes the value of the parameter of its name, if there is one.
+    /// Clients need that for the names `.` and `..`, which they remove from a path.
     Call with(Map<String, Bytes> pathVariables) {
-        return new Call(method, path, pathVariables, query, headers, body, address, user);
+        var values = new TreeMap<>(pathVariables);
+        var rest = new LinkedHashMap<>(query);
+        for (var name : query.keySet()) {
+            if (IN_PARAMETER.equals(values.get(name)) && bytes(name).size() == 1) {
+                values.put(name, bytes(name).getFirst());
+                rest.remove(name);
+            }
+        }
+        return new Call(method, path, values, rest, headers, body, address, user);
     }
 
     Call as(Optional<Identity> identity) {
@@ -78,7 +93,14 @@ record Call(
 
     /// All values of a parameter that may occur several times.
     List<String> all(String name) {
-        return query.getOrDefault(name, List.of());
+        return bytes(name).stream().map(Bytes::text).toList();
+    }
+
+    /// The same for values that need not be text, such as keys.
+    List<Bytes> bytes(String name) {
+        return query.getOrDefault(name, List.of()).stream()
+                .map(value -> Bytes.owning(value.getBytes(StandardCharsets.ISO_8859_1)))
+                .toList();
     }
 
     /// The value of an integer parameter.

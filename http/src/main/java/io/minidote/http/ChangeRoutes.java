@@ -92,18 +92,16 @@ final class ChangeRoutes {
     /// the request is for the whole bucket.
     private static List<KeyUse> uses(Call call) {
         var uses = new ArrayList<KeyUse>();
-        call.all("key").forEach(key -> uses.add(new KeyUse(Bytes.of(key), true, false)));
-        call.all("prefix")
-                .forEach(prefix -> uses.add(new KeyUse(Bytes.of(prefix), true, false, true)));
+        call.bytes("key").forEach(key -> uses.add(new KeyUse(key, true, false)));
+        call.bytes("prefix").forEach(prefix -> uses.add(new KeyUse(prefix, true, false, true)));
         return uses.isEmpty() ? List.of(new KeyUse(Bytes.EMPTY, true, false, true)) : uses;
     }
 
     private static List<Watched> watched(Call call) {
         var bucket = call.variable(BUCKET);
         var watched = new ArrayList<Watched>();
-        call.all("key").forEach(key -> watched.add(new Watched.OfKey(bucket, Bytes.of(key))));
-        call.all("prefix")
-                .forEach(prefix -> watched.add(new Watched.OfPrefix(bucket, Bytes.of(prefix))));
+        call.bytes("key").forEach(key -> watched.add(new Watched.OfKey(bucket, key)));
+        call.bytes("prefix").forEach(prefix -> watched.add(new Watched.OfPrefix(bucket, prefix)));
         return watched.isEmpty() ? List.of(new Watched.OfBucket(bucket)) : watched;
     }
 }

@@ -13,14 +13,19 @@ final class Dispatcher {
 
     private static final Logger LOG = LoggerFactory.getLogger(HttpDoor.class);
 
+    private static final String CONSOLE = "Minidote-Console";
     private static final String METHODS = "GET, POST, DELETE";
     private static final String HEADERS =
-            "Authorization, Content-Type, Prefer, " + Call.CLOCK + ", " + Call.REQUEST_ID;
+            "Authorization, Content-Type, Last-Event-ID, Prefer, X-Requested-With, "
+                    + Call.CLOCK
+                    + ", "
+                    + Call.REQUEST_ID;
     private static final String SEEN =
             "Location, Idempotent-Replayed, Preference-Applied, " + Call.CLOCK + ", Retry-After";
 
     /// Requests that browsers and monitoring repeat, and that are not about data.
-    private static final Set<String> MONITORING = Set.of("/v1/pulse", "/v1/status", "/metrics");
+    private static final Set<String> MONITORING =
+            Set.of("/v1/pulse", "/v1/status", "/v1/lost", "/metrics");
 
     private final Router router;
     private final Guard guard;
@@ -58,7 +63,7 @@ final class Dispatcher {
                 answer = answer(found);
             }
         } catch (Problem problem) {
-            answer = problem.reply();
+            answer = reply(problem, call);
         } catch (RuntimeException | StackOverflowError failed) {
             LOG.error("{} {} failed", call.method(), call.path(), failed);
             answer = new Problem(ProblemType.FAILED, "see the log of the node").reply();
@@ -79,6 +84,15 @@ final class Dispatcher {
                 .answer(needsUser ? found.call().as(gate.login(found.call())) : found.call());
     }
 
+    /// The console has a form for the password. The challenge `Basic` would open the browser's own
+    /// dialog, which has no way to log out.
+    private static Reply reply(Problem problem, Call call) {
+        return problem.type() == ProblemType.UNKNOWN_USER
+                        && CONSOLE.equals(call.headers().get("X-Requested-With"))
+                ? problem.reply().with("WWW-Authenticate", CONSOLE)
+                : problem.reply();
+    }
+
     private static boolean isAboutData(Route route) {
         return (route.right() == Right.READ || route.right() == Right.WRITE)
                 && !MONITORING.contains(route.path());
@@ -92,9 +106,10 @@ final class Dispatcher {
                 .with("Access-Control-Max-Age", "600");
     }
 
-    /// Allows a page of another origin to read the reply.
+    /// Allows a page of another origin to read the reply, also with the user's password.
     static Reply visible(Reply reply, String origin) {
         return reply.with(HttpHeaderNames.ACCESS_CONTROL_ALLOW_ORIGIN.toString(), origin)
+                .with(HttpHeaderNames.ACCESS_CONTROL_ALLOW_CREDENTIALS.toString(), "true")
                 .with(HttpHeaderNames.ACCESS_CONTROL_EXPOSE_HEADERS.toString(), SEEN)
                 .with(HttpHeaderNames.VARY.toString(), "Origin");
     }

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// Refuses requests that a browser sends for a web page of another site.
 ///
@@ -25,9 +26,18 @@ final class Guard {
     private final List<String> names;
     private final List<String> origins;
 
-    Guard(List<String> names, List<String> origins) {
-        this.names = names.stream().map(name -> name.toLowerCase(Locale.ROOT)).toList();
-        this.origins = origins;
+    /// All nodes may share one list of consoles, so its hosts count as names of this node.
+    Guard(HttpDoorOptions options) {
+        var consoles = Origins.canonical(options.consoles());
+        names =
+                Stream.concat(options.names().stream(), consoles.stream().map(Origins::host))
+                        .map(name -> name.toLowerCase(Locale.ROOT))
+                        .toList();
+        origins =
+                Stream.concat(
+                                Origins.canonical(options.origins()).stream(),
+                                consoles.stream().flatMap(Origins::aliases))
+                        .toList();
     }
 
     /// @return the other origin whose page may read the reply; empty if there is none

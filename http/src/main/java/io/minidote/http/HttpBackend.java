@@ -1,5 +1,6 @@
 package io.minidote.http;
 
+import io.minidote.doors.redis.RedisDoor;
 import io.minidote.doors.redis.statistics.DoorStatistics;
 import io.minidote.doors.users.Users;
 import io.minidote.node.Node;
@@ -19,6 +20,11 @@ public interface HttpBackend {
 
     /// Measurements of the Redis door, if there is one.
     Optional<DoorStatistics> redis();
+
+    /// The Redis door, for its clients and slow commands; empty if there is none.
+    default Optional<RedisDoor> redisDoor() {
+        return Optional.empty();
+    }
 
     /// The users and their rights; empty if there are no restrictions.
     Optional<Users> users();

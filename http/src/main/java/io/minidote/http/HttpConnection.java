@@ -32,6 +32,7 @@ import io.netty.handler.flow.FlowControlHandler;
 import io.netty.handler.timeout.IdleStateEvent;
 import io.netty.handler.timeout.IdleStateHandler;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -197,7 +198,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     }
 
     private Call call(FullHttpRequest request) {
-        var uri = new QueryStringDecoder(request.uri());
+        var uri = new QueryStringDecoder(request.uri(), StandardCharsets.ISO_8859_1);
         var method = request.method().name();
         return new Call(
                 method.equals("HEAD") ? "GET" : method,
@@ -246,7 +247,10 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
                                     .map(origin -> Dispatcher.visible(reply, origin))
                                     .orElse(reply));
             case Feed feed -> {
-                var head = new Reply(200, "text/event-stream", new byte[0]);
+                // Without this header, nginx holds events back until its buffer is full.
+                var head =
+                        new Reply(200, "text/event-stream", new byte[0])
+                                .with("X-Accel-Buffering", "no");
                 stream(
                         feed,
                         answered.origin()

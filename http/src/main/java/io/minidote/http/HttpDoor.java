@@ -9,7 +9,6 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.util.ArrayList;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -44,12 +43,10 @@ public final class HttpDoor implements AutoCloseable {
                         options.limits().output());
         var gate = new Gate(backend.replica(), backend.users());
         var pulse = new Pulse(backend, statistics);
-        var friends = new ArrayList<>(options.origins());
-        friends.addAll(options.consoles());
         dispatcher =
                 new Dispatcher(
                         Routes.all(backend, gate, options, output, statistics, pulse),
-                        new Guard(options.names(), friends),
+                        new Guard(options),
                         gate,
                         statistics);
         var bootstrap =

@@ -7,10 +7,12 @@ import io.minidote.crdt.DataTypes;
 import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.StringValue;
+import io.minidote.doors.redis.protocol.Glob;
 import io.minidote.doors.users.Access.KeyUse;
 import io.minidote.doors.users.Users;
 import io.minidote.http.Route.Right;
 import io.minidote.state.View;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Predicate;
@@ -55,7 +57,8 @@ final class KeyRoutes {
                         .with("cursor", "string", "Where to go on: `cursor` of the last reply.")
                         .with("count", "integer", "Number of keys, about; up to 1000.")
                         .with("prefix", "string", "Only keys that begin like this.")
-                        .with("contains", "string", "Only keys that contain this."),
+                        .with("contains", "string", "Only keys that contain this.")
+                        .with("match", "string", "Only keys that match this pattern, as in SCAN."),
                 Route.get(
                                 "/v1/keys/{bucket}/{key}",
                                 "showKey",
@@ -135,14 +138,34 @@ final class KeyRoutes {
     }
 
     private static Predicate<Bytes> filter(Call call) {
-        var prefix = call.parameter("prefix").orElse("");
-        var contains = call.parameter("contains").orElse("");
-        return prefix.isEmpty() && contains.isEmpty()
-                ? _ -> true
-                : key -> {
-                    var text = key.text();
-                    return text.startsWith(prefix) && text.contains(contains);
-                };
+        Predicate<Bytes> wanted = _ -> true;
+        var prefix = letters(first(call, "prefix"));
+        var contains = letters(first(call, "contains"));
+        if (!prefix.isEmpty() || !contains.isEmpty()) {
+            wanted =
+                    key -> {
+                        var letters = letters(key);
+                        return letters.startsWith(prefix) && letters.contains(contains);
+                    };
+        }
+        var pattern = first(call, "match");
+        if (pattern.length() > Glob.LONGEST) {
+            throw new Problem(
+                    ProblemType.MALFORMED,
+                    "the parameter match has %d bytes, but may have %d",
+                    pattern.length(),
+                    Glob.LONGEST);
+        }
+        return pattern.length() == 0 ? wanted : wanted.and(Glob.exact(pattern)::matches);
+    }
+
+    private static Bytes first(Call call, String parameter) {
+        return call.bytes(parameter).stream().findFirst().orElse(Bytes.EMPTY);
+    }
+
+    /// One character for each byte, so that bytes that are no UTF-8 stay distinct.
+    private static String letters(Bytes bytes) {
+        return new String(bytes.toArray(), StandardCharsets.ISO_8859_1);
     }
 
     private Reply show(Call call) {

@@ -39,7 +39,7 @@ final class ObjectUpdate {
         LIST
     }
 
-    private static final String REPEATED = "Idempotent-Replayed";
+    static final String REPEATED = "Idempotent-Replayed";
     private static final int LONGEST_REMEMBERED = 1024;
 
     /// The writer prints no heavier objects to see whether their reply is short.

@@ -183,6 +183,11 @@ final class OpenApi {
                 .putObject("said")
                 .put(TYPE, STRING);
 
+        object(schemas, "TimeToLive", "The time from now until a key expires.", "seconds")
+                .putObject("seconds")
+                .put(TYPE, "integer")
+                .put("minimum", 1);
+
         for (var free :
                 List.of(
                         "Nothing",
@@ -192,6 +197,8 @@ final class OpenApi {
                         "Types",
                         "Status",
                         "LostWrites",
+                        "Clients",
+                        "SlowCommands",
                         "Pulse")) {
             schemas.putObject(free).put(TYPE, "object");
         }

@@ -27,6 +27,14 @@ final class Pages {
                     script("console"),
                     script("dom"),
                     script("api"),
+                    script("bytes"),
+                    script("numbers"),
+                    script("controls"),
+                    script("login"),
+                    script("nodes"),
+                    script("key"),
+                    script("newkey"),
+                    script("clients"),
                     script("cluster"),
                     script("advice"),
                     script("replicas"),
@@ -49,7 +57,7 @@ final class Pages {
                 "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self';"
                         + " base-uri 'none'; form-action 'none'; frame-ancestors 'none';"
                         + " connect-src 'self' "
-                        + String.join(" ", consoles);
+                        + String.join(" ", consoles.stream().map(Origins::inPolicy).toList());
     }
 
     List<Route> routes() {

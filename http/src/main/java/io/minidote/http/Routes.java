@@ -21,9 +21,12 @@ final class Routes {
         routes.addAll(new TransactionRoutes(replica).routes());
         routes.addAll(new ChangeRoutes(replica, output).routes());
         routes.addAll(new KeyRoutes(replica).routes());
-        routes.addAll(new NodeRoutes(backend, gate, pulse, options.consoles()).routes());
+        routes.addAll(new LifetimeRoutes(backend, replica).routes());
+        var consoles = Origins.canonical(options.consoles());
+        routes.addAll(new NodeRoutes(backend, gate, pulse, consoles).routes());
+        routes.addAll(new ClientRoutes(backend, gate).routes());
         routes.add(new Metrics(backend, gate, http, options.version()).route());
-        var pages = new Pages(options.consoles()).routes();
+        var pages = new Pages(consoles).routes();
         routes.add(OpenApi.route(List.copyOf(routes), options.version()));
         routes.addAll(pages);
         return routes;

@@ -3,17 +3,19 @@ package io.minidote.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.programs.Program;
+import java.io.File;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.net.http.WebSocket;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,9 +28,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
 import tools.jackson.databind.JsonNode;
 
-/// Chromium without a screen, told what to do by its DevTools protocol.
-final class Browser implements AutoCloseable, WebSocket.Listener {
+/// Chromium without a screen, told what to do by its DevTools protocol. A test class that uses it
+/// holds the resource lock [#LOCK].
+final class Browser implements WebSocket.Listener {
 
+    static final String LOCK = "browser";
+
+    private static final Lazy<Browser> SHARED = new Lazy<>(Browser::start);
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private static final Map<String, Integer> CODES =
@@ -44,9 +50,28 @@ final class Browser implements AutoCloseable, WebSocket.Listener {
     /// Errors that pages have met, such as exceptions and what their policy forbids.
     final List<String> errors = new CopyOnWriteArrayList<>();
 
-    /// @param profile an empty folder
-    Browser(Path profile) throws IOException {
+    /// The answer to the browser's own dialog for a password.
+    private volatile Map<String, String> dialogAnswer = Map.of();
+
+    /// The browser of all tests, with an empty page. It ends with the JVM.
+    static Browser shared() {
         Program.CHROMIUM.require();
+        var browser = SHARED.get();
+        browser.open(URI.create("about:blank"));
+        browser.call("Fetch.disable", Map.of());
+        browser.errors.clear();
+        return browser;
+    }
+
+    private static Browser start() {
+        try {
+            return new Browser(Files.createTempDirectory("minidote-browser-"));
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
+    }
+
+    private Browser(Path profile) throws IOException {
         process =
                 new ProcessBuilder(
                                 "chromium",
@@ -56,12 +81,14 @@ final class Browser implements AutoCloseable, WebSocket.Listener {
                                 "--disable-dev-shm-usage",
                                 "--hide-scrollbars",
                                 "--no-first-run",
+                                "--disable-background-networking",
                                 "--remote-debugging-port=0",
                                 "--user-data-dir=" + profile,
                                 "about:blank")
                         .redirectErrorStream(true)
-                        .redirectOutput(profile.resolveSibling("browser.log").toFile())
+                        .redirectOutput(profile.resolve("browser.log").toFile())
                         .start();
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(profile)));
         var port = profile.resolve("DevToolsActivePort");
         Awaitility.await().atMost(PATIENCE).until(() -> Files.exists(port) && Files.size(port) > 8);
         socket =
@@ -71,6 +98,7 @@ final class Browser implements AutoCloseable, WebSocket.Listener {
         call("Runtime.enable", Map.of());
         call("Log.enable", Map.of());
         call("Page.enable", Map.of());
+        size(1200, 705, false);
     }
 
     private URI page(String port) throws IOException {
@@ -104,9 +132,22 @@ final class Browser implements AutoCloseable, WebSocket.Listener {
     private void hear(JsonNode message) {
         if (message.has("id")) {
             calls.remove(message.path("id").intValue()).complete(message);
+        } else if (message.path("method").stringValue().startsWith("Fetch.")) {
+            Thread.ofVirtual().start(() -> resume(message.path("params")));
         } else if (message.path("method").stringValue().equals("Runtime.exceptionThrown")
                 || message.at("/params/entry/level").asString("").equals("error")) {
             errors.add(message.path("params").toString());
+        }
+    }
+
+    private void resume(JsonNode paused) {
+        var id = paused.path("requestId").stringValue();
+        if (paused.has("authChallenge")) {
+            call(
+                    "Fetch.continueWithAuth",
+                    Map.of("requestId", id, "authChallengeResponse", dialogAnswer));
+        } else {
+            call("Fetch.continueRequest", Map.of("requestId", id));
         }
     }
 
@@ -116,7 +157,9 @@ final class Browser implements AutoCloseable, WebSocket.Listener {
         calls.put(id, answer);
         var message = Json.object().put("id", id).put("method", method);
         message.set("params", Json.MAPPER.valueToTree(parameters));
-        socket.sendText(message.toString(), true).join();
+        synchronized (socket) {
+            socket.sendText(message.toString(), true).join();
+        }
         var got = answer.orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join();
         assertThat(got.has("error")).as(got.toString()).isFalse();
         return got.path("result");
@@ -138,12 +181,17 @@ final class Browser implements AutoCloseable, WebSocket.Listener {
                                         isDark ? "dark" : "light"))));
     }
 
-    /// Logs in with every request from now on, as a browser does that has asked for the password.
-    void logIn(String user, String password) {
-        var credentials = (user + ":" + password).getBytes(StandardCharsets.UTF_8);
-        var header = "Basic " + Base64.getEncoder().encodeToString(credentials);
-        call("Network.enable", Map.of());
-        call("Network.setExtraHTTPHeaders", Map.of("headers", Map.of("Authorization", header)));
+    /// Types this password whenever the browser itself asks for one.
+    void answerDialogs(String user, String password) {
+        dialogAnswer =
+                Map.of("response", "ProvideCredentials", "username", user, "password", password);
+        call(
+                "Fetch.enable",
+                Map.of(
+                        "handleAuthRequests",
+                        true,
+                        "patterns",
+                        List.of(Map.of("urlPattern", "*/v1/*"))));
     }
 
     void open(URI address) {
@@ -163,12 +211,48 @@ final class Browser implements AutoCloseable, WebSocket.Listener {
     /// Waits until a script says what it should.
     void await(String script, String value) {
         Awaitility.await(script)
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(20))
                 .atMost(PATIENCE)
                 .untilAsserted(() -> assertThat(evaluate(script)).isEqualTo(value));
     }
 
-    /// Clicks every element that a selector finds.
+    /// Waits until the elements that a selector finds have these texts.
+    void awaitTexts(String selector, String... texts) {
+        await(
+                "JSON.stringify([...document.querySelectorAll(`%s`)].map(each => each.textContent))"
+                        .formatted(selector),
+                Json.MAPPER.writeValueAsString(texts));
+    }
+
+    /// Waits until the first element that a selector finds contains a text.
+    void awaitPart(String selector, String part) {
+        await(
+                "(text => text?.includes(`%2$s`) ? `%2$s` : text)(document.querySelector(`%1$s`)?.textContent)"
+                        .formatted(selector, part),
+                part);
+    }
+
+    /// Replaces the content of a field, once it exists.
+    void fill(String selector, String value) {
+        awaitElement(selector);
+        evaluate(
+                """
+                (field => {
+                  field.value = %s;
+                  ['input', 'change'].forEach(type => field.dispatchEvent(new Event(type)));
+                })(document.querySelector(`%s`))
+                """
+                        .formatted(Json.MAPPER.writeValueAsString(value), selector));
+    }
+
+    void awaitElement(String selector) {
+        await("(document.querySelector(`%s`) !== null) + ''".formatted(selector), "true");
+    }
+
+    /// Clicks every element that a selector finds, once there is one.
     void click(String selector) {
+        awaitElement(selector);
         evaluate(
                 "document.querySelectorAll(`%s`).forEach(each => each.click())"
                         .formatted(selector));
@@ -204,12 +288,15 @@ final class Browser implements AutoCloseable, WebSocket.Listener {
         return Base64.getDecoder().decode(data.path("data").stringValue());
     }
 
-    @Override
-    public void close() {
-        socket.abort();
-        client.shutdownNow();
-        process.descendants().forEach(ProcessHandle::destroy);
-        process.destroy();
+    private void stop(Path profile) {
+        var children = process.descendants().toList();
+        process.destroyForcibly();
+        children.forEach(ProcessHandle::destroyForcibly);
         process.onExit().join();
+        try (var files = Files.walk(profile)) {
+            files.sorted(Comparator.reverseOrder()).map(Path::toFile).forEach(File::delete);
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
     }
 }

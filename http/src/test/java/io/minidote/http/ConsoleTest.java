@@ -16,10 +16,11 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /// The console in a real browser. `-Dminidote.rewrite=true` takes the README's picture anew.
 @Timeout(240)
+@ResourceLock(Browser.LOCK)
 class ConsoleTest {
 
     private static final Path PICTURE = Path.of("../docs/console.png");
@@ -29,11 +30,10 @@ class ConsoleTest {
             "document.activeElement.ariaLabel ?? document.activeElement.textContent";
     private static final String AGREEMENT = "document.querySelector('[role=status]')?.textContent";
 
-    @TempDir private static Path folder;
-
     private static List<Minidote> nodes;
     private static final List<HttpDoor> doors = new ArrayList<>();
-    private static Browser browser;
+
+    private final Browser browser = Browser.shared();
 
     @BeforeAll
     static void open() throws IOException {
@@ -44,11 +44,9 @@ class ConsoleTest {
             var options = HttpDoorOptions.at(ports.get(i)).withConsoles(consoles);
             doors.add(HttpDoor.open(options, nodes.get(i).node()));
         }
-        browser = new Browser(Files.createDirectory(folder.resolve("profile")));
-        browser.size(1200, 705, false);
     }
 
-    private static List<Integer> freePorts(int count) throws IOException {
+    static List<Integer> freePorts(int count) throws IOException {
         var sockets = new ArrayList<ServerSocket>();
         var ports = new ArrayList<Integer>();
         for (var i = 0; i < count; i++) {
@@ -64,16 +62,15 @@ class ConsoleTest {
 
     @AfterAll
     static void close() {
-        browser.close();
         doors.forEach(HttpDoor::close);
         nodes.forEach(Minidote::close);
     }
 
-    private static void show(String path) {
+    private void show(String path) {
         browser.open(URI.create("http://localhost:" + doors.getFirst().address().getPort() + path));
     }
 
-    private static void add(String node, int times) {
+    private void add(String node, int times) {
         for (var i = 0; i < times; i++) {
             browser.click("[aria-label='Add 1 at " + node + "']");
         }
@@ -107,7 +104,7 @@ class ConsoleTest {
     /// After both sides have counted for a while.
     ///
     /// @return how often
-    private static int takePicture() throws IOException, InterruptedException {
+    private int takePicture() throws IOException, InterruptedException {
         var count = 0;
         for (var second = 0; second < 24; second++) {
             add(second % 3 == 0 ? "n3" : "n1", second % 4 == 3 ? 0 : 1);
@@ -129,11 +126,13 @@ class ConsoleTest {
                 (() => {
                   const real = window.fetch;
                   window.asked = 0;
-                  window.EventSource = class { addEventListener() {} close() {} };
-                  window.fetch = async (path, options) => {
-                    if (!String(path).endsWith('/v1/status') && path !== '/v1/pulse') return real(path, options);
-                    window.asked++;
-                    const body = await (await real(path.replace(/^.*:9\\d\\d\\d/, ''), options)).json();
+                  window.fetch = async (address, options) => {
+                    const { port, pathname, search } = new URL(address);
+                    if (pathname.startsWith('/v1/changes')) return new Promise(() => {});
+                    queueMicrotask(() => { window.asked = 0; });
+                    if (pathname === '/v1/status' && port !== location.port) window.most = Math.max(window.most ?? 0, ++window.asked);
+                    const body = await (await real(pathname + search, options)).json();
+                    if (body.replica && port >= 9100 && port < 9150) body.replica = `n${port - 9099}#1`;
                     const other = body.members?.find(each => !each.self);
                     for (let i = 50; i >= 4 && other; i--) {
                       body.members.push({ ...other, name: `n${i}`, replica: `n${i}#${i}`, lag_seconds: 9, lacks_updates: 9, lacks_updates_of: { [body.replica]: 9 } });
@@ -148,13 +147,10 @@ class ConsoleTest {
                 "[...document.querySelectorAll('.wall li')].slice(0, 11).map(each => each.textContent).join()",
                 "n1,n2,n3,n4,n5,n6,n7,n8,n9,n10,n11");
         browser.await("document.querySelectorAll('.wall li').length + ''", "50");
-        browser.await("(document.querySelectorAll('#nodes .pill').length > 20) + ''", "true");
+        browser.await("(document.querySelectorAll('#nodes .pill').length > 10) + ''", "true");
         assertThat(browser.evaluate("document.querySelectorAll('.side').length + ''"))
                 .isEqualTo("9");
-        var rounds =
-                browser.evaluate(
-                        "window.asked = 0; new Promise(done => setTimeout(() => done(window.asked + ''), 2000))");
-        assertThat(Integer.parseInt(rounds)).isLessThan(30);
+        assertThat(Integer.parseInt(browser.evaluate("window.most + ''"))).isEqualTo(8);
     }
 
     @Test

@@ -44,6 +44,7 @@ class FeedAndTransactionTest {
             }
             var response = web.client().send(request.build(), BodyHandlers.ofInputStream());
             assertThat(response.statusCode()).isEqualTo(200);
+            assertThat(response.headers().firstValue("X-Accel-Buffering")).hasValue("no");
             lines =
                     new BufferedReader(
                             new InputStreamReader(response.body(), StandardCharsets.UTF_8));

@@ -15,8 +15,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
@@ -26,7 +24,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /// Users and rights are those of the Redis door.
 @Timeout(120)
@@ -134,22 +131,5 @@ class RightsTest {
                 .isEqualTo(403);
         assertThat(get("default:secret", "/v1/keys/minidote:users")).isEqualTo(403);
         assertThat(get("default:secret", "/v1/changes/minidote:users?values=true")).isEqualTo(403);
-    }
-
-    /// Who may not see how the node is may still work with its own keys.
-    @Test
-    void consoleShowsWhatTheUserMaySee(@TempDir Path folder) throws Exception {
-        makeUser("bob", "on", ">pw", "~shared:*", "+@all", "-info");
-        status("bob:pw", "POST", "/v1/objects/0/set_aw/shared:list", "{\"add\": \"milk\"}");
-        try (var browser = new Browser(Files.createDirectory(folder.resolve("profile")))) {
-            browser.logIn("bob", "pw");
-            browser.open(
-                    URI.create(
-                            "http://localhost:%d/#/data/0/shared:list"
-                                    .formatted(http.address().getPort())));
-            browser.await("document.querySelectorAll('.chips li').length + ''", "1");
-            assertThat(browser.evaluate("document.querySelector('.advice').textContent"))
-                    .contains("user bob may not use the command info");
-        }
     }
 }

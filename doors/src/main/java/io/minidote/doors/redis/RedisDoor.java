@@ -7,8 +7,10 @@ import io.minidote.doors.redis.control.Tunable;
 import io.minidote.doors.redis.options.Admin;
 import io.minidote.doors.redis.options.NodeInfo;
 import io.minidote.doors.redis.options.RedisDoorOptions;
+import io.minidote.doors.redis.statistics.ClientInfo;
 import io.minidote.doors.redis.statistics.DoorStatistics;
 import io.minidote.doors.redis.statistics.Rates;
+import io.minidote.doors.redis.statistics.SlowLog;
 import io.minidote.doors.sockets.Transport;
 import io.minidote.doors.users.Users;
 import io.minidote.replica.ReplicaAccess;
@@ -20,6 +22,7 @@ import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -126,6 +129,23 @@ public final class RedisDoor implements AutoCloseable {
     /// Measurements for monitoring.
     public DoorStatistics statistics() {
         return context.statistics();
+    }
+
+    /// The connected clients, the oldest first.
+    public List<ClientInfo> clients() {
+        return context.connections().stream().map(Connection::clientInfo).toList();
+    }
+
+    /// Closes the connection of a client. Returns false if no client has this id.
+    public boolean disconnect(long id) {
+        var found =
+                context.connections().stream().filter(each -> each.clientInfo().id == id).findAny();
+        found.ifPresent(Connection::close);
+        return found.isPresent();
+    }
+
+    public SlowLog slowLog() {
+        return context.commandStats().slow();
     }
 
     /// Where the door listens; the first place where there are several.

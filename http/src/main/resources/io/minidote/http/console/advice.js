@@ -1,7 +1,7 @@
 // Problems that need the operator's attention, and their remedies.
 
 import { h } from './dom.js';
-import { bytes, duration } from './api.js';
+import { bytes, duration } from './numbers.js';
 
 const short = replica => replica.split('#')[0];
 

@@ -1,75 +1,135 @@
-// Sends requests to this node and to others, and formats numbers.
+// Sends requests to this node and to others, as the user that has logged in.
 
-// An error in a node's reply, or a node without a reply.
+import { inUrl } from './bytes.js';
+
+// An error in a node's reply. Without a reply, `status` is 0.
 export class Failed extends Error {
-  constructor(message, isAnswer) {
+  constructor(message, status) {
     super(message);
-    this.isAnswer = isAnswer;
+    this.status = status;
   }
 }
 
+export const UNKNOWN_USER = 401;
+export const DENIED = 403;
+
 const PATIENCE = 8000;
 
-// There is no time limit until this node has replied once, because the browser may be asking the
-// user for a password.
-let hasAnswered = false;
+// The name of the user and its header Authorization. Both stay in this tab.
+export const session = JSON.parse(sessionStorage.getItem('session')) ?? {};
 
-export async function ask(path, { node = '', body, method = body === undefined ? 'GET' : 'POST' } = {}) {
-  let response;
-  try {
-    response = await fetch(node + path, {
-      method,
-      headers: body === undefined ? {} : { 'Content-Type': 'application/json' },
-      body: body === undefined ? undefined : JSON.stringify(body),
-      signal: node || hasAnswered ? AbortSignal.timeout(PATIENCE) : undefined,
-    });
-  } catch {
-    throw new Failed(`no answer from ${node || location.origin}`, false);
-  }
-  hasAnswered ||= !node;
-  const json = await response.json();
-  if (!response.ok) throw new Failed(json.detail ?? json.title, true);
-  return json;
+// Loads the page again, so that no data of the previous user remains.
+export function changeSession(next) {
+  sessionStorage.setItem('session', JSON.stringify(next));
+  location.reload();
+}
+
+// Other nodes that get the browser's credentials, such as a client certificate. Some nodes need
+// them, and nodes of earlier releases refuse them. So a node without a reply is tried the other way.
+const withCredentials = new Set();
+
+async function send(path, { node = '', body, method = body === undefined ? 'GET' : 'POST', authorization = session.authorization, signal }) {
+  const includes = !node || withCredentials.has(node);
+  const response = await fetch((node || location.origin) + path, {
+    method,
+    credentials: includes ? 'include' : 'omit',
+    headers: {
+      ...includes && { 'X-Requested-With': 'Minidote-Console' },
+      ...authorization && { Authorization: authorization },
+      ...method !== 'GET' && { Prefer: 'return=minimal' },
+      ...body !== undefined && { 'Content-Type': 'application/json' },
+    },
+    body: JSON.stringify(body),
+    signal: signal ?? AbortSignal.timeout(PATIENCE),
+  }).catch(() => {
+    if (node && !signal) withCredentials[includes ? 'delete' : 'add'](node);
+    throw new Failed(`no answer from ${node || location.origin}`, 0);
+  });
+  if (response.ok) return response;
+  // The error page of a proxy is no JSON.
+  const problem = await response.json().catch(() => ({}));
+  throw new Failed(problem.detail ?? `${node || location.origin} answers with status ${response.status}`, response.status);
+}
+
+export async function ask(path, options = {}) {
+  const body = await (await send(path, options)).text();
+  return body ? JSON.parse(body) : {};
 }
 
 export const administer = (words, node) => ask('/v1/admin', { node, body: { words } });
 
-export const objectPath = ({ bucket, type, key }) =>
-  `/v1/objects/${inPath(bucket)}/${encodeURIComponent(type)}/${inPath(key)}`;
+// Applies operations in one transaction. Each update has a bucket, a type, a key, and `do`.
+export const update = (updates, node) => ask('/v1/update', { node, body: { updates } });
 
-// A text, or bytes in base64, as a part of a path.
-export function inPath(value) {
-  if (typeof value === 'string') return encodeURIComponent(value);
-  return [...atob(value.base64)]
-    .map(letter => '%' + letter.charCodeAt(0).toString(16).padStart(2, '0')).join('');
+// Fills the variables of a route, and appends the other values as parameters. Browsers remove `.`
+// and `..` from a path, so these names become parameters too.
+export function path(route, values) {
+  const rest = { ...values };
+  const filled = route.replace(/\{(\w+)}/g, (_, name) => {
+    if (values[name] === '.' || values[name] === '..') return '-';
+    delete rest[name];
+    return inUrl(values[name]);
+  });
+  const query = Object.entries(rest).filter(([, value]) => value !== undefined)
+    .map(([name, value]) => `${name}=${typeof value === 'number' ? value : inUrl(value)}`).join('&');
+  return query ? `${filled}?${query}` : filled;
 }
 
-export function text(value) {
-  if (value === null) return '';
-  if (typeof value !== 'object') return String(value);
-  return value.base64 === undefined ? JSON.stringify(value) : `0x${hex(value)}`;
+const pause = millis => new Promise(done => { setTimeout(done, millis); });
+
+// Calls `read` now and after each change of a key, at most ten times a second. Without a feed it
+// calls `read` every second. Returns the function that stops it.
+//
+// An EventSource cannot send a password. A hidden tab closes its feeds, because all tabs share six
+// connections to a node.
+export function follow({ node, bucket, key }, read) {
+  let feed;
+  let isStopped = false;
+  const hide = () => document.hidden && feed?.abort();
+  const listen = async () => {
+    feed = new AbortController();
+    const events = (await send(path('/v1/changes/{bucket}', { bucket, key }), { node, signal: feed.signal })).body.getReader();
+    while (!(await events.read()).done) await Promise.all([read(), pause(100)]);
+  };
+  const connect = async () => {
+    if (isStopped) return;
+    if (!document.hidden) await listen().catch(() => isStopped || read());
+    setTimeout(connect, 1000);
+  };
+  document.addEventListener('visibilitychange', hide);
+  read();
+  connect();
+  return () => {
+    isStopped = true;
+    feed?.abort();
+    document.removeEventListener('visibilitychange', hide);
+  };
 }
 
-const hex = value => [...atob(value.base64)].map(each => each.charCodeAt(0).toString(16).padStart(2, '0')).join('');
+// The latest reply to a request, as `value` or `problem`. A reply that a later one has overtaken is
+// ignored.
+export class Reading {
+  #asked = 0;
+  #answered = 0;
+  #askedAt = -Infinity;
 
-const LARGE = [[1e9, 'G'], [1e6, 'M'], [1e4, 'k']];
+  constructor(request, render) {
+    this.request = request;
+    this.render = render;
+  }
 
-export function count(number) {
-  const found = LARGE.find(([size]) => Math.abs(number) >= size);
-  if (!found) return Math.round(number).toLocaleString('en').replaceAll(',', '\u202f');
-  const [size, unit] = found[1] === 'k' ? [1e3, 'k'] : found;
-  return (number / size).toFixed(number / size < 100 ? 1 : 0) + '\u202f' + unit;
-}
+  read = async () => {
+    const number = ++this.#asked;
+    this.#askedAt = performance.now();
+    const outcome = await this.request().then(value => ({ value, problem: undefined }), problem => ({ problem }));
+    if (number < this.#answered) return;
+    this.#answered = number;
+    Object.assign(this, outcome);
+    this.render();
+  };
 
-export function bytes(number) {
-  let unit = 0;
-  for (; number >= 1024 && unit < 4; unit++) number /= 1024;
-  return `${number.toFixed(unit === 0 || number >= 100 ? 0 : 1)}\u202f${['B', 'KiB', 'MiB', 'GiB', 'TiB'][unit]}`;
-}
-
-export function duration(seconds) {
-  if (seconds < 1) return `${Math.round(seconds * 1000)}\u202fms`;
-  if (seconds < 120) return `${seconds < 10 ? seconds.toFixed(1) : Math.round(seconds)}\u202fs`;
-  if (seconds < 7200) return `${Math.round(seconds / 60)}\u202fmin`;
-  return seconds < 172800 ? `${Math.round(seconds / 3600)}\u202fh` : `${Math.round(seconds / 86400)}\u202fdays`;
+  // Reads again if the last request is answered and older than `millis`.
+  refresh(millis) {
+    if (this.#answered === this.#asked && performance.now() - this.#askedAt > millis) this.read();
+  }
 }

@@ -1,8 +1,9 @@
 // The view of the cluster: advice, links, the lag of each member, and rates.
 
 import { h, toast } from './dom.js';
-import { administer, bytes, count, duration } from './api.js';
+import { administer } from './api.js';
 import { advice } from './advice.js';
+import { bytes, count, duration } from './numbers.js';
 import { replicasOfKey } from './replicas.js';
 
 // Above this number of members, they are shown only in a table.

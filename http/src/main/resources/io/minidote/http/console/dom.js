@@ -101,6 +101,8 @@ function patch(old, now) {
     old.replaceWith(now);
   } else if (old.nodeType === Node.TEXT_NODE) {
     if (old.data !== now.data) old.data = now.data;
+  } else if (old.adopt) {
+    old.adopt(now); // an element with a state of its own updates itself
   } else {
     patchElement(old, now);
   }
@@ -115,16 +117,10 @@ function patchElement(old, now) {
     if (name === 'style' || old.getAttribute(name) === value) continue;
     old.setAttribute(name, value);
     if (name === 'value' && document.activeElement !== old) old.value = value;
+    if (name === 'selected') old.selected = true;
   }
   if (old.style && old.style.cssText !== now.style.cssText) old.style.cssText = now.style.cssText;
-  if (old.nodeName === 'TEXTAREA') {
-    if (old.textContent !== now.textContent) {
-      old.textContent = now.textContent;
-      if (document.activeElement !== old) old.value = now.textContent;
-    }
-  } else {
-    patchChildren(old, [...now.childNodes]);
-  }
+  patchChildren(old, [...now.childNodes]);
 }
 
 let hiding;

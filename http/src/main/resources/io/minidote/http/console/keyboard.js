@@ -1,13 +1,26 @@
-// Keyboard control: 1, 2 and 3 select a view, / searches keys, the arrow keys move in the list,
+// Keyboard control: 1 to 5 select a view, / searches keys, the arrow keys move in the list,
 // Enter opens a key, and Escape goes back step by step.
 
 export function listenToKeys(views) {
+  // The address names the view, so the link must not change it.
+  document.querySelector('.skip').addEventListener('click', event => {
+    event.preventDefault();
+    document.getElementById('main').focus();
+  });
   document.addEventListener('keydown', event => {
-    if (event.ctrlKey || event.metaKey || event.altKey) return;
+    if (event.ctrlKey || event.metaKey || event.altKey || event.target.closest('dialog')) return;
     if (event.key === 'Escape') goBack(event);
+    else if (event.key === 'Enter' && event.target.matches('[data-key=adding] textarea')) submit(event);
     else if (event.key === 'ArrowDown' || event.key === 'ArrowUp') goThroughList(event);
     else if (!event.target.matches('input, textarea, select')) choose(event, views);
   });
+}
+
+// Enter adds an element, and Shift with Enter begins a new line in it.
+function submit(event) {
+  if (event.shiftKey || event.isComposing) return;
+  event.preventDefault();
+  event.target.form.requestSubmit();
 }
 
 function choose(event, views) {

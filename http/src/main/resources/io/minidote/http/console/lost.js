@@ -1,38 +1,38 @@
 // Writes of this node that lost against concurrent ones.
 
 import { h } from './dom.js';
-import { ask, count } from './api.js';
+import { ask, Reading } from './api.js';
+import { text } from './bytes.js';
+import { progress, table } from './controls.js';
+import { address } from './key.js';
+import { count } from './numbers.js';
 
-let seen = -1;
-let latest = [];
+let lost;
 
-async function load(state, number) {
-  seen = number;
-  latest = (await ask('/v1/lost')).latest.toReversed();
-  state.render();
-}
-
-export function lostView(state) {
-  const status = state.nodes.get('');
-  if (status.lost_writes !== seen) load(state, status.lost_writes);
+export function lostView({ render }) {
+  lost ??= new Reading(() => ask('/v1/lost'), render);
+  lost.refresh(900);
+  const { count: all, latest } = lost.value ?? {};
   return [h('section', { class: 'card', 'data-key': 'lost' },
-    h('div', { class: 'head' }, h('h1', { class: 'small' }, h('h2', {}, 'Lost writes'))),
-    h('p', { class: 'quiet' }, 'Clients of this node wrote these values while others wrote the same key elsewhere, and the later write won. ',
+    h('div', { class: 'head' }, h('h2', {}, 'Lost writes')),
+    h('p', { class: 'quiet', style: { marginBottom: '12px' } },
+      'Clients of this node wrote these values while others wrote the same key elsewhere, and the later write won. ',
       'Counters, sets and lists lose nothing: they keep what both did.'),
-    latest.length === 0
-      ? h('p', { style: { marginTop: '14px' } }, 'No write of this node has lost.')
-      : h('div', { class: 'scroll', style: { marginTop: '12px' } }, h('table', {},
-        h('thead', {}, h('tr', {}, ['Key', 'Type', 'Value', 'Written', 'Lost to', 'Which wrote'].map(name => h('th', { scope: 'col' }, name)))),
-        h('tbody', {}, latest.map(write => h('tr', {},
-          h('td', { class: 'wrap mono' }, h('a', { href: `#/data/${encodeURIComponent(write.bucket)}/${encodeURIComponent(write.key)}` }, write.key),
-            write.field && ` › ${write.field}`),
-          h('td', { class: 'quiet' }, write.type),
-          h('td', { class: 'wrap mono' }, write.value),
-          h('td', {}, time(write.written)),
-          h('td', {}, write.lost_to.split('#')[0]),
-          h('td', {}, time(write.lost_to_written))))))),
-    status.lost_writes > latest.length && latest.length > 0
-      && h('p', { class: 'quiet small' }, `The latest ${count(latest.length)} of ${count(status.lost_writes)}.`))];
+    progress(lost),
+    latest?.length === 0 && h('p', {}, 'No write of this node has lost.'),
+    latest?.length > 0 && [table(['Key', 'Type', 'Value', 'Written', 'Lost to', 'Which wrote'], latest.toReversed().map(line)),
+      all > latest.length && h('p', { class: 'quiet small' }, `The latest ${count(latest.length)} of ${count(all)}.`)])];
 }
 
-const time = text => (text ? new Date(text).toLocaleTimeString() : 'not known');
+// The report replaces bytes that are no UTF-8. A link to such a name would open another key.
+const link = ({ bucket, key }) => ((bucket + key).includes('\ufffd') ? text(key) : h('a', { href: address(bucket, key) }, text(key)));
+
+const line = write => h('tr', {},
+  h('td', { class: 'wrap mono' }, link(write), write.field && ` › ${text(write.field)}`),
+  h('td', { class: 'quiet' }, write.type),
+  h('td', { class: 'wrap mono' }, write.value),
+  h('td', {}, time(write.written)),
+  h('td', {}, write.lost_to.split('#')[0]),
+  h('td', {}, time(write.lost_to_written)));
+
+const time = instant => (instant ? new Date(instant).toLocaleTimeString() : 'not known');

@@ -1,7 +1,9 @@
 // Shows the value of one key at each replica, live, so that a partition and its end are visible.
 
-import { h, toast } from './dom.js';
-import { ask, Failed, text } from './api.js';
+import { h } from './dom.js';
+import { ask, follow, path, Reading, update } from './api.js';
+import { text } from './bytes.js';
+import { KEY } from './key.js';
 
 const short = replica => replica.split('#')[0];
 
@@ -21,14 +23,16 @@ export function replicasOfKey(state) {
   const known = [...state.nodes].filter(([, status]) => status);
   const nodes = known.slice(0, MOST)
     .sort((a, b) => a[1].replica.localeCompare(b[1].replica, 'en', { numeric: true }));
-  nodes.forEach(([node]) => follow(node, state.render));
+  [...shown.keys()].filter(node => !nodes.some(([each]) => each === node)).forEach(unwatch);
+  nodes.forEach(([node]) => watch(node, state.renderSoon));
+  const problem = [...shown.values()].find(each => each.problem)?.problem;
   const values = nodes.map(([node]) => shown.get(node)?.value);
   remember(nodes);
-  const agree = new Set(values.map(value => JSON.stringify(value))).size <= 1;
+  const agree = new Set(values.filter(value => value !== undefined).map(value => JSON.stringify(value))).size <= 1;
   return h('section', { class: 'card' },
     h('div', { class: 'head' },
       h('h2', {}, nodes.length < 2 ? 'One key, live' : known.length > MOST ? `One key at ${MOST} replicas` : 'One key at every replica'),
-      nodes.length > 1 && h('span', { class: `small ${agree ? 'good' : 'warn'}`, role: 'status' }, agree ? 'all agree' : 'they differ')),
+      nodes.length > 1 && !values.includes(undefined) && h('span', { class: `small ${agree ? 'good' : 'warn'}`, role: 'status' }, agree ? 'all agree' : 'they differ')),
     h('form', { on: { submit: event => choose(event, state.render) } },
       h('label', { class: 'quiet small', for: 'live-key' }, 'Key'),
       h('input', { id: 'live-key', name: 'key', value: key, class: 'wide mono', autocomplete: 'off', spellcheck: 'false' }),
@@ -38,8 +42,9 @@ export function replicasOfKey(state) {
         h('span', { class: 'quiet small' }, nodes.length > 1 && h('span', { class: `dot color${i % 5}` }), ' ', short(status.replica)),
         h('output', { class: isNumber(values[i]) ? '' : 'text', title: text(values[i] ?? null) }, values[i] === undefined ? '…' : values[i] === null ? 'none' : text(values[i])),
         h('button', { 'aria-label': `Add 1 at ${short(status.replica)}`, on: { click: () => add(node) } }, '+1')))),
+    problem && h('p', { class: 'conflict' }, problem.message),
     race(nodes),
-    nodes.length < 2 && h('p', { class: 'quiet small', style: { marginTop: '12px' } },
+    state.pulse?.consoles.length === 0 && h('p', { class: 'quiet small', style: { marginTop: '12px' } },
       'Set http.consoles to see other nodes here as well.'));
 }
 
@@ -71,41 +76,29 @@ function choose(event, render) {
   past.length = 0;
   key = new FormData(event.target).get('key');
   localStorage.setItem('key', key);
-  shown.forEach(({ feed }) => feed.close());
-  shown.clear();
+  leaveReplicas();
   render();
 }
 
-function follow(node, render) {
+function watch(node, render) {
   if (shown.has(node)) return;
-  const feed = new EventSource(`${node}/v1/changes/0?values=true&key=${encodeURIComponent(key)}`);
-  const here = { feed, value: undefined };
-  shown.set(node, here);
-  const read = async () => {
-    try {
-      here.value = (await ask(`/v1/objects/0/string/${encodeURIComponent(key)}`, { node })).value;
-      render();
-    } catch (failed) {
-      if (!(failed instanceof Failed)) throw failed;
-    }
-  };
-  feed.onopen = read;
-  feed.addEventListener('gap', read);
-  feed.onmessage = event => {
-    for (const change of JSON.parse(event.data).changes) {
-      if (change.type === 'string') here.value = change.value;
-    }
-    render();
-  };
-  feed.onerror = () => {
-    if (feed.readyState === EventSource.CLOSED) shown.delete(node);
-  };
+  const object = path('/v1/objects/0/string/{key}', { key });
+  const reading = new Reading(async () => (await ask(object, { node })).value, render);
+  reading.stop = follow({ node, bucket: '0', key }, reading.read);
+  shown.set(node, reading);
 }
 
+function unwatch(node) {
+  shown.get(node).stop();
+  shown.delete(node);
+}
+
+export const leaveReplicas = () => [...shown.keys()].forEach(unwatch);
+
+// A string beside an object of another type would hide that object from Redis clients.
 async function add(node) {
-  try {
-    await ask(`/v1/objects/0/string/${encodeURIComponent(key)}`, { node, body: { increment: 1 } });
-  } catch (failed) {
-    toast(failed.message, true);
-  }
+  const name = { bucket: '0', key };
+  const { objects } = await ask(path(KEY, { ...name, elements: 0 }), { node });
+  if (objects.length && !objects.some(each => each.type === 'string')) throw new Error(`${text(name.key)} is a ${objects[0].type}. +1 needs a string.`);
+  await update([{ ...name, type: 'string', do: { increment: 1 } }], node);
 }

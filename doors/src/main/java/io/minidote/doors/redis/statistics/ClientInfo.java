@@ -65,6 +65,10 @@ public final class ClientInfo {
         }
     }
 
+    public String lastCommand() {
+        return lastCommand;
+    }
+
     /// The age of the connection in seconds.
     public long age() {
         return Duration.between(since, Instant.now()).toSeconds();

@@ -1,0 +1,25 @@
+// Logging in and out.
+
+import { h } from './dom.js';
+import { ask, changeSession, session, UNKNOWN_USER } from './api.js';
+import { button, form } from './controls.js';
+
+export const loginView = () => h('section', { class: 'card login', 'data-key': 'login' },
+  h('div', { class: 'head' }, h('h2', {}, 'Log in')),
+  form({ class: 'stack' }, logIn,
+    h('label', {}, 'User', h('input', { name: 'user', placeholder: 'default', autocomplete: 'username', autocapitalize: 'none', autofocus: true })),
+    h('label', {}, 'Password', h('input', { name: 'password', type: 'password', autocomplete: 'current-password' })),
+    h('button', { class: 'main' }, 'Log in')));
+
+async function logIn({ user, password }) {
+  const name = user || 'default';
+  const authorization = `Basic ${btoa(String.fromCharCode(...new TextEncoder().encode(`${name}:${password}`)))}`;
+  await ask('/v1/pulse', { authorization }).catch(failed => {
+    if (!failed.status || failed.status === UNKNOWN_USER) throw failed;
+  });
+  changeSession({ name, authorization });
+}
+
+// The header without a user keeps the browser from sending a password that it remembers.
+export const account = () => session.name && [h('span', { class: 'quiet small' }, session.name),
+  button('Log out', () => changeSession({ authorization: 'Basic' }), { id: 'log-out', class: 'plain' })];

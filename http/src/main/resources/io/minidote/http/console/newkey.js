@@ -1,0 +1,58 @@
+// The form that creates a key of any type.
+
+import { h, toast } from './dom.js';
+import { ask, DENIED, path, update } from './api.js';
+import { text } from './bytes.js';
+import { confirmed, field, form } from './controls.js';
+import { entry } from './editors.js';
+import { address, KEY } from './key.js';
+
+const IN_REDIS = { map_rr: 'hash', sequence: 'list', set_aw: 'set', sorted_set: 'zset' };
+
+// Types whose content a reset does not remove.
+const LASTING = ['set_go', 'map_go', 'counter_b'];
+
+let chosen = 'string';
+
+export function newKeyView({ bucket, types, render, reload }) {
+  const choose = event => {
+    chosen = event.target.value;
+    render();
+  };
+  return h('section', { class: 'card new', 'data-key': 'new' },
+    h('div', { class: 'head' }, h('h2', {}, 'New key'), h('span', { class: 'quiet small' }, 'or choose a key to read and edit it')),
+    form({ class: 'stack' }, data => create({ bucket, key: data.key }, chosen, entry(chosen).operation(data), reload),
+      h('label', {}, 'Key', field('key', 'Key', { id: 'new-key', placeholder: undefined, required: true })),
+      h('label', {}, 'Type', h('select', { name: 'type', on: { change: choose } }, types.filter(({ name }) => entry(name)).map(({ name }) =>
+        h('option', { value: name, selected: name === chosen }, name, IN_REDIS[name] && ` (Redis ${IN_REDIS[name]})`)))),
+      h('p', { class: 'quiet small' }, types.find(({ name }) => name === chosen)?.meaning),
+      h('div', { class: 'stack', 'data-key': chosen }, entry(chosen).fields),
+      h('button', { class: 'main' }, 'Create')));
+}
+
+// Replaces the old content in the same transaction, so that it stays if the new one is refused.
+async function create(name, type, operation, reload) {
+  const replaced = await typesToReplace(name);
+  if (!replaced) return false;
+  await update([...replaced.map(old => ({ ...name, type: old, do: 'reset' })), { ...name, type, do: operation }]);
+  toast(`Created ${text(name.key)}.`);
+  location.hash = address(name.bucket, name.key);
+  reload();
+  return true;
+}
+
+// Asks if the name is in use. Returns false if the user cancels.
+async function typesToReplace(name) {
+  const key = text(name.key);
+  let held;
+  try {
+    held = (await ask(path(KEY, { ...name, elements: 0 }))).objects.map(each => each.type);
+  } catch (failed) {
+    if (failed.status !== DENIED) throw failed;
+    return await confirmed(`Write to ${key}?`, 'You may not read this key. If it exists, its value changes.', 'Write') && [];
+  }
+  if (held.length === 0) return [];
+  const lasting = held.find(each => LASTING.includes(each));
+  if (lasting) throw new Error(`${key} exists, and its ${lasting} cannot be replaced. Choose another name.`);
+  return await confirmed(`Replace ${key}?`, `This key exists. Its ${held.join(' and ')} and any time to live are deleted.`, 'Replace') && ['expiry', ...held];
+}

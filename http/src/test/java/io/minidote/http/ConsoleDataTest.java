@@ -1,0 +1,244 @@
+package io.minidote.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.List;
+import tools.jackson.databind.JsonNode;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.ResourceLock;
+
+/// The console's view of the data, in a real browser. Each test has a bucket of its own.
+@Timeout(240)
+@ResourceLock(Browser.LOCK)
+class ConsoleDataTest {
+
+    private static final String AREA = ".object textarea";
+    private static final String NOTATION = ".object .bytes select";
+    private static final String SAVE = ".object .main";
+    private static final String KEYS = ".keys li .mono";
+
+    private static Web web;
+    private static Browser browser;
+
+    @BeforeAll
+    static void open() {
+        web = Web.of("n1");
+        browser = Browser.shared();
+        browser.open(web.uri(0, "/#/data"));
+        browser.awaitElement(".new option");
+    }
+
+    @AfterAll
+    static void close() {
+        web.close();
+    }
+
+    private static void show(String place) {
+        browser.evaluate(
+                """
+                new Promise(done => {
+                  document.querySelector('#toast').replaceChildren();
+                  addEventListener('hashchange', () => done(), { once: true });
+                  location.hash = '#/data/%s';
+                })
+                """
+                        .formatted(place));
+    }
+
+    private static void put(String object, String operation) {
+        assertThat(web.post(0, "/v1/objects/" + object, operation.replace('\'', '"')).status())
+                .isEqualTo(200);
+    }
+
+    private static JsonNode value(String object) {
+        return web.get(0, "/v1/objects/" + object).json().path("value");
+    }
+
+    private static void save() {
+        browser.evaluate("document.querySelector('#toast').replaceChildren()");
+        browser.click(SAVE);
+        browser.awaitTexts("#toast", "Saved.");
+    }
+
+    @Test
+    void savingKeepsEveryByte() {
+        for (var hex :
+                List.of("800495", "610d0a62", "610d620a0d0a", "0a610a", "efbbbf005c6e", "")) {
+            var bytes = HexFormat.of().parseHex(hex);
+            put(
+                    "bytes/string/k" + hex,
+                    "{'assign': {'base64': '%s'}}"
+                            .formatted(Base64.getEncoder().encodeToString(bytes)));
+            show("bytes/k" + hex);
+            save();
+            assertThat(Json.bytes(value("bytes/string/k" + hex), "it").toArray()).isEqualTo(bytes);
+        }
+    }
+
+    @Test
+    void everyNotationReadsWhatItPrints() {
+        var wrong =
+                browser.evaluate(
+                        """
+                        import('./bytes.js').then(({ NOTATIONS, fromUrl, inQuotes, inUrl, isSame, words }) => {
+                          const all = Array.from({ length: 256 }, (_, i) => i.toString(16).padStart(2, '0'));
+                          const around = ['0d', '5c', 'c2', 'efbbbf', 'f09f98'];
+                          const area = document.createElement('textarea');
+                          const typed = text => Object.assign(area, { value: text }).value;
+                          return around.flatMap(a => all.map(b => a + b)).filter(hex => {
+                            const value = NOTATIONS.hex.parse(hex);
+                            const again = Object.values(NOTATIONS).filter(each => each.fits(value)).map(each => each.parse(typed(each.print(value))));
+                            return NOTATIONS.hex.print(value).replaceAll(' ', '') !== hex
+                              || ![...again, fromUrl(inUrl(value)), ...words(inQuotes(value))].every(each => isSame(each, value));
+                          }).join();
+                        })
+                        """);
+        assertThat(wrong).isEmpty();
+    }
+
+    @Test
+    void anEditKeepsLineEndsAndOutlastsOtherWrites() {
+        put("edit/register_lww/k", "{'assign': 'a\\r\\nb'}");
+        show("edit/k");
+        browser.fill(AREA, "a\nb\nc");
+        put("edit/register_lww/k", "{'assign': {'base64': 'gA=='}}");
+        browser.awaitElement(".bytes p:not([hidden])");
+        save();
+        assertThat(value("edit/register_lww/k").stringValue()).isEqualTo("a\r\nb\r\nc");
+
+        browser.fill(NOTATION, "hex");
+        browser.fill(AREA, "80 4");
+        browser.click(SAVE);
+        browser.awaitPart("#toast", "two hexadecimal digits");
+        browser.fill(AREA, "80 04");
+        browser.fill(NOTATION, "text");
+        browser.awaitPart("#toast", "cannot show these bytes");
+        save();
+        assertThat(value("edit/register_lww/k")).hasToString("{\"base64\":\"gAQ=\"}");
+    }
+
+    private static void create(String key, String type) {
+        browser.fill("#new-key", key);
+        browser.fill("[name=type]", type);
+        browser.evaluate(
+                """
+                document.querySelectorAll('.new .stack .stack [name]').forEach(each => {
+                  each.value = { number: '7', score: '1.5', name: 'a b' }[each.name] ?? 'hello world';
+                })
+                """);
+        browser.click(".new .main");
+    }
+
+    @Test
+    void everyTypeHasAFormForANewKey() {
+        for (var each : web.get(0, "/v1/types").json().path("types")) {
+            var type = each.path("name").stringValue();
+            if (type.equals("expiry") || type.equals("deletions")) {
+                continue;
+            }
+            show("new");
+            create(type, type);
+            browser.awaitTexts("#opened", type);
+            var expected =
+                    switch (type) {
+                        case "string", "register_lww" -> "'hello world'";
+                        case "counter_pn", "counter_b" -> "7";
+                        case "flag_ew", "flag_dw" -> "true";
+                        case "hyperloglog" -> "1";
+                        case "sorted_set" -> "[{'member':'hello world','score':1.5}]";
+                        case "map_rr", "map_go" -> "{'a b':{'string':'hello world'}}";
+                        case "stream" -> "[['ID','a b','hello world']]";
+                        default -> "['hello world']";
+                    };
+            assertThat(value("new/" + type + "/" + type).toString().replaceAll("\\d+-\\d+", "ID"))
+                    .as(type)
+                    .isEqualTo(expected.replace('\'', '"'));
+            browser.awaitElement(".object");
+        }
+    }
+
+    @Test
+    void aNameInUseIsReplacedOnlyAfterAQuestion() {
+        put("used/string/k", "{'assign': 'old'}");
+        web.post(0, "/v1/keys/used/k/expiry", "{\"seconds\": 600}");
+        show("used");
+        create("k", "set_aw");
+        browser.awaitTexts("#question", "Replace k?");
+        browser.press("Escape");
+        browser.awaitTexts("#question");
+        assertThat(value("used/string/k").stringValue()).isEqualTo("old");
+
+        browser.click(".new .main");
+        browser.click("dialog .danger");
+        browser.awaitTexts(".object .type", "set_aw · 1 element");
+        browser.awaitTexts(".lifetime span", "Does not expire");
+    }
+
+    @Test
+    void elementsAreToldApart() {
+        put("parts/sequence/list", "{'insert': [0, 1, 2, 3, 4]}");
+        show("parts/list");
+        browser.awaitTexts(".object td.mono", "1", "2", "3", "4");
+
+        put("parts/set_aw/set", "{'add': ['', ' ', '0x80', {'base64': 'gA=='}]}");
+        show("parts/set");
+        browser.awaitTexts(".chips li", "\"\"×", "\" \"×", "0x80×", "\"\\x80\"×");
+
+        put("parts/map_rr/hash", "{'update': [{'base64': 'gA=='}, 'string', 'assign', 'v']}");
+        show("parts/hash");
+        browser.click(".object td button");
+        browser.awaitTexts(".object");
+    }
+
+    @Test
+    void everyNameOpensAndShowsChanges() {
+        for (var key : List.of("..", ".", "-", "", "%00a", "%80%FF", "a%2F%25%3F%23%2B%3B")) {
+            var object = "-/set_aw/-?bucket=..&key=" + key;
+            put(object, "{'add': 'a'}");
+            show("../" + key);
+            browser.awaitTexts(".chips li", "a×");
+            browser.click(".chips button");
+            browser.awaitTexts(".chips li");
+            put(object, "{'add': 'b'}");
+            browser.awaitTexts(".chips li", "b×");
+        }
+        show("../100%");
+        browser.awaitTexts("#opened", "100%");
+    }
+
+    @Test
+    void theSkipLinkKeepsTheView() {
+        show("skip/k");
+        browser.click(".skip");
+        browser.await("document.activeElement.id + location.hash", "main#/data/skip/k");
+    }
+
+    @Test
+    void aKeyIsFoundByPatternGivenATimeToLiveAndDeleted() {
+        List.of("user:1", "user:22", "a-user:3")
+                .forEach(key -> put("life/string/" + key, "{'assign': 'v'}"));
+        show("life");
+        browser.fill("#search", "user:?");
+        browser.awaitTexts(KEYS, "user:1");
+        browser.click(".keys li a");
+        browser.fill("[name=amount]", "3");
+        browser.fill("[name=unit]", "hours");
+        browser.click(".lifetime button");
+        browser.awaitPart(".lifetime", "Expires in 3\u202fh");
+        save();
+        assertThat(web.get(0, "/v1/keys/life/user:1").json().has("expires_at")).isTrue();
+        browser.click("#persist");
+        browser.awaitPart(".lifetime", "Does not expire");
+
+        browser.click("#delete");
+        browser.click("dialog .danger");
+        browser.awaitTexts(KEYS);
+        browser.fill("#search", "");
+        browser.awaitTexts(KEYS, "a-user:3", "user:22");
+    }
+}

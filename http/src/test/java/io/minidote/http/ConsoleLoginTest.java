@@ -1,0 +1,159 @@
+package io.minidote.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.minidote.api.Minidote;
+import io.minidote.codec.ClockText;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.ResourceLock;
+
+/// The console and the feed of two nodes with passwords, in a real browser.
+@Timeout(240)
+@ResourceLock(Browser.LOCK)
+class ConsoleLoginTest {
+
+    private static final List<HttpDoor> doors = new ArrayList<>();
+    private static List<Minidote> nodes;
+    private static ProtectedNode first;
+    private static ProtectedNode second;
+
+    /// Of n1, of n2, and a second one of n1.
+    private static List<String> consoles;
+
+    private final Browser browser = Browser.shared();
+
+    @BeforeAll
+    static void open() throws IOException {
+        nodes = Minidote.inMemory(List.of("n1", "n2"));
+        first = ProtectedNode.of(nodes.get(0).node());
+        second = ProtectedNode.of(nodes.get(1).node());
+        var ports = ConsoleTest.freePorts(3);
+        consoles =
+                List.of(
+                        "http://N1.localhost:" + ports.get(0),
+                        "http://n_2.localhost:" + ports.get(1),
+                        "http://127.0.0.1:" + ports.get(2));
+        for (var i = 0; i < 3; i++) {
+            doors.add(
+                    HttpDoor.open(
+                            HttpDoorOptions.at(ports.get(i)).withConsoles(consoles),
+                            i == 1 ? second : first));
+        }
+    }
+
+    @AfterAll
+    static void close() {
+        doors.forEach(HttpDoor::close);
+        first.door().close();
+        second.door().close();
+        nodes.forEach(Minidote::close);
+    }
+
+    private void logIn(String view, String user, String password) {
+        browser.open(URI.create(consoles.getFirst() + "/#/" + view));
+        browser.fill("[name=user]", user);
+        browser.fill("[name=password]", password);
+        browser.click(".login button");
+    }
+
+    private void logOut() {
+        browser.click("#log-out");
+        browser.awaitElement(".login");
+    }
+
+    @Test
+    void oneLoginShowsEachNodeOnce() {
+        logIn("", "", "wrong");
+        browser.awaitPart("#toast", "the password is wrong");
+        logIn("", "", ProtectedNode.PASSWORD);
+        browser.click("[aria-label='Add 1 at n2']");
+        browser.awaitTexts(".side output", "1", "1");
+        browser.awaitTexts("#nodes .pill", "n1", "n2");
+        browser.awaitTexts("#nodes :is(.bad, .warn, .off)");
+        logOut();
+        assertThat(browser.evaluate("Object.values(sessionStorage).join()"))
+                .isEqualTo("{\"authorization\":\"Basic\"}");
+    }
+
+    @Test
+    void aUserWorksWithinItsRights() throws IOException {
+        first.client(
+                        "ACL SETUSER bob on nopass ~shared:* %W~inbox:* +@all -info -@admin",
+                        "SET shared:n 5")
+                .close();
+        logIn("data/0/shared:n", "bob", "");
+        browser.awaitTexts(".object .value", "5");
+        browser.awaitPart(".advice", "user bob may not use the command info");
+
+        // Only a request with `Prefer: return=minimal` needs no right to read.
+        browser.click("#close");
+        browser.fill("#new-key", "inbox:1");
+        browser.click(".new .main");
+        browser.click("dialog .danger");
+        browser.awaitTexts("#toast", "Created inbox:1.");
+        browser.awaitPart("[role=alert]", "may not use the key inbox:1");
+        browser.click("[href='#/clients']");
+        browser.awaitPart("[role=alert]", "client|list");
+        logOut();
+    }
+
+    @Test
+    void clientsAndSlowCommandsAreShownAndRemoved() throws IOException {
+        first.door().slowLog().setSlowerThan(0);
+        try (var client = first.client("CLIENT SETNAME shop", "SET greeting \"hello world\"")) {
+            logIn("slow", "default", ProtectedNode.PASSWORD);
+            browser.awaitPart("tbody", "SET greeting \"hello world\"");
+            browser.click("#clear");
+            browser.click("dialog .danger");
+            browser.awaitTexts("tbody");
+
+            browser.click("[href='#/clients']");
+            browser.click("[aria-label='Disconnect shop']");
+            browser.click("dialog .danger");
+            assertThat(client.getInputStream().read()).isEqualTo(-1);
+        }
+        logOut();
+    }
+
+    /// Runs an example of the manual in a page of another origin, and expects a change in its log.
+    private void runExample(int number, String page, String start) throws IOException {
+        var now = ClockText.print(second.inner().view().clock());
+        var example =
+                Files.readString(Path.of("../docs/http.md"))
+                        .split("```js\n", -1)[number]
+                        .split("```", -1)[0]
+                        .replace("8081", String.valueOf(doors.get(1).address().getPort()))
+                        .replace("values=true", "values=true&from=" + now);
+        browser.open(URI.create(page + "/livez"));
+        browser.awaitPart("body", "alive");
+        browser.evaluate(
+                "console.log = changes => { document.title = changes[0].value; };"
+                        + example
+                        + start);
+        first.client("SET cart:1 milk" + number).close();
+        browser.await("document.title", "milk" + number);
+    }
+
+    @Test
+    void anEventSourceOfTheSameSiteAsksForThePassword() throws IOException {
+        browser.answerDialogs("default", ProtectedNode.PASSWORD);
+        runExample(1, "http://localhost:" + doors.getLast().address().getPort(), "");
+    }
+
+    @Test
+    void aPageOfAnotherSiteSendsThePasswordItself() throws IOException {
+        runExample(
+                2,
+                consoles.getFirst(),
+                "void follow('default', '%s')".formatted(ProtectedNode.PASSWORD));
+    }
+}
