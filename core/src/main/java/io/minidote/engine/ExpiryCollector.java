@@ -347,7 +347,7 @@ final class ExpiryCollector {
     }
 
     void made(View view) {
-        context.keyChangeFeed.passes(shown, view.time());
+        context.keyChangeFeed.passes(view.time());
         shown = view.time();
         expiryIndex.maps().hide(shown, location -> context.state.get(location.map()));
     }

@@ -1,5 +1,6 @@
 package io.minidote.execution;
 
+import io.minidote.state.View;
 import io.minidote.base.Bytes;
 import io.minidote.clock.HybridTime;
 import io.minidote.crdt.Crdt;
@@ -83,6 +84,11 @@ public final class ExpiryIndex {
         var expired = new LinkedHashSet<>(keys.between(before.millis(), time.millis()));
         expired.addAll(maps.hiddenBy(time.millis()));
         return expired;
+    }
+
+    /// A lower bound of the next expiry after `time`: see [View#nextExpiry].
+    long next(HybridTime time) {
+        return Math.min(keys.after(time.millis()).orElse(View.NEVER), maps.next().orElse(View.NEVER));
     }
 
     void clear() {

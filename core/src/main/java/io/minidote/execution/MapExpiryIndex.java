@@ -73,7 +73,7 @@ public final class MapExpiryIndex {
     }
 
     /// The maps with fields that the newest view shows and that expire by `millis`.
-    List<Location> hiddenBy(long millis) {
+    public List<Location> hiddenBy(long millis) {
         return next.upTo(millis, Integer.MAX_VALUE);
     }
 

@@ -37,6 +37,11 @@ public sealed interface KeyChange {
     /// The key has expired and no longer exists.
     record Expired(Bytes bucket, Bytes key) implements OfKey {}
 
+    /// Fields of the map at the key have expired.
+    ///
+    /// @param after whether there is still anything to see at the key
+    record FieldsExpired(Bytes bucket, Bytes key, boolean after) implements OfKey {}
+
     /// Any key may have changed: the state of another replica was merged, and its changes are not
     /// known one by one.
     record AnyKey() implements KeyChange {}

@@ -1,5 +1,6 @@
 package io.minidote.state;
 
+import java.time.InstantSource;
 import io.minidote.base.Bytes;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.VectorClock;
@@ -19,6 +20,7 @@ import java.util.function.Consumer;
 ///   `clock` does not cover is later
 /// @param answers the remembered answers to requests with ids
 /// @param isUpgraded whether every member accepts the effects and states that this release added
+/// @param nextExpiry no further content expires before this time, in milliseconds since 1970
 public record View(
         VectorClock clock,
         VectorClock stable,
@@ -26,7 +28,10 @@ public record View(
         Objects objects,
         Membership membership,
         RememberedReplies answers,
-        boolean isUpgraded) {
+        boolean isUpgraded, long nextExpiry) {
+
+    /// The [#nextExpiry] of a view in which no further content expires.
+    public static final long NEVER = Long.MAX_VALUE;
 
     public static final View EMPTY =
             new View(
@@ -36,6 +41,11 @@ public record View(
                     Objects.NONE,
                     Membership.NONE,
                     RememberedReplies.NONE);
+
+    /// A view that is only read at its own time.
+    public View(VectorClock clock, VectorClock stable, HybridTime time, Objects objects, Membership membership, RememberedReplies answers, boolean isUpgraded) {
+        this(clock, stable, time, objects, membership, answers, isUpgraded, NEVER);
+    }
 
     /// A view that derives from its objects whether the upgrade is complete.
     public View(
@@ -57,7 +67,22 @@ public record View(
 
     /// The same for a reader from which its objects may be [taken back][Objects#takeBack].
     public View lend() {
-        return new View(clock, stable, time, objects.lend(), membership, answers, isUpgraded);
+        return new View(clock, stable, time, objects.lend(), membership, answers, isUpgraded, nextExpiry);
+    }
+
+    /// Whether content may have expired since this view was made.
+    public boolean isOutdated(InstantSource now) {
+        return nextExpiry != NEVER && now.millis() >= nextExpiry;
+    }
+
+    /// The same without the content that has expired since. Its counts of keys still include that
+    /// content, and its time may be later than events that are not on disk yet. So it is only for reads.
+    public View at(InstantSource now) {
+        if (!isOutdated(now)) {
+            return this;
+        }
+        var later = time.max(HybridTime.at(now.instant()));
+        return new View(clock, stable, later, objects, membership, answers, isUpgraded, nextExpiry);
     }
 
     public <S extends Crdt<S, O, E>, O, E> S read(Key<S, O, E> key) {

@@ -1,5 +1,8 @@
 package io.minidote.watch;
 
+import io.minidote.crdt.RecursiveResetMap;
+import java.util.HashSet;
+import java.util.Set;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.VectorClock;
@@ -38,6 +41,12 @@ public final class KeyChangeFeed {
     /// The keys of the current transaction, and whether clients saw anything there before.
     private final Map<Location, Boolean> before = new LinkedHashMap<>();
 
+    /// Those of the keys at which it changes more than expired fields.
+    private final Set<Location> changed = new HashSet<>(); // never iterated
+
+    /// The time up to which expiries are reported.
+    private HybridTime reported = HybridTime.ZERO;
+
     /// Changes that are not published yet.
     private final Deque<Step> coming = new ArrayDeque<>();
 
@@ -67,11 +76,16 @@ public final class KeyChangeFeed {
     public void before(Tagged<Transaction> tagged, List<Key<?, ?, ?>> alike) {
         if (wanted) {
             before.clear();
+            changed.clear();
             var now = clock.get();
+            // The transaction may remove expired content from the index.
+            var last = tagged.last();
+            add(view -> view.clock().contains(last), expiredUpTo(now));
             for (var effect : tagged.payload().effects()) {
                 if (!alike.contains(effect.key()) && !Upgrade.isAnnouncement(effect.key())) {
                     before.computeIfAbsent(
                             Location.of(effect.key()), location -> isSeen(location, now));
+ if (!removesHiddenFields(effect, now)) { changed.add(Location.of(effect.key())); }
                 }
             }
         }
@@ -90,15 +104,16 @@ public final class KeyChangeFeed {
         var notices = new ArrayList<KeyChange>();
         before.forEach((location, was) -> {
             var is = isSeen(location, now);
-            if (was || is) {
+            var here = effects.getOrDefault(location, List.of());
+ var isAlike = !changed.contains(location) && here.stream().allMatch(each -> removesHiddenFields(each, now));
+ if ((was || is) && !isAlike) {
                 notices.add(
                         new KeyChange.Changed(
                                 tagged.first(),
                                 location.bucket(),
                                 location.key(),
                                 was,
-                                is,
-                                effects.getOrDefault(location, List.of())));
+                                is, here));
             }
         });
         before.clear();
@@ -125,18 +140,44 @@ public final class KeyChangeFeed {
         return !state.types(location, state.isOver(location, now), now).isEmpty();
     }
 
-    /// The time of the published view advances from `since` to `time`, so keys may expire.
-    public void passes(HybridTime since, HybridTime time) {
-        if (!wanted || since.equals(HybridTime.ZERO) || state.expiryIndex().keys().isEmpty()) {
-            return;
+    /// Whether an effect removes only fields that clients don't see.
+    private boolean removesHiddenFields(Effect<?, ?, ?> effect, HybridTime now) {
+        if (!(effect.effect() instanceof RecursiveResetMap.Effect.Remove removal) || !removal.deletions().isEmpty()) {
+            return false;
+        }
+        var map = state.get(Location.of(effect.key()).map(), now);
+        return removal.resets().stream().noneMatch(reset -> map.get(reset.field()).exists());
+    }
+
+    /// A view with this time was made, so keys and fields may have expired.
+    public void passes(HybridTime time) {
+        if (wanted) {
+            add(view -> view.time().compareTo(time) >= 0, expiredUpTo(time));
+        }
+        reported = time;
+    }
+
+    /// The expiries that are not reported yet.
+    private List<KeyChange> expiredUpTo(HybridTime time) {
+        var since = reported;
+        reported = time;
+        var index = state.expiryIndex();
+        if (since.equals(HybridTime.ZERO) || since.millis() >= time.millis() || index.isEmpty()) {
+            return List.of();
         }
         var notices = new ArrayList<KeyChange>();
-        for (var location : state.expiryIndex().keys().between(since.millis(), time.millis())) {
+        for (var location : index.keys().between(since.millis(), time.millis())) {
             if (!state.types(location, false, since).isEmpty()) {
                 notices.add(new KeyChange.Expired(location.bucket(), location.key()));
             }
         }
-        add(view -> view.time().compareTo(time) >= 0, notices);
+        for (var location : index.maps().hiddenBy(time.millis())) {
+            var due = state.get(location.map()).dueAfter(since.millis()).orElse(View.NEVER);
+            if (due <= time.millis() && isSeen(location, since) && !state.isOver(location, time)) {
+                notices.add(new KeyChange.FieldsExpired(location.bucket(), location.key(), isSeen(location, time)));
+            }
+        }
+        return notices;
     }
 
     /// Reports the changes that a new view shows.

@@ -55,7 +55,8 @@ class KeyChangeFeedTest {
                 .map(notice ->
                         switch (notice) {
                             case KeyChange.Expired _ -> "expired";
-                            case KeyChange.AnyKey _ -> "any key";
+                            case KeyChange.FieldsExpired _ -> "fields expired";
+case KeyChange.AnyKey _ -> "any key";
                             case KeyChange.Changed changed ->
                                     "%s to %s by %d"
                                             .formatted(
@@ -110,6 +111,14 @@ class KeyChangeFeedTest {
     }
 
     @Test
+ void ofAnExpiryBeforeAnUpdateOfTheSameStep() {
+  b.update(add("x"), expireIn(1_000));
+  cluster.now = cluster.now.plusSeconds(2);
+  b.step(new Input.Tick(cluster.now), UPDATE);
+  assertThat(told(b)).hasSize(3).element(1).isEqualTo("expired");
+ }
+
+ @Test
     void aRemovedListenerHearsNothing() {
         b.step(new Input.Notify(false));
         b.update(add("x"));

@@ -77,7 +77,7 @@ final class ReplicaRequests {
             throw new Problem(ProblemType.LOADING, progress);
         }
         var clock = call.clock();
-        var newest = replica.view();
+        var newest = replica.view().at(replica::now);
         return newest.clock().covers(clock)
                 ? newest
                 : covered(ask(answer -> replica.await(clock, deadline(call), answer)));

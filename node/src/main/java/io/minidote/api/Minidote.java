@@ -218,7 +218,7 @@ public final class Minidote extends Database implements AutoCloseable {
 
     /// A view that covers `clock`, at once where there is one.
     View view(VectorClock clock) {
-        var newest = node.view();
+        var newest = node.view().at(node::now);
         return node.serving() instanceof Serving.Yes && newest.clock().covers(clock)
                 ? newest
                 : covered(askToCover(clock).join());

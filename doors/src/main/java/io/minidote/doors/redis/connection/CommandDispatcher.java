@@ -294,7 +294,9 @@ public final class CommandDispatcher {
     private void readAll(Command command, Request request, Command.Reading reading) {
         replyQueue.whenAlone(() -> {
             var context = session.readContext();
-            if (LongReads.isLong(command, request, context)) {
+            if (command.name().equals("dbsize")) {
+ session.count(counted -> answer(command, request, counted, reading));
+ } else if (LongReads.isLong(command, request, context)) {
                 replyQueue.replyInBackground(() -> answer(command, request, context, reading));
             } else {
                 replyQueue.reply(answer(command, request, context, reading));

@@ -99,9 +99,9 @@ public final class Session {
         return Answer.bulk(ClockText.print(client.view().membership().abridged(seen)));
     }
 
-    /// The newest view, which becomes a part of the client's clock.
+    /// The newest view without expired content. It becomes a part of the client's clock.
     View newestView() {
-        var view = client.view();
+        var view = client.view().at(time);
         saw(view.clock());
         return view;
     }
@@ -384,15 +384,24 @@ public final class Session {
     private void readInTurn(Function<ReadContext, Answer> reading, Supplier<Intent> look) {
         if (replyQueue.isEmpty()) {
             replyQueue.reply(reading.apply(readContext()));
-            return;
-        }
-        var waiting =
-                waiting(response ->
-                        response instanceof Response.Updated
+            } else {
+ readAtWriter(reading, look.get());
+ }
+ }
+
+ /// Counts keys. If some may have expired since the view was made, only the writer knows their number.
+ void count(Function<ReadContext, Answer> reading) {
+  if (client.view().isOutdated(time) && !connection.door().runningScript().isBusy()) {
+    readAtWriter(reading, new ReadInTurn(reading, Optional.empty()));
+  } else { readInTurn(reading); }
+ }
+
+ private void readAtWriter(Function<ReadContext, Answer> reading, Intent look) {
+ var waiting = waiting(response -> response instanceof Response.Updated
                                 ? updated(response)
                                 : reading.apply(readContext()));
         replyQueue.add(waiting);
-        ask(look.get(), waiting);
+        ask(look, waiting);
     }
 
     private Pending.Waiting<Response> waiting(Function<Response, Answer> meaning) {
