@@ -11,6 +11,7 @@ module io.minidote.doors {
     requires io.netty.transport.classes.epoll;
     requires io.netty.transport.classes.io_uring;
     requires jdk.management;
+    requires jdk.net;
     requires org.slf4j;
 
     exports io.minidote.doors.redis;

@@ -31,7 +31,7 @@ interface AllSettings
                     HTTP_ORIGINS,
                     HTTP_CONSOLES,
                     MAXMEMORY_POLICY,
-                    CLUSTER_ENABLED,
+                    CLUSTER_ENABLED, SENTINEL_MASTERS,
                     PEER_HOST,
                     PEER_PORT,
                     PEER_ADVERTISE,

@@ -57,7 +57,7 @@ public final class RedisDoor implements AutoCloseable {
                         .option(ChannelOption.SO_BACKLOG, BACKLOG)
                         .option(ChannelOption.SO_REUSEADDR, true)
                         .childOption(ChannelOption.TCP_NODELAY, true)
-                        .childOption(ChannelOption.SO_KEEPALIVE, true)
+                        
                         .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
                         .childHandler(connections());
         loops = bootstrap.config().group();

@@ -1,5 +1,10 @@
 package io.minidote.doors.sockets;
 
+import jdk.net.ExtendedSocketOptions;
+import io.netty.channel.socket.nio.NioChannelOption;
+import io.netty.channel.epoll.EpollChannelOption;
+import io.netty.channel.uring.IoUringChannelOption;
+import io.netty.channel.ChannelOption;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -32,7 +37,14 @@ public enum Transport {
     /// The system property that names the transport to use instead of the fastest.
     private static final String PROPERTY = "minidote.transport";
 
-    /// The one that the system property names, or else the fastest that this machine allows.
+    /// A connection that is silent for this time is probed, as in Redis. That keeps it open in
+ /// firewalls, and closes it if the client's machine is gone.
+ public static final int KEEP_ALIVE_SECONDS = 300;
+
+ /// A connection closes after this number of unanswered probes, which take as long again.
+ private static final int PROBES = 3;
+
+ /// The one that the system property names, or else the fastest that this machine allows.
     public static Transport best() {
         var name = System.getProperty(PROPERTY, "").strip();
         return Stream.of(values())
@@ -59,10 +71,26 @@ public enum Transport {
     /// shut down.
     public ServerBootstrap server(int threads, String name) {
         var factory = new DefaultThreadFactory(name, true);
-        return new ServerBootstrap()
+        var keepAlive = keepAlive();
+return new ServerBootstrap()
                 .group(new MultiThreadIoEventLoopGroup(threads, factory, handlers()))
-                .channel(channel());
-    }
+                .channel(channel())
+ .childOption(ChannelOption.SO_KEEPALIVE, true)
+ .childOption(keepAlive.idle(), KEEP_ALIVE_SECONDS)
+ .childOption(keepAlive.interval(), KEEP_ALIVE_SECONDS / PROBES)
+ .childOption(keepAlive.probes(), PROBES);
+ }
+
+ /// The socket options for probes of idle connections.
+ record KeepAlive(ChannelOption<Integer> idle, ChannelOption<Integer> interval, ChannelOption<Integer> probes) {}
+
+ KeepAlive keepAlive() {
+  return switch (this) {
+   case IO_URING -> new KeepAlive(IoUringChannelOption.TCP_KEEPIDLE, IoUringChannelOption.TCP_KEEPINTVL, IoUringChannelOption.TCP_KEEPCNT);
+   case EPOLL -> new KeepAlive(EpollChannelOption.TCP_KEEPIDLE, EpollChannelOption.TCP_KEEPINTVL, EpollChannelOption.TCP_KEEPCNT);
+   case NIO -> new KeepAlive(NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPIDLE), NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPINTERVAL), NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPCOUNT));
+  };
+ }
 
     private IoHandlerFactory handlers() {
         return switch (this) {

@@ -1,5 +1,9 @@
 package io.minidote.doors.sockets;
 
+import io.netty.channel.ChannelConfig;
+import io.netty.channel.ChannelOption;
+import java.util.concurrent.CompletableFuture;
+import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -40,9 +44,10 @@ class TransportTest {
 
     @ParameterizedTest
     @EnumSource
-    void servesConnections(Transport transport) throws IOException {
+    void servesConnectionsAndProbesIdleOnes(Transport transport) throws IOException {
         assumeTrue(transport.isAvailable());
-        var server =
+        var options = new CompletableFuture<List<Object>>();
+var server =
                 transport
                         .server(1, "test")
                         .childHandler(
@@ -50,6 +55,7 @@ class TransportTest {
                                     @Override
                                     protected void initChannel(SocketChannel channel) {
                                         channel.pipeline().addLast(new Echo());
+options.complete(keepAlive(transport, channel.config()));
                                     }
                                 });
         try {
@@ -63,7 +69,8 @@ class TransportTest {
                     assertThat(client.getInputStream().readNBytes(text.length)).isEqualTo(text);
                 }
             }
-        } finally {
+        assertThat(options.join()).containsExactly(true, 300, 100, 3);
+} finally {
             server.config()
                     .group()
                     .shutdownGracefully(0, 5, TimeUnit.SECONDS)
@@ -71,7 +78,12 @@ class TransportTest {
         }
     }
 
-    @Test
+    private static List<Object> keepAlive(Transport transport, ChannelConfig socket) {
+ var options = transport.keepAlive();
+ return List.of(socket.getOption(ChannelOption.SO_KEEPALIVE), socket.getOption(options.idle()), socket.getOption(options.interval()), socket.getOption(options.probes()));
+ }
+
+ @Test
     void thePropertyChooses() {
         assertThat(Transport.best().isAvailable()).isTrue();
         System.setProperty(PROPERTY, "IO-Uring");

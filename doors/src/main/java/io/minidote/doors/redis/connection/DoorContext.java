@@ -93,7 +93,9 @@ public final class DoorContext implements ScriptContext {
     /// `proto-max-bulk-len`: the maximum length of a value in bytes.
     private volatile int largestValue;
 
-    private volatile InetSocketAddress address = new InetSocketAddress(0);
+    private volatile List<String> masterNames = List.of("mymaster");
+
+private volatile InetSocketAddress address = new InetSocketAddress(0);
 
     public DoorContext(
             RedisDoorOptions options,
@@ -306,7 +308,12 @@ public final class DoorContext implements ScriptContext {
         address = place;
     }
 
-    // --- for commands
+    /// `sentinel-masters`: the names under which SENTINEL MASTERS lists this node.
+ public List<String> masterNames() { return masterNames; }
+
+ public void masterNames(List<String> names) { masterNames = List.copyOf(names); }
+
+ // --- for commands
 
     @Override
     public int largestValue() {

@@ -45,7 +45,7 @@ public final class ServerCommands {
                             Manner.ADMINISTERS,
                             "Changes notify-keyspace-events, maxmemory-policy, maxmemory, timeout,"
                                     + " slowlog-log-slower-than, slowlog-max-len,"
-                                    + " latency-monitor-threshold, lua-time-limit or"
+                                    + " latency-monitor-threshold, lua-time-limit, sentinel-masters or"
                                     + " tracking-table-max-keys until the server stops; all others"
                                     + " are read when it starts.",
                             ServerCommands::set),

@@ -1,5 +1,6 @@
 package io.minidote.doors.redis.control;
 
+import io.minidote.doors.sockets.Transport;
 import io.minidote.doors.redis.connection.DoorContext;
 import java.util.Map;
 import java.util.SortedMap;
@@ -33,7 +34,8 @@ final class ShownSettings {
         all.put("bind", door.options().host());
         all.putAll(door.hints().all());
         Tunable.ALL.forEach(tunable -> all.put(tunable.name(), tunable.get().apply(door)));
-        all.put("save", "");
+        all.put("tcp-keepalive", Integer.toString(Transport.KEEP_ALIVE_SECONDS));
+all.put("save", "");
         all.put("appendonly", "yes");
         all.put("appendfsync", SYNC.getOrDefault(all.getOrDefault("log.sync", ""), "always"));
         all.put("cluster-enabled", door.options().cluster() ? "yes" : "no");

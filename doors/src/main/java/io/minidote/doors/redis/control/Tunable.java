@@ -1,5 +1,6 @@
 package io.minidote.doors.redis.control;
 
+import java.util.regex.MatchResult;
 import io.minidote.base.Bytes;
 import io.minidote.doors.redis.connection.DoorContext;
 import io.minidote.doors.redis.eviction.EvictionPolicy;
@@ -30,7 +31,11 @@ public record Tunable(
     /// Redis takes no smaller limit.
     private static final int LEAST_VALUE = 1 << 20;
 
-    private static final Pattern MEMORY = Pattern.compile("([0-9]{1,15})([kmg]?b?)");
+    private static final int LONGEST_NAMES = 1 << 16;
+
+private static final Pattern NAME = Pattern.compile("[^,\\s]+");
+
+private static final Pattern MEMORY = Pattern.compile("([0-9]{1,15})([kmg]?b?)");
 
     static final List<Tunable> ALL =
             List.of(
@@ -87,7 +92,11 @@ public record Tunable(
                             Tunable::wrongLength,
                             door -> Integer.toString(door.largestValue()),
                             (door, text) -> door.limitValues((int) bytes(text).orElseThrow())),
-                    scriptTimeout("busy-reply-threshold"),
+                    new Tunable("sentinel-masters",
+ (_, text) -> text.length() <= LONGEST_NAMES ? Optional.empty() : Optional.of("the names have at most %d letters".formatted(LONGEST_NAMES)),
+ door -> String.join(",", door.masterNames()),
+ (door, text) -> door.masterNames(NAME.matcher(text).results().map(MatchResult::group).toList())),
+ scriptTimeout("busy-reply-threshold"),
                     scriptTimeout("lua-time-limit"),
                     new Tunable(
                             "requirepass",
