@@ -282,7 +282,6 @@ final class BaseLibrary {
             return Results.of(NIL, LuaString.of("bytecode is not accepted"));
         }
         run.allocate(64 + 40L * source.length());
-        run.steps(source.length());
         try {
             return new Closure(Chunk.parse(source, chunkName(name)).main(), new Cell[0]);
         } catch (LuaError error) {

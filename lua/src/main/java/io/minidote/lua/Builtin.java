@@ -18,7 +18,8 @@ public final class Builtin extends LuaFunction {
 
     @Override
     Object call(Run run, Object[] arguments) {
-        return body.call(new Arguments(run, arguments));
+        run.step();
+return body.call(new Arguments(run, arguments));
     }
 
     /// A library as scripts see it: nothing in it can be changed.

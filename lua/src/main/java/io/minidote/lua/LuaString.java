@@ -58,9 +58,10 @@ public final class LuaString implements Comparable<LuaString> {
         return from == 0 && to == bytes.length ? this : copyOf(bytes, from, to);
     }
 
-    int indexOf(LuaString other, int from) {
+    int indexOf(LuaString other, int from, Run run) {
         var last = bytes.length - other.bytes.length;
         for (var start = from; start <= last; start++) {
+run.step();
             if (Arrays.equals(
                     bytes, start, start + other.bytes.length, other.bytes, 0, other.bytes.length)) {
                 return start;

@@ -173,7 +173,6 @@ final class Pattern {
         while (s + count < text.length() && single(text.at(s + count), p, end)) {
             count++;
         }
-        run.steps(count);
         for (; count >= 0; count--) {
             var found = search(s + count, end + 1);
             if (found != NO_MATCH) {

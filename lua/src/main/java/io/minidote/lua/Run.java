@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// For one thread at a time, but [#stop] may come from any.
 public final class Run {
 
-    private static final int STEPS_BETWEEN_LOOKS = 65_536;
+    
 
     /// As many as Lua allows.
     private static final int MOST_CALLS = 20_000;
@@ -27,7 +27,7 @@ public final class Run {
     private final Object host;
     final JsonOptions json = new JsonOptions();
 
-    private int steps = STEPS_BETWEEN_LOOKS;
+    
     private int calls;
     private int nativeCalls;
 
@@ -99,23 +99,8 @@ public final class Run {
 
     // --- limits
 
-    /// Counts a turn of a loop, a call, or a step of a search.
-    void step() {
-        if (--steps <= 0) {
-            look();
-        }
-    }
-
-    /// Counts work that is done at once.
-    void steps(int number) {
-        steps -= number;
-        if (steps <= 0) {
-            look();
-        }
-    }
-
-    private void look() {
-        steps = STEPS_BETWEEN_LOOKS;
+    /// Ends a run that was stopped. Called at each turn of a loop, call, or step of a search.
+ void step() {
         var why = stopped;
         if (why != null) {
             throw why;
@@ -124,7 +109,8 @@ public final class Run {
 
     /// Counts bytes before they are taken.
     void allocate(long bytes) {
-        heap.allocate(bytes, this);
+        step();
+heap.allocate(bytes, this);
     }
 
     /// Refuses a string in the making that has grown beyond the limit.

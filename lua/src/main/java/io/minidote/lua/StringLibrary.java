@@ -130,8 +130,7 @@ final class StringLibrary {
         var start = place(arguments.integer(3, 1), text.length()) - 1;
         var from = (int) Math.clamp(start, 0, text.length());
         if (wantsPlace && (Values.isTrue(arguments.get(4)) || isPlain(pattern))) {
-            var found = text.indexOf(pattern, from);
-            arguments.run.steps(text.length() - from);
+            var found = text.indexOf(pattern, from, arguments.run);
             return found < 0 ? NIL : Results.of(found + 1.0, (double) (found + pattern.length()));
         }
         var anchored = pattern.length() > 0 && pattern.at(0) == '^';

@@ -101,7 +101,6 @@ final class TableLibrary {
             case 3 -> {
                 place = arguments.small(2);
                 end = Math.max(end, place);
-                arguments.run.steps(Math.max(0, end - place));
                 for (var at = end; at > place; at--) {
                     Operations.setRaw(arguments.run, table, (double) at, table.get(at - 1));
                 }
@@ -120,7 +119,6 @@ final class TableLibrary {
             return Results.NONE;
         }
         var removed = table.get(place);
-        arguments.run.steps(end - place);
         for (var at = place; at < end; at++) {
             Operations.setRaw(arguments.run, table, (double) at, table.get(at + 1));
         }

@@ -161,7 +161,7 @@ public final class RedisDoor implements AutoCloseable {
     /// Accepts no more clients, answers what has begun, and closes. Takes no longer than
     /// `shutdownTimeout`; requests that are unanswered by then stay so. A client that waits for a
     /// clock is told that the door is closing, and one that does not take its answers is dropped
-    /// after a quarter of that time, a second at most.
+    /// after a quarter of that time, a second at most. Scripts are stopped then, too.
     @Override
     public void close() {
         listening.close();

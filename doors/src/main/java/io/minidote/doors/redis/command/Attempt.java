@@ -1,5 +1,6 @@
 package io.minidote.doors.redis.command;
 
+import io.minidote.execution.InteractiveTransaction;
 import io.minidote.base.Bytes;
 import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
@@ -52,7 +53,12 @@ public final class Attempt implements Writing {
         return answer;
     }
 
-    public boolean hasFailed() {
+    /// Whether commands run in an interactive transaction, and so on the thread of their connection.
+ public static boolean isInteractive(Writing writing) {
+  return writing instanceof Attempt attempt ? isInteractive(attempt.writing) : writing instanceof InteractiveTransaction;
+ }
+
+ public boolean hasFailed() {
         return !failed.isEmpty();
     }
 

@@ -1,5 +1,6 @@
 package io.minidote.doors.redis.connection;
 
+import java.util.function.BiPredicate;
 import io.minidote.clock.HybridTime;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Errors;
@@ -75,7 +76,10 @@ public final class ClientTransaction {
         return multi.isPresent() && multi.get().changes();
     }
 
-    /// Ends all transactions and watches, as for a new connection.
+    /// Whether a queued command passes a test.
+ boolean hasQueued(BiPredicate<Command, Request> test) { return multi.isPresent() && multi.get().has(test); }
+
+ /// Ends all transactions and watches, as for a new connection.
     void reset() {
         end();
         leave();
@@ -156,8 +160,10 @@ public final class ClientTransaction {
     /// Runs the queued commands.
     ///
     /// @param kept the request id, if the client has given one
-    public void execute(Optional<StoredReply> kept) {
-        if (multi.isEmpty()) {
+    public void execute(Request exec, Optional<StoredReply> kept) {
+ Runnable showExec = () -> exec.door().commands().asked(exec).ifPresent(command -> connection.show(command, exec));
+ if (multi.isEmpty() || multi.get().spoilt()) { showExec.run(); }
+ if (multi.isEmpty()) {
             connection.replyQueue().reply(Errors.EXEC_WITHOUT_MULTI);
             return;
         }
@@ -169,7 +175,8 @@ public final class ClientTransaction {
             connection.replyQueue().reply(Errors.ONLY_DATA_IS_KEPT);
         } else {
             kept.ifPresent(reply -> said.requests().forEach(reply::include));
-            said.beginTracking();
+            said.endsWith(showExec);
+said.beginTracking();
             connection
                     .replyQueue()
                     .hold(connection.tracking()::isSettled, () -> begin(said, looks, kept));
@@ -202,7 +209,7 @@ public final class ClientTransaction {
         Intent doing =
                 writing ->
                         !looks.isEmpty() && writing.touched(looks)
-                                ? new Intent.Outcome.Done(Answer.NO_ARRAY)
+                                ? said.abort()
                                 : said.write(writing);
         var intent =
                 said.adds()

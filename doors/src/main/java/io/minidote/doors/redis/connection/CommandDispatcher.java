@@ -125,7 +125,7 @@ public final class CommandDispatcher {
             reject(command, rejected.get());
             return;
         }
-        var writes = writes(command);
+        var writes = door.pause().left(true) > 0 && changesData(command, request);
         if (isPaused(writes) && !command.name().equals(UNPAUSE)) {
             replyQueue.pause(() -> !isPaused(writes), () -> carryOut(command, request));
             return;
@@ -222,7 +222,13 @@ public final class CommandDispatcher {
                         && step.writes().test(connection);
     }
 
-    /// Whether CLIENT PAUSE holds a request back. If so, the connection is woken at its end.
+    /// Whether CLIENT PAUSE WRITE applies to a request. The writer also runs scripts that only read.
+ private boolean changesData(Command command, Request request) {
+  if (isExec(command)) { return transaction.hasQueued(this::changesData); }
+  return writes(command) && !Scripts.onlyReads(command, request, session.readContext());
+ }
+
+ /// Whether CLIENT PAUSE holds a request back. If so, the connection is woken at its end.
     private boolean isPaused(boolean writes) {
         var left = door.pause().left(writes);
         if (left > 0) {
@@ -239,12 +245,24 @@ public final class CommandDispatcher {
         if (transaction.interactive().isPresent()
                 && (command.reading().isPresent() || command.changing().isPresent())) {
             var began = System.nanoTime();
-            var answer = transaction.interactive().get().answer(command, request);
+            connection.show(command, request);
+var answer = transaction.interactive().get().answer(command, request);
             replyQueue.reply(done(command, request, began, answer));
             connection.tracking().readEarlier(command, request);
             return;
         }
-        switch (command.action()) {
+        if (!door.monitors().isEmpty() && overtakesUpdates(command)) {
+ replyQueue.whenAlone(() -> run(command, request));
+ } else { run(command, request); }
+ }
+
+ /// Whether a command may run before earlier updates of its client, which monitors would see.
+ private static boolean overtakesUpdates(Command command) {
+  return !(command.action() instanceof Action.Write || command.action() instanceof Action.Read);
+ }
+
+ private void run(Command command, Request request) {
+ switch (command.action()) {
             case Action.Talk(var talking) -> talk(command, request, talking);
             case Action.Contain(var alone) -> talk(command, request, alone);
             case Action.Read(var reading) when StreamReads.waits(command, request) -> {
@@ -262,7 +280,8 @@ public final class CommandDispatcher {
             case Action.Write(var changing) -> write(command, request, changing, Optional.empty());
             case Action.Flow _ -> {
                 var began = System.nanoTime();
-                flow(command, request);
+                if (!isExec(command)) { connection.show(command, request); }
+flow(command, request);
                 done(command, request, began, Answer.OK);
             }
             case Action.Refuse(var why) -> refuse(why);
@@ -274,6 +293,7 @@ public final class CommandDispatcher {
     }
 
     private void talk(Command command, Request request, Command.Talking talking) {
+connection.show(command, request);
         var began = System.nanoTime();
         replyQueue.reply(done(command, request, began, talking.answer(connection, request)));
     }
@@ -286,7 +306,8 @@ public final class CommandDispatcher {
     private Answer answer(
             Command command, Request request, ReadContext context, Command.Reading reading) {
         var began = System.nanoTime();
-        return done(command, request, began, permitted(command, request, context, reading));
+        connection.show(command, request);
+return done(command, request, began, permitted(command, request, context, reading));
     }
 
     /// Reads the published view when all earlier requests are answered, and before later ones

@@ -85,7 +85,8 @@ final class CommandIntent implements Intent {
                 before.isPresent() && before.get().ended != 0
                         ? before.get().ended
                         : System.nanoTime();
-        var outcome = Attempt.run(writing, changing, request);
+        connection.show(command, request);
+var outcome = Attempt.run(writing, changing, request);
         // The replies to other outcomes are not known yet.
         var answer = outcome instanceof Outcome.Done(Answer known) ? known : Answer.OK;
         ended = System.nanoTime();

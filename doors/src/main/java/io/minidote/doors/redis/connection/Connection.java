@@ -1,5 +1,6 @@
 package io.minidote.doors.redis.connection;
 
+import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.access.Login;
 import io.minidote.doors.redis.backpressure.OutputBudget;
 import io.minidote.doors.redis.backpressure.PatientClient;
@@ -547,7 +548,10 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Co
                 (line, bytes) -> outgoing.hear(line, bytes, () -> monitors.has(clientInfo)));
     }
 
-    /// RESET: the state of a new connection.
+    /// Shows a command of this client to the monitors. From any thread.
+ void show(Command command, Request request) { door.monitors().show(command, request, clientInfo); }
+
+ /// RESET: the state of a new connection.
     public void reset() {
         outgoing.writeMessages();
         transaction.reset();

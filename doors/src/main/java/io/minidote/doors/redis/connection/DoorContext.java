@@ -1,5 +1,6 @@
 package io.minidote.doors.redis.connection;
 
+import java.util.concurrent.ForkJoinPool;
 import io.minidote.base.Bytes;
 import io.minidote.clock.ReplicaId;
 import io.minidote.crdt.StreamReaders;
@@ -49,7 +50,7 @@ public final class DoorContext implements ScriptContext {
     /// The maximum number of remembered stream positions: some megabytes.
     private static final int STREAM_READERS = 20_000;
 
-    /// How long a closing door waits for clients to take their replies.
+    /// How long a closing door waits for scripts, and for clients to take their replies.
     private static final Duration PATIENCE = Duration.ofSeconds(1);
 
     private final RedisDoorOptions options;
@@ -167,9 +168,11 @@ private volatile InetSocketAddress address = new InetSocketAddress(0);
     /// `shutdownTimeout`.
     public void close() {
         var deadline = System.nanoTime() + options.shutdownTimeout().toNanos();
-        keyEvents.want("");
+        
         var patience = Math.min(options.shutdownTimeout().toNanos() / 4, PATIENCE.toNanos());
-        var channels = List.copyOf(connections.values());
+        var _ = ForkJoinPool.commonPool().schedule(runningScript::close, patience, TimeUnit.NANOSECONDS);
+keyEvents.want("");
+var channels = List.copyOf(connections.values());
         connections.forEach((connection, channel) -> {
             channel.eventLoop().execute(connection::finish);
             var _ =

@@ -1,5 +1,6 @@
 package io.minidote.doors.redis.connection;
 
+import java.util.function.BiPredicate;
 import io.minidote.doors.redis.access.Login;
 import io.minidote.doors.redis.command.Attempt;
 import io.minidote.doors.redis.command.Command;
@@ -34,7 +35,10 @@ final class Multi {
     /// Whether CLIENT CACHING preceded MULTI.
     private final boolean choseCaching;
 
-    /// @param database of the connection at MULTI
+    /// Shows EXEC to the monitors, behind the commands.
+ private Runnable showExec = () -> {};
+
+/// @param database of the connection at MULTI
     Multi(Connection connection, int database) {
         this.connection = connection;
         limits = connection.door().options().limits();
@@ -99,7 +103,11 @@ final class Multi {
         return queue.stream().anyMatch(each -> each.command().changing().isPresent());
     }
 
-    /// Whether a command may need more memory.
+    boolean has(BiPredicate<Command, Request> test) { return queue.stream().anyMatch(each -> test.test(each.command(), each.request())); }
+
+ void endsWith(Runnable showExec) { this.showExec = showExec; }
+
+ /// Whether a command may need more memory.
     boolean adds() {
         return queue.stream()
                 .anyMatch(each ->
@@ -193,6 +201,7 @@ final class Multi {
     Answer read(ReadContext context) {
         var answers = new ArrayList<Answer>(queue.size());
         for (var each : queue) {
+connection.show(each.command(), each.request());
             var began = System.nanoTime();
             var reading = each.command().reading();
             answers.add(
@@ -205,8 +214,12 @@ final class Multi {
                                                     reading.get().answer(context, each.request())))
                             : Answer.NIL);
         }
-        return new Answer.Many(answers);
+        showExec.run();
+ return new Answer.Many(answers);
     }
+
+ /// Runs no command, because a watched key has changed.
+ Intent.Outcome abort() { showExec.run(); return new Intent.Outcome.Done(Answer.NO_ARRAY); }
 
     /// Runs the commands on data. A failed command gives its error, and the others still run.
     Intent.Outcome write(Writing writing) {
@@ -214,6 +227,7 @@ final class Multi {
         var attempt = new Attempt(writing);
         var answers = new ArrayList<Answer>(queue.size());
         for (var each : queue) {
+connection.show(each.command(), each.request());
             var began = System.nanoTime();
             var reading = each.command().reading();
             var changing = each.command().changing();
@@ -231,7 +245,8 @@ final class Multi {
                 answers.add(Answer.NIL);
             }
         }
-        return attempt.outcome(talks() ? new Answer.Many(answers) : whole(answers));
+        showExec.run();
+return attempt.outcome(talks() ? new Answer.Many(answers) : whole(answers));
     }
 
     /// Whether the user has lost the right to a command since it was queued.

@@ -317,90 +317,10 @@ public final class RequestDecoder {
         var line = new byte[length];
         in.readBytes(line);
         in.skipBytes(1);
-        var split = split(line, length > 0 && line[length - 1] == '\r' ? length - 1 : length);
-        if (!split) {
-            return malformed("unbalanced quotes in request");
-        }
-        return Found.REQUEST;
-    }
-
-    /// Splits a line at blanks; `"…"` may hold any of `\n \r \t \b \a \xHH`, `'…'` only `\'`.
-    private boolean split(byte[] line, int length) {
-        var found = new ArrayList<Bytes>();
-        var at = 0;
-        while (true) {
-            while (at < length && blank(line[at])) {
-                at++;
-            }
-            if (at == length) {
-                words = found.toArray(Bytes[]::new);
-                return true;
-            }
-            var word = new ByteArrayOutputStream();
-            while (at < length && !blank(line[at])) {
-                var next = line[at];
-                if (next != '"' && next != '\'') {
-                    word.write(next);
-                    at++;
-                    continue;
-                }
-                at = quoted(line, at + 1, length, next, word);
-                if (at < 0 || at < length && !blank(line[at])) {
-                    return false;
-                }
-            }
-            found.add(Bytes.owning(word.toByteArray()));
-        }
-    }
-
-    /// Where the quoted part ends, behind its closing quote; -1 if it does not.
-    private static int quoted(
-            byte[] line, int from, int length, byte quote, ByteArrayOutputStream to) {
-        for (var at = from; at < length; at++) {
-            var next = line[at];
-            if (next == quote) {
-                return at + 1;
-            }
-            if (next != '\\' || at + 1 == length) {
-                to.write(next);
-            } else if (quote == '\'') {
-                if (line[at + 1] == '\'') {
-                    at++;
-                }
-                to.write(line[at]);
-            } else {
-                at++;
-                if (line[at] == 'x'
-                        && at + 2 < length
-                        && digit(line[at + 1]) >= 0
-                        && digit(line[at + 2]) >= 0) {
-                    to.write(digit(line[at + 1]) << 4 | digit(line[at + 2]));
-                    at += 2;
-                } else {
-                    to.write(escaped(line[at]));
-                }
-            }
-        }
-        return -1;
-    }
-
-    private static int escaped(byte letter) {
-        return switch (letter) {
-            case 'n' -> '\n';
-            case 'r' -> '\r';
-            case 't' -> '\t';
-            case 'b' -> '\b';
-            case 'a' -> 7;
-            default -> letter;
-        };
-    }
-
-    private static int digit(byte letter) {
-        return Character.digit(letter, 16);
-    }
-
-    private static boolean blank(byte letter) {
-        return letter == ' ' || letter >= '\t' && letter <= '\r' || letter == 0;
+        var split = QuotedWords.split(line);
+ if (split.isEmpty()) { return malformed("unbalanced quotes in request"); }
+ words = split.get().toArray(Bytes[]::new);
+ return Found.REQUEST;
     }
 
     private static String printable(byte letter) {

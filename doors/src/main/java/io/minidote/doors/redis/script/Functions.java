@@ -1,5 +1,7 @@
 package io.minidote.doors.redis.script;
 
+import io.minidote.doors.redis.script.Library.Unloadable;
+import java.util.Optional;
 import io.minidote.base.Bytes;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Command.Keys;
@@ -33,8 +35,7 @@ public final class Functions {
 
     private static final CommandGroup SCRIPTING = new CommandGroup("scripting");
 
-    private static final String FIRST_LINE = "#!";
-    private static final String ENGINE = "LUA";
+    
 
     private static final Answer NOT_FOUND = Answer.error("Library not found");
 
@@ -106,97 +107,14 @@ public final class Functions {
                             Manner.LOADS_SCRIPTS,
                             Keys.NONE,
                             "Tells how many libraries and functions there are.",
-                            Functions::stats),
+                            (context, _) -> stats(context)),
                     Scripts.kill(
                             "function|kill",
                             "Stops the function that runs; nothing of it happens."));
 
-    /// A library as it was loaded.
-    private record Library(String name, Map<String, FunctionRegistry.Function> functions) {}
-
-    /// Why a library can't be loaded, in Redis's words.
-    private static final class Unloadable extends Exception {
-        private static final long serialVersionUID = 1;
-
-        Unloadable(String why) {
-            super(why, null, false, false);
-        }
-
-        Answer answer() {
-            return Answer.error(String.valueOf(getMessage()));
-        }
-    }
-
     private Functions() {}
 
     // --- libraries
-
-    /// The name in the first line, `#!lua name=mylib`.
-    private static String name(Bytes code) throws Unloadable {
-        var line = code.text().lines().findFirst().orElse("").strip();
-        if (!line.startsWith(FIRST_LINE)) {
-            throw new Unloadable("Missing library metadata");
-        }
-        var words = line.substring(FIRST_LINE.length()).split(" +");
-        if (!words[0].equalsIgnoreCase(ENGINE)) {
-            throw new Unloadable("Engine '%s' not found".formatted(words[0]));
-        }
-        var name = "";
-        for (var word : List.of(words).subList(1, words.length)) {
-            if (!word.toLowerCase(Locale.ROOT).startsWith("name=")) {
-                throw new Unloadable("Invalid metadata value given: " + word);
-            }
-            name = word.substring("name=".length());
-        }
-        if (name.isEmpty()) {
-            throw new Unloadable("Library name was not given");
-        } else if (!FunctionRegistry.isName(name)) {
-            throw new Unloadable(FunctionRegistry.WRONG_NAME);
-        }
-        return name;
-    }
-
-    private static Run run(ScriptHost host, Request request) {
-        return new Run(
-                ScriptApi.globalsOfFunctions(),
-                ScriptContext.of(request).options().scripts().limits(),
-                ScriptContext.of(request).runningScript().random,
-                host);
-    }
-
-    /// Runs the text of a library, which registers its functions.
-    private static Library library(Bytes code, Run run, ScriptHost host) throws Unloadable {
-        var name = name(code);
-        try {
-            run.execute(Chunk.parse(LuaString.owning(code.toArray()), "user_function"));
-        } catch (LuaError error) {
-            throw new Unloadable(
-                    error.line() == 0
-                            ? "Error compiling function: " + ScriptReplies.text(error)
-                            : "Error registering functions: " + message(error));
-        }
-        var functions = host.registry.close();
-        if (functions.isEmpty()) {
-            throw new Unloadable("No functions registered");
-        }
-        return new Library(name, functions);
-    }
-
-    private static String message(LuaError error) {
-        return error.value() instanceof LuaTable table
-                        && table.get(ScriptReplies.ERROR) instanceof LuaString text
-                ? text.toString()
-                : "ERR " + ScriptReplies.text(error);
-    }
-
-    private static Library library(Bytes code, Request request) throws Unloadable {
-        var host = new ScriptHost();
-        try {
-            return library(code, run(host, request), host);
-        } catch (ScriptStopped stopped) {
-            throw new Unloadable(stopped.why());
-        }
-    }
 
     private static Answer load(Writing writing, Request request) {
         var replace = request.size() == 4 && request.keyword(2).equals("REPLACE");
@@ -237,7 +155,7 @@ public final class Functions {
     private static Answer load(Writing writing, Request request, Bytes code, boolean replace) {
         Library library;
         try {
-            library = library(code, request);
+            library = Library.examine(code, ScriptContext.of(request));
         } catch (Unloadable why) {
             return why.answer();
         }
@@ -245,9 +163,9 @@ public final class Functions {
         if (!replace && FunctionLibraries.code(context, library.name()).isPresent()) {
             return Answer.error("Library '%s' already exists".formatted(library.name()));
         }
-        for (var function : library.functions().keySet()) {
-            var owner = FunctionLibraries.libraryOf(context, function);
-            if (owner.isPresent() && !owner.get().equals(library.name())) {
+        var owners = FunctionLibraries.owners(context);
+ for (var function : library.functions().keySet()) {
+ if (!owners.getOrDefault(function, library.name()).equals(library.name())) {
                 return Answer.error("Function %s already exists".formatted(function));
             }
         }
@@ -300,26 +218,25 @@ public final class Functions {
             }
         }
         var glob = Glob.exact(pattern);
-        var libraries = new ArrayList<Answer>();
-        for (var library : FunctionLibraries.all(context).entrySet()) {
-            if (glob.matches(Bytes.of(library.getKey()))) {
-                libraries.add(describe(library.getKey(), library.getValue(), request, withCode));
-            }
-        }
-        return new Answer.Many(libraries);
-    }
+        var libraries = FunctionLibraries.all(context);
+ libraries.keySet().removeIf(name -> !glob.matches(Bytes.of(name)));
+ return describe(libraries, request, withCode);
+ }
 
-    private static Map<String, FunctionRegistry.Function> functions(Bytes code, Request request) {
-        try {
-            return library(code, request).functions();
-        } catch (Unloadable unusable) {
-            return Map.of(); // it was loaded by a replica that allows more
+ /// Runs the libraries on another thread, because each may take up to its time limit.
+ private static Answer describe(Map<String, Bytes> libraries, Request request, boolean withCode) {
+  return new Answer.Apart(() -> new Answer.Many(libraries.entrySet().stream().map(each -> describe(each.getKey(), each.getValue(), request, withCode)).toList()));
+ }
+
+    private static Optional<Library> examine(Bytes code, Request request) {
+ try { return Optional.of(Library.examine(code, ScriptContext.of(request))); } catch (Unloadable unusable) {
+ return Optional.empty(); // it was loaded by a replica that allows more
         }
     }
 
     private static Answer describe(String name, Bytes code, Request request, boolean withCode) {
         var functions = new ArrayList<Answer>();
-        for (var function : functions(code, request).values()) {
+        for (var function : examine(code, request).map(Library::functions).orElse(Map.of()).values()) {
             var about = new LinkedHashMap<String, Answer>();
             about.put("name", Answer.bulk(function.name()));
             about.put(
@@ -332,7 +249,7 @@ public final class Functions {
         }
         var about = new LinkedHashMap<String, Answer>();
         about.put("library_name", Answer.bulk(name));
-        about.put("engine", Answer.bulk(ENGINE));
+        about.put("engine", Answer.bulk(Library.ENGINE));
         about.put("functions", new Answer.Many(functions));
         if (withCode) {
             about.put("library_code", new Answer.Bulk(code));
@@ -340,15 +257,15 @@ public final class Functions {
         return Answer.pairs(about);
     }
 
-    private static Answer stats(ReadContext context, Request request) {
+    private static Answer stats(ReadContext context) {
         var libraries = FunctionLibraries.all(context);
         var functions =
-                libraries.values().stream().mapToInt(code -> functions(code, request).size()).sum();
+                FunctionLibraries.owners(context).size();
         var lua = new LinkedHashMap<String, Answer>();
         lua.put("libraries_count", Answer.number(libraries.size()));
         lua.put("functions_count", Answer.number(functions));
         var engines = new LinkedHashMap<String, Answer>();
-        engines.put(ENGINE, Answer.pairs(lua));
+        engines.put(Library.ENGINE, Answer.pairs(lua));
         var stats = new LinkedHashMap<String, Answer>();
         stats.put("running_script", Answer.NIL);
         stats.put("engines", Answer.pairs(engines));
@@ -357,12 +274,17 @@ public final class Functions {
 
     // --- calling
 
+ /// Whether the function of an FCALL has the flag `no-writes`.
+ static boolean onlyReads(ReadContext context, Request request) {
+  var name = request.word(1).text();
+  return FunctionLibraries.codeWith(context, name).flatMap(code -> examine(code, request)).flatMap(library -> library.function(name)).filter(function -> !function.writes()).isPresent();
+ }
+
     private static Answer call(Writing writing, Request request, boolean writes) {
         var name = request.word(1).text();
         var context = ReadContext.of(writing);
         var code =
-                FunctionLibraries.libraryOf(context, name)
-                        .flatMap(library -> FunctionLibraries.code(context, library));
+                FunctionLibraries.codeWith(context, name);
         if (code.isEmpty()) {
             return Answer.error("Function not found");
         }
@@ -375,10 +297,9 @@ public final class Functions {
             return wrong.get();
         }
         var host = new ScriptHost();
-        var run = run(host, request);
-        return ScriptContext.of(request)
-                .runningScript()
-                .during(run, () -> call(code.get(), run, host, writing, request, writes));
+        var door = ScriptContext.of(request);
+ var run = new Run(ScriptApi.globalsOfFunctions(), door.options().scripts().limits(), door.runningScript().random, host);
+ return door.runningScript().during(writing, run, () -> call(code.get(), run, host, writing, request, writes));
     }
 
     private static Answer call(
@@ -391,7 +312,7 @@ public final class Functions {
         var name = request.word(1).text();
         FunctionRegistry.Function function;
         try {
-            function = library(code, run, host).functions().get(name);
+            function = Library.load(code, host, run::execute).function(name).orElse(null);
         } catch (Unloadable why) {
             return why.answer();
         }
@@ -411,8 +332,7 @@ public final class Functions {
                                 function.callback(),
                                 ScriptApi.table(words.subList(0, keys)),
                                 ScriptApi.table(words.subList(keys, words.size()))),
-                work,
-                name,
+                work, function.name(),
                 "user_function");
     }
 }

@@ -14,20 +14,20 @@ record ScriptFlags(boolean writes) {
 
     /// @throws IllegalArgumentException with Redis's words, where the line is wrong
     static ScriptFlags of(Bytes text) {
-        if (text.length() < 2 || text.at(0) != '#' || text.at(1) != '!') {
+        if (!Shebang.begins(text)) {
             return USUAL;
         }
-        var line = text.text().lines().findFirst().orElse("").strip().split(" +");
-        if (!line[0].equals("#!lua")) {
-            throw new IllegalArgumentException("Unexpected engine in script shebang: " + line[0]);
+        var line = Shebang.words(text).orElseThrow(() -> new IllegalArgumentException("Invalid engine in script shebang"));
+        if (!line.getFirst().equals("#!lua")) {
+            throw new IllegalArgumentException("Unexpected engine in script shebang: " + line.getFirst());
         }
         var writes = true;
-        for (var at = 1; at < line.length; at++) {
-            if (!line[at].startsWith("flags=")) {
-                throw new IllegalArgumentException("Unknown lua shebang option: " + line[at]);
+        for (var word : line.subList(1, line.size())) {
+            if (!word.startsWith("flags=")) {
+                throw new IllegalArgumentException("Unknown lua shebang option: " + word);
             }
-            for (var flag : line[at].substring("flags=".length()).split(",")) {
-                if (!KNOWN.contains(flag)) {
+            for (var flag : word.substring("flags=".length()).split(",")) {
+                if (!KNOWN.contains(flag) && !word.equals("flags=")) {
                     throw new IllegalArgumentException(
                             "Unexpected flag in script shebang: " + flag);
                 }

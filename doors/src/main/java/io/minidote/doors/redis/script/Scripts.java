@@ -99,8 +99,7 @@ public final class Scripts {
                             Keys.NONE,
                             "Returns the text of a script.",
                             (context, request) ->
-                                    find(context, request, request.word(2))
-                                            .<Answer>map(script -> new Answer.Bulk(script.text()))
+                                    text(context, request, request.word(2)).<Answer>map(Answer.Bulk::new)
                                             .orElse(NO_SCRIPT)),
                     SCRIPTING.write(
                             "script|flush [ASYNC|SYNC]",
@@ -122,7 +121,7 @@ public final class Scripts {
                 summary,
                 "",
                 new Command.Action.Talk((_, request) ->
-                        ScriptContext.of(request).runningScript().stop() ? Answer.OK : NOT_BUSY));
+                        ScriptContext.of(request).runningScript().kill() ? Answer.OK : NOT_BUSY));
     }
 
     /// Why there can't be so many keys, if so.
@@ -135,16 +134,28 @@ public final class Scripts {
                 : Optional.empty();
     }
 
-    // --- known scripts
+    /// Whether a command about scripts changes no keys and no libraries, by its name or by the flags of its script.
+ public static boolean onlyReads(Command command, Request request, ReadContext context) {
+  return switch (command.name()) {
+   case "eval_ro", "evalsha_ro", "fcall_ro", "script|load", "script|flush" -> true;
+   case "eval" -> onlyReads(request.word(1));
+   case "evalsha" -> text(context, request, request.word(1)).filter(Scripts::onlyReads).isPresent();
+   case "fcall" -> Functions.onlyReads(context, request);
+   default -> false;
+  };
+ }
 
-    private static Optional<Script> find(ReadContext context, Request request, Bytes given) {
-        var cache = ScriptContext.of(request).scripts();
-        var known = cache.find(given);
-        if (known.isPresent()) {
-            return known; // nearly always
-        }
-        var hash = Bytes.of(given.text().toLowerCase(Locale.ROOT));
-        return cache.find(hash).or(() -> LOADED.find(context, hash).map(cache::add));
+ private static boolean onlyReads(Bytes text) {
+  try { return !ScriptFlags.of(text).writes(); } catch (IllegalArgumentException wrong) {
+   return true; // it will be refused
+  }
+ }
+
+ // --- known scripts
+
+    private static Optional<Bytes> text(ReadContext context, Request request, Bytes given) {
+ var hash = Bytes.of(given.text().toLowerCase(Locale.ROOT));
+ return ScriptContext.of(request).scripts().find(hash).map(Script::text).or(() -> LOADED.find(context, hash));
     }
 
     private static Answer load(Writing writing, Request request) {
@@ -163,7 +174,7 @@ public final class Scripts {
         return new Answer.Many(
                 request.from(2).stream()
                         .map(hash ->
-                                find(context, request, hash).isPresent() ? Answer.ONE : Answer.ZERO)
+                                text(context, request, hash).isPresent() ? Answer.ONE : Answer.ZERO)
                         .toList());
     }
 
@@ -198,8 +209,11 @@ public final class Scripts {
     }
 
     private static Answer evalKnown(Writing writing, Request request, boolean writes) {
-        return find(ReadContext.of(writing), request, request.word(1))
-                .map(script -> run(writing, request, script, writes))
+        var known = ScriptContext.of(request).scripts().find(request.word(1));
+ if (known.isPresent()) {
+ return run(writing, request, known.get(), writes); // nearly always
+ }
+ return text(ReadContext.of(writing), request, request.word(1)).map(text -> parse(request, text, script -> run(writing, request, script, writes)))
                 .orElse(NO_SCRIPT);
     }
 
@@ -226,8 +240,7 @@ public final class Scripts {
                         door.runningScript().random,
                         host);
         return door.runningScript()
-                .during(
-                        run,
+                .during(writing, run,
                         () ->
                                 execute(
                                         () -> run.execute(script.chunk()),
@@ -250,10 +263,12 @@ public final class Scripts {
         } catch (LuaError error) {
             return new Answer.ScriptFailure(failure(error, name, source));
         } catch (ScriptStopped stopped) {
-            return new Answer.Failure(
-                    stopped.why().startsWith("ERR ") ? stopped.why() : "ERR " + stopped.why());
-        }
-    }
+            return failure(stopped);
+ } }
+
+ static Answer.Failure failure(ScriptStopped stopped) {
+ return new Answer.Failure(stopped.why().startsWith("ERR ") ? stopped.why() : "ERR " + stopped.why());
+ }
 
     private static Answer.Failure failure(LuaError error, String name, String source) {
         var message =

@@ -215,7 +215,7 @@ public final class CommandStats {
         } else if (here.looksUp) {
             hits.note(command, request, replica, answer);
         }
-        monitors.show(command, request, asker);
+        
         if (here.told) {
             slow.note(micros, request, asker);
             latency.note(command, micros);

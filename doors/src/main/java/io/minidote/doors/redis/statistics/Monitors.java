@@ -1,5 +1,6 @@
 package io.minidote.doors.redis.statistics;
 
+import java.util.HexFormat;
 import io.minidote.base.Bytes;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Request;
@@ -20,7 +21,10 @@ public final class Monitors {
 
     private static final Set<String> HIDDEN = Set.of("admin", "skip_monitor");
 
-    private final Map<ClientInfo, ObjLongConsumer<Answer>> clients = new ConcurrentHashMap<>();
+    /// A longer line is cut: a byte may take four letters, and each monitor gets a copy.
+ private static final int LONGEST_LINE = 4 << 20;
+
+private final Map<ClientInfo, ObjLongConsumer<Answer>> clients = new ConcurrentHashMap<>();
 
     /// @param receiver receives each line and its length, from any thread
     public void enter(ClientInfo client, ObjLongConsumer<Answer> receiver) {
@@ -60,13 +64,14 @@ public final class Monitors {
             line.append(" \"");
             append(word, line);
             line.append('"');
+ if (line.length() > LONGEST_LINE) { line.append("..."); break; }
         }
         var answer = new Answer.Status(line.toString());
         clients.values().forEach(receiver -> receiver.accept(answer, line.length()));
     }
 
-    /// Shows a command of a client.
-    void show(Command command, Request request, ClientInfo client) {
+    /// Shows a command of a client, before it runs.
+ public void show(Command command, Request request, ClientInfo client) {
         if (!clients.isEmpty()) {
             show(command, request, client.remote());
         }
@@ -81,7 +86,7 @@ public final class Monitors {
 
     /// Appends bytes in Redis's quoted form.
     private static void append(Bytes word, StringBuilder line) {
-        for (var i = 0; i < word.length(); i++) {
+        for (var i = 0; i < word.length() && line.length() < LONGEST_LINE; i++) {
             var letter = word.at(i);
             switch (letter) {
                 case '\\', '"' -> line.append('\\').append((char) letter);
@@ -94,7 +99,7 @@ public final class Monitors {
                     if (letter >= ' ' && letter <= '~') {
                         line.append((char) letter);
                     } else {
-                        line.append(String.format(Locale.ROOT, "\\x%02x", letter & 0xff));
+                        HexFormat.of().toHexDigits(line.append("\\x"), letter);
                     }
                 }
             }
