@@ -88,7 +88,8 @@ public final class ExpiryIndex {
 
     /// A lower bound of the next expiry after `time`: see [View#nextExpiry].
     long next(HybridTime time) {
-        return Math.min(keys.after(time.millis()).orElse(View.NEVER), maps.next().orElse(View.NEVER));
+        return Math.min(
+                keys.after(time.millis()).orElse(View.NEVER), maps.next().orElse(View.NEVER));
     }
 
     void clear() {

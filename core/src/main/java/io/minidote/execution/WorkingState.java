@@ -541,6 +541,14 @@ public final class WorkingState implements BaseState {
     /// @param stable the clock of the last [#stabilize]
     public View view(VectorClock clock, VectorClock stable, HybridTime time) {
         count(time);
-        return new View(clock, stable, time, objects.build(), membership, answers, isUpgraded(), expiryIndex.next(time));
+        return new View(
+                clock,
+                stable,
+                time,
+                objects.build(),
+                membership,
+                answers,
+                isUpgraded(),
+                expiryIndex.next(time));
     }
 }

@@ -28,7 +28,8 @@ public record View(
         Objects objects,
         Membership membership,
         RememberedReplies answers,
-        boolean isUpgraded, long nextExpiry) {
+        boolean isUpgraded,
+        long nextExpiry) {
 
     /// The [#nextExpiry] of a view in which no further content expires.
     public static final long NEVER = Long.MAX_VALUE;
@@ -43,7 +44,14 @@ public record View(
                     RememberedReplies.NONE);
 
     /// A view that is only read at its own time.
-    public View(VectorClock clock, VectorClock stable, HybridTime time, Objects objects, Membership membership, RememberedReplies answers, boolean isUpgraded) {
+    public View(
+            VectorClock clock,
+            VectorClock stable,
+            HybridTime time,
+            Objects objects,
+            Membership membership,
+            RememberedReplies answers,
+            boolean isUpgraded) {
         this(clock, stable, time, objects, membership, answers, isUpgraded, NEVER);
     }
 
@@ -67,7 +75,8 @@ public record View(
 
     /// The same for a reader from which its objects may be [taken back][Objects#takeBack].
     public View lend() {
-        return new View(clock, stable, time, objects.lend(), membership, answers, isUpgraded, nextExpiry);
+        return new View(
+                clock, stable, time, objects.lend(), membership, answers, isUpgraded, nextExpiry);
     }
 
     /// Whether content may have expired since this view was made.
@@ -76,7 +85,8 @@ public record View(
     }
 
     /// The same without the content that has expired since. Its counts of keys still include that
-    /// content, and its time may be later than events that are not on disk yet. So it is only for reads.
+    /// content, and its time may be later than events that are not on disk yet. So it is only for
+    /// reads.
     public View at(InstantSource now) {
         if (!isOutdated(now)) {
             return this;

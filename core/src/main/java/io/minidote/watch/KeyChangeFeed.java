@@ -85,7 +85,9 @@ public final class KeyChangeFeed {
                 if (!alike.contains(effect.key()) && !Upgrade.isAnnouncement(effect.key())) {
                     before.computeIfAbsent(
                             Location.of(effect.key()), location -> isSeen(location, now));
- if (!removesHiddenFields(effect, now)) { changed.add(Location.of(effect.key())); }
+                    if (!removesHiddenFields(effect, now)) {
+                        changed.add(Location.of(effect.key()));
+                    }
                 }
             }
         }
@@ -105,15 +107,13 @@ public final class KeyChangeFeed {
         before.forEach((location, was) -> {
             var is = isSeen(location, now);
             var here = effects.getOrDefault(location, List.of());
- var isAlike = !changed.contains(location) && here.stream().allMatch(each -> removesHiddenFields(each, now));
- if ((was || is) && !isAlike) {
+            var isAlike =
+                    !changed.contains(location)
+                            && here.stream().allMatch(each -> removesHiddenFields(each, now));
+            if ((was || is) && !isAlike) {
                 notices.add(
                         new KeyChange.Changed(
-                                tagged.first(),
-                                location.bucket(),
-                                location.key(),
-                                was,
-                                is, here));
+                                tagged.first(), location.bucket(), location.key(), was, is, here));
             }
         });
         before.clear();
@@ -142,7 +142,8 @@ public final class KeyChangeFeed {
 
     /// Whether an effect removes only fields that clients don't see.
     private boolean removesHiddenFields(Effect<?, ?, ?> effect, HybridTime now) {
-        if (!(effect.effect() instanceof RecursiveResetMap.Effect.Remove removal) || !removal.deletions().isEmpty()) {
+        if (!(effect.effect() instanceof RecursiveResetMap.Effect.Remove removal)
+                || !removal.deletions().isEmpty()) {
             return false;
         }
         var map = state.get(Location.of(effect.key()).map(), now);
@@ -174,7 +175,9 @@ public final class KeyChangeFeed {
         for (var location : index.maps().hiddenBy(time.millis())) {
             var due = state.get(location.map()).dueAfter(since.millis()).orElse(View.NEVER);
             if (due <= time.millis() && isSeen(location, since) && !state.isOver(location, time)) {
-                notices.add(new KeyChange.FieldsExpired(location.bucket(), location.key(), isSeen(location, time)));
+                notices.add(
+                        new KeyChange.FieldsExpired(
+                                location.bucket(), location.key(), isSeen(location, time)));
             }
         }
         return notices;

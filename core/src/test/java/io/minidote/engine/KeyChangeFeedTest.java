@@ -56,7 +56,7 @@ class KeyChangeFeedTest {
                         switch (notice) {
                             case KeyChange.Expired _ -> "expired";
                             case KeyChange.FieldsExpired _ -> "fields expired";
-case KeyChange.AnyKey _ -> "any key";
+                            case KeyChange.AnyKey _ -> "any key";
                             case KeyChange.Changed changed ->
                                     "%s to %s by %d"
                                             .formatted(
@@ -111,14 +111,14 @@ case KeyChange.AnyKey _ -> "any key";
     }
 
     @Test
- void ofAnExpiryBeforeAnUpdateOfTheSameStep() {
-  b.update(add("x"), expireIn(1_000));
-  cluster.now = cluster.now.plusSeconds(2);
-  b.step(new Input.Tick(cluster.now), UPDATE);
-  assertThat(told(b)).hasSize(3).element(1).isEqualTo("expired");
- }
+    void ofAnExpiryBeforeAnUpdateOfTheSameStep() {
+        b.update(add("x"), expireIn(1_000));
+        cluster.now = cluster.now.plusSeconds(2);
+        b.update(add("y"));
+        assertThat(told(b)).hasSize(3).element(1).isEqualTo("expired");
+    }
 
- @Test
+    @Test
     void aRemovedListenerHearsNothing() {
         b.step(new Input.Notify(false));
         b.update(add("x"));

@@ -84,7 +84,8 @@ final class TransactionRoutes {
         random.nextBytes(bytes);
         var id = Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
         var until = Instant.now().plus(opened.atMost());
-        open.put(id, new Open(opened.transaction(), opened.view().at(replica.access()::now), until));
+        open.put(
+                id, new Open(opened.transaction(), opened.view().at(replica.access()::now), until));
         var body = Json.object();
         body.put(TRANSACTION, id);
         body.put("open_until", until.toString());

@@ -19,7 +19,7 @@ public final class Builtin extends LuaFunction {
     @Override
     Object call(Run run, Object[] arguments) {
         run.step();
-return body.call(new Arguments(run, arguments));
+        return body.call(new Arguments(run, arguments));
     }
 
     /// A library as scripts see it: nothing in it can be changed.

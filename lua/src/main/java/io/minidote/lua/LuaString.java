@@ -61,7 +61,7 @@ public final class LuaString implements Comparable<LuaString> {
     int indexOf(LuaString other, int from, Run run) {
         var last = bytes.length - other.bytes.length;
         for (var start = from; start <= last; start++) {
-run.step();
+            run.step();
             if (Arrays.equals(
                     bytes, start, start + other.bytes.length, other.bytes, 0, other.bytes.length)) {
                 return start;

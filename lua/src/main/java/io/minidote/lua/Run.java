@@ -10,8 +10,6 @@ import org.jspecify.annotations.Nullable;
 /// For one thread at a time, but [#stop] may come from any.
 public final class Run {
 
-    
-
     /// As many as Lua allows.
     private static final int MOST_CALLS = 20_000;
 
@@ -27,7 +25,6 @@ public final class Run {
     private final Object host;
     final JsonOptions json = new JsonOptions();
 
-    
     private int calls;
     private int nativeCalls;
 
@@ -100,7 +97,7 @@ public final class Run {
     // --- limits
 
     /// Ends a run that was stopped. Called at each turn of a loop, call, or step of a search.
- void step() {
+    void step() {
         var why = stopped;
         if (why != null) {
             throw why;
@@ -110,7 +107,7 @@ public final class Run {
     /// Counts bytes before they are taken.
     void allocate(long bytes) {
         step();
-heap.allocate(bytes, this);
+        heap.allocate(bytes, this);
     }
 
     /// Refuses a string in the making that has grown beyond the limit.

@@ -171,10 +171,15 @@ interface DoorSettings {
                     "whether CLUSTER shows each node as a cluster of one that has all keys, for"
                             + " clients that are set to a Redis Cluster");
 
-    Setting<List<String>> SENTINEL_MASTERS = new Setting<>("sentinel-masters", SettingType.WORDS, List.of("mymaster"),
- "names under which SENTINEL MASTERS lists this node, with commas between;" + " CONFIG SET changes them until the node stops");
+    Setting<List<String>> SENTINEL_MASTERS =
+            new Setting<>(
+                    "sentinel-masters",
+                    SettingType.WORDS,
+                    List.of("mymaster"),
+                    "names under which SENTINEL MASTERS lists this node, with commas between;"
+                            + " CONFIG SET changes them until the node stops");
 
- Setting<Duration> SESSION_TIMEOUT =
+    Setting<Duration> SESSION_TIMEOUT =
             new Setting<>(
                     "session.timeout",
                     SettingType.DURATION_LIKE_5_S,

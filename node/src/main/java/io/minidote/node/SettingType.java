@@ -79,9 +79,10 @@ record SettingType<T>(String right, Function<String, T> parse, Function<T, Strin
                     "host names with commas between, such as db1.example,db.internal",
                     name -> name.matches("[A-Za-z0-9._-]{1,253}"));
 
-    static final SettingType<List<String>> WORDS = list("names with commas between, such as cache,jobs", name -> name.matches("\\S+"));
+    static final SettingType<List<String>> WORDS =
+            list("names with commas between, such as cache,jobs", name -> name.matches("\\S+"));
 
- static final SettingType<List<String>> ORIGINS =
+    static final SettingType<List<String>> ORIGINS =
             list(
                     "origins of web pages with commas between, such as https://shop.example or"
                             + " http://localhost:3000",

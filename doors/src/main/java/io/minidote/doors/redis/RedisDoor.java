@@ -57,7 +57,6 @@ public final class RedisDoor implements AutoCloseable {
                         .option(ChannelOption.SO_BACKLOG, BACKLOG)
                         .option(ChannelOption.SO_REUSEADDR, true)
                         .childOption(ChannelOption.TCP_NODELAY, true)
-                        
                         .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
                         .childHandler(connections());
         loops = bootstrap.config().group();

@@ -38,13 +38,13 @@ public enum Transport {
     private static final String PROPERTY = "minidote.transport";
 
     /// A connection that is silent for this time is probed, as in Redis. That keeps it open in
- /// firewalls, and closes it if the client's machine is gone.
- public static final int KEEP_ALIVE_SECONDS = 300;
+    /// firewalls, and closes it if the client's machine is gone.
+    public static final int KEEP_ALIVE_SECONDS = 300;
 
- /// A connection closes after this number of unanswered probes, which take as long again.
- private static final int PROBES = 3;
+    /// A connection closes after this number of unanswered probes, which take as long again.
+    private static final int PROBES = 3;
 
- /// The one that the system property names, or else the fastest that this machine allows.
+    /// The one that the system property names, or else the fastest that this machine allows.
     public static Transport best() {
         var name = System.getProperty(PROPERTY, "").strip();
         return Stream.of(values())
@@ -72,25 +72,40 @@ public enum Transport {
     public ServerBootstrap server(int threads, String name) {
         var factory = new DefaultThreadFactory(name, true);
         var keepAlive = keepAlive();
-return new ServerBootstrap()
+        return new ServerBootstrap()
                 .group(new MultiThreadIoEventLoopGroup(threads, factory, handlers()))
                 .channel(channel())
- .childOption(ChannelOption.SO_KEEPALIVE, true)
- .childOption(keepAlive.idle(), KEEP_ALIVE_SECONDS)
- .childOption(keepAlive.interval(), KEEP_ALIVE_SECONDS / PROBES)
- .childOption(keepAlive.probes(), PROBES);
- }
+                .childOption(ChannelOption.SO_KEEPALIVE, true)
+                .childOption(keepAlive.idle(), KEEP_ALIVE_SECONDS)
+                .childOption(keepAlive.interval(), KEEP_ALIVE_SECONDS / PROBES)
+                .childOption(keepAlive.probes(), PROBES);
+    }
 
- /// The socket options for probes of idle connections.
- record KeepAlive(ChannelOption<Integer> idle, ChannelOption<Integer> interval, ChannelOption<Integer> probes) {}
+    /// The socket options for probes of idle connections.
+    record KeepAlive(
+            ChannelOption<Integer> idle,
+            ChannelOption<Integer> interval,
+            ChannelOption<Integer> probes) {}
 
- KeepAlive keepAlive() {
-  return switch (this) {
-   case IO_URING -> new KeepAlive(IoUringChannelOption.TCP_KEEPIDLE, IoUringChannelOption.TCP_KEEPINTVL, IoUringChannelOption.TCP_KEEPCNT);
-   case EPOLL -> new KeepAlive(EpollChannelOption.TCP_KEEPIDLE, EpollChannelOption.TCP_KEEPINTVL, EpollChannelOption.TCP_KEEPCNT);
-   case NIO -> new KeepAlive(NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPIDLE), NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPINTERVAL), NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPCOUNT));
-  };
- }
+    KeepAlive keepAlive() {
+        return switch (this) {
+            case IO_URING ->
+                    new KeepAlive(
+                            IoUringChannelOption.TCP_KEEPIDLE,
+                            IoUringChannelOption.TCP_KEEPINTVL,
+                            IoUringChannelOption.TCP_KEEPCNT);
+            case EPOLL ->
+                    new KeepAlive(
+                            EpollChannelOption.TCP_KEEPIDLE,
+                            EpollChannelOption.TCP_KEEPINTVL,
+                            EpollChannelOption.TCP_KEEPCNT);
+            case NIO ->
+                    new KeepAlive(
+                            NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPIDLE),
+                            NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPINTERVAL),
+                            NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPCOUNT));
+        };
+    }
 
     private IoHandlerFactory handlers() {
         return switch (this) {

@@ -98,6 +98,11 @@ public final class Replicas {
         tick(now());
     }
 
+    /// Lets time pass without a step of the replicas.
+    synchronized void passUnnoticed(Duration time) {
+        passed = passed.plus(time);
+    }
+
     synchronized void tick(Instant now) {
         nodes.values().forEach(node -> run(node, new Input.Tick(now)));
     }

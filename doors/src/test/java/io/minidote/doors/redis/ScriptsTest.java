@@ -1,5 +1,6 @@
 package io.minidote.doors.redis;
 
+import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.doors.redis.options.Admin;
@@ -147,6 +148,56 @@ class ScriptsTest {
                                     "return #redis.call('XINFO', 'CONSUMERS', 's', 'g')",
                                     "0"))
                     .isEqualTo(":5000");
+        }
+    }
+
+    @Test
+    void aPauseOfWritesHoldsOnlyScriptsThatMayWrite() throws Exception {
+        try (var door = open(Replicas.running("a").node("a"));
+                var client = new RespClient(door.address());
+                var writer = new RespClient(door.address())) {
+            client.ask(
+                    "FUNCTION",
+                    "LOAD",
+                    "#!lua name=l\nredis.register_function{function_name = 'f',"
+                            + " callback = function() return 1 end, flags = {'no-writes'}}");
+            client.ask("CLIENT", "PAUSE", "600000", "WRITE");
+            writer.say("EVAL", "return 2", "0");
+            var reading = "#!lua flags=\"no-writes\"\nreturn 1";
+            var sha = client.ask("SCRIPT", "LOAD", reading).replace("\"", "");
+            assertThat(
+                            List.of(
+                                    client.ask("EVAL_RO", "return 1", "0"),
+                                    client.ask("EVAL", reading, "0"),
+                                    client.ask("EVALSHA", sha, "0"),
+                                    client.ask("EVALSHA_RO", sha, "0"),
+                                    client.ask("FCALL", "f", "0"),
+                                    client.ask("FCALL_RO", "f", "0")))
+                    .containsOnly(":1");
+            client.ask("MULTI");
+            client.ask("EVAL_RO", "return 1", "0");
+            assertThat(client.ask("EXEC")).isEqualTo("[:1]");
+            OneDoor.awaitClients(client, 2, 1);
+            client.ask("CLIENT", "UNPAUSE");
+            assertThat(writer.answer()).isEqualTo(":2");
+        }
+    }
+
+    @Test
+    void namesOfFunctionsHaveNoCaseAndThoseOfLibrariesMayHaveQuotes() throws Exception {
+        var library = "#!lua name=%s\nredis.register_function('%s', function() return 1 end)";
+        try (var door = open(Replicas.running("a").node("a"));
+                var client = new RespClient(door.address())) {
+            assertThat(client.ask("FUNCTION", "LOAD", library.formatted("\"a\"", "hi")))
+                    .isEqualTo("\"a\"");
+            assertThat(client.ask("FCALL", "HI", "0")).isEqualTo(":1");
+            assertThat(client.ask("FUNCTION", "LOAD", library.formatted("'b'", "Hi")))
+                    .isEqualTo("-ERR Function Hi already exists");
+            assertThat(client.ask("FUNCTION", "LOAD", library.formatted("'b", "f")))
+                    .isEqualTo("-ERR Invalid library metadata");
+            assertThat(client.ask("FUNCTION", "LOAD", "REPLACE", library.formatted("a", "Hi")))
+                    .isEqualTo("\"a\"");
+            assertThat(client.ask("FCALL", "hi", "0")).isEqualTo(":1");
         }
     }
 

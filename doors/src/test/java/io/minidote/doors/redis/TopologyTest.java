@@ -44,9 +44,12 @@ class TopologyTest {
                 var client = new RespClient(door.address())) {
             assertThat(client.ask("SENTINEL", "GET-MASTER-ADDR-BY-NAME", "any"))
                     .isEqualTo("[\"127.0.0.1\", \"%d\"]".formatted(door.address().getPort()));
-            assertThat(client.ask("SENTINEL", "MASTERS")).contains("\"name\", \"mymaster\"", "\"flags\", \"master\"");
- door.set("sentinel-masters", "cache,jobs");
- assertThat(client.ask("SENTINEL", "MASTERS")).contains("\"name\", \"cache\"", "\"name\", \"jobs\"").doesNotContain("mymaster");
+            assertThat(client.ask("SENTINEL", "MASTERS"))
+                    .contains("\"name\", \"mymaster\"", "\"flags\", \"master\"");
+            door.set("sentinel-masters", "cache,jobs");
+            assertThat(client.ask("SENTINEL", "MASTERS"))
+                    .contains("\"name\", \"cache\"", "\"name\", \"jobs\"")
+                    .doesNotContain("mymaster");
         }
     }
 }

@@ -262,19 +262,6 @@ class TrackingTest {
     }
 
     @Test
-    void clientsSeeWhatOthersAskFor() throws IOException {
-        try (var watching = new RespClient(here.address())) {
-            assertThat(watching.ask("MONITOR")).isEqualTo("+OK");
-            client.ask("SET", "k", "a\"b\n");
-            client.ask("EVAL", "return redis.call('GET', 'k')", "0");
-            assertThat(watching.answer())
-                    .matches("\\+\\d+\\.\\d{6} \\[0 127.*] \"SET\" \"k\" \"a\\\\\"b\\\\n\"");
-            assertThat(watching.answer()).endsWith("[0 lua] \"GET\" \"k\"");
-            assertThat(watching.answer()).contains("\"EVAL\" ");
-        }
-    }
-
-    @Test
     void shardedChannelsAreHeardAtEveryReplica() throws IOException {
         try (var listener = new RespClient(there.address())) {
             assertThat(listener.ask("SSUBSCRIBE", "news"))

@@ -47,7 +47,7 @@ class TransportTest {
     void servesConnectionsAndProbesIdleOnes(Transport transport) throws IOException {
         assumeTrue(transport.isAvailable());
         var options = new CompletableFuture<List<Object>>();
-var server =
+        var server =
                 transport
                         .server(1, "test")
                         .childHandler(
@@ -55,7 +55,7 @@ var server =
                                     @Override
                                     protected void initChannel(SocketChannel channel) {
                                         channel.pipeline().addLast(new Echo());
-options.complete(keepAlive(transport, channel.config()));
+                                        options.complete(keepAlive(transport, channel.config()));
                                     }
                                 });
         try {
@@ -69,8 +69,8 @@ options.complete(keepAlive(transport, channel.config()));
                     assertThat(client.getInputStream().readNBytes(text.length)).isEqualTo(text);
                 }
             }
-        assertThat(options.join()).containsExactly(true, 300, 100, 3);
-} finally {
+            assertThat(options.join()).containsExactly(true, 300, 100, 3);
+        } finally {
             server.config()
                     .group()
                     .shutdownGracefully(0, 5, TimeUnit.SECONDS)
@@ -79,11 +79,15 @@ options.complete(keepAlive(transport, channel.config()));
     }
 
     private static List<Object> keepAlive(Transport transport, ChannelConfig socket) {
- var options = transport.keepAlive();
- return List.of(socket.getOption(ChannelOption.SO_KEEPALIVE), socket.getOption(options.idle()), socket.getOption(options.interval()), socket.getOption(options.probes()));
- }
+        var options = transport.keepAlive();
+        return List.of(
+                socket.getOption(ChannelOption.SO_KEEPALIVE),
+                socket.getOption(options.idle()),
+                socket.getOption(options.interval()),
+                socket.getOption(options.probes()));
+    }
 
- @Test
+    @Test
     void thePropertyChooses() {
         assertThat(Transport.best().isAvailable()).isTrue();
         System.setProperty(PROPERTY, "IO-Uring");

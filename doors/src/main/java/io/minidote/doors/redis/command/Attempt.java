@@ -53,12 +53,15 @@ public final class Attempt implements Writing {
         return answer;
     }
 
-    /// Whether commands run in an interactive transaction, and so on the thread of their connection.
- public static boolean isInteractive(Writing writing) {
-  return writing instanceof Attempt attempt ? isInteractive(attempt.writing) : writing instanceof InteractiveTransaction;
- }
+    /// Whether commands run in an interactive transaction, and so on the thread of their
+    /// connection.
+    public static boolean isInteractive(Writing writing) {
+        return writing instanceof Attempt attempt
+                ? isInteractive(attempt.writing)
+                : writing instanceof InteractiveTransaction;
+    }
 
- public boolean hasFailed() {
+    public boolean hasFailed() {
         return !failed.isEmpty();
     }
 

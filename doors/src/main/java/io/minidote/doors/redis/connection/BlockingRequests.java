@@ -70,10 +70,10 @@ public final class BlockingRequests {
 
     /// SAVE and its like.
     public void save(Request request) {
- if (request.size() > 2 || request.size() == 2 && !request.keyword(1).equals("SCHEDULE")) {
-   connection.replyQueue().reply(Errors.SYNTAX);
-   return;
- }
+        if (request.size() > 2 || request.size() == 2 && !request.keyword(1).equals("SCHEDULE")) {
+            connection.replyQueue().reply(Errors.SYNTAX);
+            return;
+        }
         administer(
                 List.of(Bytes.of("save")),
                 answer -> answer instanceof Answer.Failure ? answer : saving(request));
@@ -386,15 +386,16 @@ public final class BlockingRequests {
     /// SHUTDOWN. If it succeeds, the connection closes without a reply.
     public void shutDown(Request request) {
         var options = request.from(1).stream().map(Request::upper).distinct().toList();
- if (options.equals(List.of("ABORT"))) {
-   connection.replyQueue().reply(Answer.error("No shutdown in progress."));
-   return;
- }
- if (!List.of("NOSAVE", "SAVE", "NOW", "FORCE").containsAll(options) || options.containsAll(List.of("NOSAVE", "SAVE"))) {
-   connection.replyQueue().reply(Errors.SYNTAX);
-   return;
- }
- administer(
+        if (options.equals(List.of("ABORT"))) {
+            connection.replyQueue().reply(Answer.error("No shutdown in progress."));
+            return;
+        }
+        if (!List.of("NOSAVE", "SAVE", "NOW", "FORCE").containsAll(options)
+                || options.containsAll(List.of("NOSAVE", "SAVE"))) {
+            connection.replyQueue().reply(Errors.SYNTAX);
+            return;
+        }
+        administer(
                 List.of(Bytes.of("shutdown")),
                 answer -> answer instanceof Answer.Failure ? answer : connection.endWithoutReply());
     }

@@ -77,9 +77,11 @@ public final class ClientTransaction {
     }
 
     /// Whether a queued command passes a test.
- boolean hasQueued(BiPredicate<Command, Request> test) { return multi.isPresent() && multi.get().has(test); }
+    boolean hasQueued(BiPredicate<Command, Request> test) {
+        return multi.isPresent() && multi.get().has(test);
+    }
 
- /// Ends all transactions and watches, as for a new connection.
+    /// Ends all transactions and watches, as for a new connection.
     void reset() {
         end();
         leave();
@@ -161,9 +163,16 @@ public final class ClientTransaction {
     ///
     /// @param kept the request id, if the client has given one
     public void execute(Request exec, Optional<StoredReply> kept) {
- Runnable showExec = () -> exec.door().commands().asked(exec).ifPresent(command -> connection.show(command, exec));
- if (multi.isEmpty() || multi.get().spoilt()) { showExec.run(); }
- if (multi.isEmpty()) {
+        Runnable showExec =
+                () ->
+                        exec.door()
+                                .commands()
+                                .asked(exec)
+                                .ifPresent(command -> connection.show(command, exec));
+        if (multi.isEmpty() || multi.get().spoilt()) {
+            showExec.run();
+        }
+        if (multi.isEmpty()) {
             connection.replyQueue().reply(Errors.EXEC_WITHOUT_MULTI);
             return;
         }
@@ -176,7 +185,7 @@ public final class ClientTransaction {
         } else {
             kept.ifPresent(reply -> said.requests().forEach(reply::include));
             said.endsWith(showExec);
-said.beginTracking();
+            said.beginTracking();
             connection
                     .replyQueue()
                     .hold(connection.tracking()::isSettled, () -> begin(said, looks, kept));

@@ -222,13 +222,16 @@ public final class CommandDispatcher {
                         && step.writes().test(connection);
     }
 
-    /// Whether CLIENT PAUSE WRITE applies to a request. The writer also runs scripts that only read.
- private boolean changesData(Command command, Request request) {
-  if (isExec(command)) { return transaction.hasQueued(this::changesData); }
-  return writes(command) && !Scripts.onlyReads(command, request, session.readContext());
- }
+    /// Whether CLIENT PAUSE WRITE applies to a request. The writer also runs scripts that only
+    /// read.
+    private boolean changesData(Command command, Request request) {
+        if (isExec(command)) {
+            return transaction.hasQueued(this::changesData);
+        }
+        return writes(command) && !Scripts.onlyReads(command, request, session.readContext());
+    }
 
- /// Whether CLIENT PAUSE holds a request back. If so, the connection is woken at its end.
+    /// Whether CLIENT PAUSE holds a request back. If so, the connection is woken at its end.
     private boolean isPaused(boolean writes) {
         var left = door.pause().left(writes);
         if (left > 0) {
@@ -246,23 +249,26 @@ public final class CommandDispatcher {
                 && (command.reading().isPresent() || command.changing().isPresent())) {
             var began = System.nanoTime();
             connection.show(command, request);
-var answer = transaction.interactive().get().answer(command, request);
+            var answer = transaction.interactive().get().answer(command, request);
             replyQueue.reply(done(command, request, began, answer));
             connection.tracking().readEarlier(command, request);
             return;
         }
         if (!door.monitors().isEmpty() && overtakesUpdates(command)) {
- replyQueue.whenAlone(() -> run(command, request));
- } else { run(command, request); }
- }
+            replyQueue.whenAlone(() -> run(command, request));
+        } else {
+            run(command, request);
+        }
+    }
 
- /// Whether a command may run before earlier updates of its client, which monitors would see.
- private static boolean overtakesUpdates(Command command) {
-  return !(command.action() instanceof Action.Write || command.action() instanceof Action.Read);
- }
+    /// Whether a command may run before earlier updates of its client, which monitors would see.
+    private static boolean overtakesUpdates(Command command) {
+        return !(command.action() instanceof Action.Write
+                || command.action() instanceof Action.Read);
+    }
 
- private void run(Command command, Request request) {
- switch (command.action()) {
+    private void run(Command command, Request request) {
+        switch (command.action()) {
             case Action.Talk(var talking) -> talk(command, request, talking);
             case Action.Contain(var alone) -> talk(command, request, alone);
             case Action.Read(var reading) when StreamReads.waits(command, request) -> {
@@ -280,8 +286,10 @@ var answer = transaction.interactive().get().answer(command, request);
             case Action.Write(var changing) -> write(command, request, changing, Optional.empty());
             case Action.Flow _ -> {
                 var began = System.nanoTime();
-                if (!isExec(command)) { connection.show(command, request); }
-flow(command, request);
+                if (!isExec(command)) {
+                    connection.show(command, request);
+                }
+                flow(command, request);
                 done(command, request, began, Answer.OK);
             }
             case Action.Refuse(var why) -> refuse(why);
@@ -293,7 +301,7 @@ flow(command, request);
     }
 
     private void talk(Command command, Request request, Command.Talking talking) {
-connection.show(command, request);
+        connection.show(command, request);
         var began = System.nanoTime();
         replyQueue.reply(done(command, request, began, talking.answer(connection, request)));
     }
@@ -307,7 +315,7 @@ connection.show(command, request);
             Command command, Request request, ReadContext context, Command.Reading reading) {
         var began = System.nanoTime();
         connection.show(command, request);
-return done(command, request, began, permitted(command, request, context, reading));
+        return done(command, request, began, permitted(command, request, context, reading));
     }
 
     /// Reads the published view when all earlier requests are answered, and before later ones
@@ -316,8 +324,8 @@ return done(command, request, began, permitted(command, request, context, readin
         replyQueue.whenAlone(() -> {
             var context = session.readContext();
             if (command.name().equals("dbsize")) {
- session.count(counted -> answer(command, request, counted, reading));
- } else if (LongReads.isLong(command, request, context)) {
+                session.count(counted -> answer(command, request, counted, reading));
+            } else if (LongReads.isLong(command, request, context)) {
                 replyQueue.replyInBackground(() -> answer(command, request, context, reading));
             } else {
                 replyQueue.reply(answer(command, request, context, reading));

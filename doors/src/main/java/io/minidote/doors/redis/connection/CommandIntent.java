@@ -86,7 +86,7 @@ final class CommandIntent implements Intent {
                         ? before.get().ended
                         : System.nanoTime();
         connection.show(command, request);
-var outcome = Attempt.run(writing, changing, request);
+        var outcome = Attempt.run(writing, changing, request);
         // The replies to other outcomes are not known yet.
         var answer = outcome instanceof Outcome.Done(Answer known) ? known : Answer.OK;
         ended = System.nanoTime();

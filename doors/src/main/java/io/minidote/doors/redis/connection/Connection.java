@@ -549,9 +549,11 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Co
     }
 
     /// Shows a command of this client to the monitors. From any thread.
- void show(Command command, Request request) { door.monitors().show(command, request, clientInfo); }
+    void show(Command command, Request request) {
+        door.monitors().show(command, request, clientInfo);
+    }
 
- /// RESET: the state of a new connection.
+    /// RESET: the state of a new connection.
     public void reset() {
         outgoing.writeMessages();
         transaction.reset();

@@ -96,7 +96,7 @@ public final class DoorContext implements ScriptContext {
 
     private volatile List<String> masterNames = List.of("mymaster");
 
-private volatile InetSocketAddress address = new InetSocketAddress(0);
+    private volatile InetSocketAddress address = new InetSocketAddress(0);
 
     public DoorContext(
             RedisDoorOptions options,
@@ -168,11 +168,13 @@ private volatile InetSocketAddress address = new InetSocketAddress(0);
     /// `shutdownTimeout`.
     public void close() {
         var deadline = System.nanoTime() + options.shutdownTimeout().toNanos();
-        
+
         var patience = Math.min(options.shutdownTimeout().toNanos() / 4, PATIENCE.toNanos());
-        var _ = ForkJoinPool.commonPool().schedule(runningScript::close, patience, TimeUnit.NANOSECONDS);
-keyEvents.want("");
-var channels = List.copyOf(connections.values());
+        var _ =
+                ForkJoinPool.commonPool()
+                        .schedule(runningScript::close, patience, TimeUnit.NANOSECONDS);
+        keyEvents.want("");
+        var channels = List.copyOf(connections.values());
         connections.forEach((connection, channel) -> {
             channel.eventLoop().execute(connection::finish);
             var _ =
@@ -312,11 +314,15 @@ var channels = List.copyOf(connections.values());
     }
 
     /// `sentinel-masters`: the names under which SENTINEL MASTERS lists this node.
- public List<String> masterNames() { return masterNames; }
+    public List<String> masterNames() {
+        return masterNames;
+    }
 
- public void masterNames(List<String> names) { masterNames = List.copyOf(names); }
+    public void masterNames(List<String> names) {
+        masterNames = List.copyOf(names);
+    }
 
- // --- for commands
+    // --- for commands
 
     @Override
     public int largestValue() {

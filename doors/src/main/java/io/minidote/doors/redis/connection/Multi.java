@@ -36,9 +36,9 @@ final class Multi {
     private final boolean choseCaching;
 
     /// Shows EXEC to the monitors, behind the commands.
- private Runnable showExec = () -> {};
+    private Runnable showExec = () -> {};
 
-/// @param database of the connection at MULTI
+    /// @param database of the connection at MULTI
     Multi(Connection connection, int database) {
         this.connection = connection;
         limits = connection.door().options().limits();
@@ -103,11 +103,15 @@ final class Multi {
         return queue.stream().anyMatch(each -> each.command().changing().isPresent());
     }
 
-    boolean has(BiPredicate<Command, Request> test) { return queue.stream().anyMatch(each -> test.test(each.command(), each.request())); }
+    boolean has(BiPredicate<Command, Request> test) {
+        return queue.stream().anyMatch(each -> test.test(each.command(), each.request()));
+    }
 
- void endsWith(Runnable showExec) { this.showExec = showExec; }
+    void endsWith(Runnable showExec) {
+        this.showExec = showExec;
+    }
 
- /// Whether a command may need more memory.
+    /// Whether a command may need more memory.
     boolean adds() {
         return queue.stream()
                 .anyMatch(each ->
@@ -201,7 +205,7 @@ final class Multi {
     Answer read(ReadContext context) {
         var answers = new ArrayList<Answer>(queue.size());
         for (var each : queue) {
-connection.show(each.command(), each.request());
+            connection.show(each.command(), each.request());
             var began = System.nanoTime();
             var reading = each.command().reading();
             answers.add(
@@ -215,11 +219,14 @@ connection.show(each.command(), each.request());
                             : Answer.NIL);
         }
         showExec.run();
- return new Answer.Many(answers);
+        return new Answer.Many(answers);
     }
 
- /// Runs no command, because a watched key has changed.
- Intent.Outcome abort() { showExec.run(); return new Intent.Outcome.Done(Answer.NO_ARRAY); }
+    /// Runs no command, because a watched key has changed.
+    Intent.Outcome abort() {
+        showExec.run();
+        return new Intent.Outcome.Done(Answer.NO_ARRAY);
+    }
 
     /// Runs the commands on data. A failed command gives its error, and the others still run.
     Intent.Outcome write(Writing writing) {
@@ -227,7 +234,7 @@ connection.show(each.command(), each.request());
         var attempt = new Attempt(writing);
         var answers = new ArrayList<Answer>(queue.size());
         for (var each : queue) {
-connection.show(each.command(), each.request());
+            connection.show(each.command(), each.request());
             var began = System.nanoTime();
             var reading = each.command().reading();
             var changing = each.command().changing();
@@ -246,7 +253,7 @@ connection.show(each.command(), each.request());
             }
         }
         showExec.run();
-return attempt.outcome(talks() ? new Answer.Many(answers) : whole(answers));
+        return attempt.outcome(talks() ? new Answer.Many(answers) : whole(answers));
     }
 
     /// Whether the user has lost the right to a command since it was queued.

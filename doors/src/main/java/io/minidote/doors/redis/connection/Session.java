@@ -384,20 +384,25 @@ public final class Session {
     private void readInTurn(Function<ReadContext, Answer> reading, Supplier<Intent> look) {
         if (replyQueue.isEmpty()) {
             replyQueue.reply(reading.apply(readContext()));
-            } else {
- readAtWriter(reading, look.get());
- }
- }
+        } else {
+            readAtWriter(reading, look.get());
+        }
+    }
 
- /// Counts keys. If some may have expired since the view was made, only the writer knows their number.
- void count(Function<ReadContext, Answer> reading) {
-  if (client.view().isOutdated(time) && !connection.door().runningScript().isBusy()) {
-    readAtWriter(reading, new ReadInTurn(reading, Optional.empty()));
-  } else { readInTurn(reading); }
- }
+    /// Counts keys. If some may have expired since the view was made, only the writer knows their
+    /// number.
+    void count(Function<ReadContext, Answer> reading) {
+        if (client.view().isOutdated(time) && !connection.door().runningScript().isBusy()) {
+            readAtWriter(reading, new ReadInTurn(reading, Optional.empty()));
+        } else {
+            readInTurn(reading);
+        }
+    }
 
- private void readAtWriter(Function<ReadContext, Answer> reading, Intent look) {
- var waiting = waiting(response -> response instanceof Response.Updated
+    private void readAtWriter(Function<ReadContext, Answer> reading, Intent look) {
+        var waiting =
+                waiting(response ->
+                        response instanceof Response.Updated
                                 ? updated(response)
                                 : reading.apply(readContext()));
         replyQueue.add(waiting);

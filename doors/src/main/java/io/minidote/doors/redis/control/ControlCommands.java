@@ -35,11 +35,17 @@ public final class ControlCommands {
                             Manner.EXECUTES,
                             "Runs all commands since MULTI as one transaction. A command that fails "
                                     + "returns its error, the others run.",
-                            ConnectionStep.of((connection, request) -> connection.transaction().execute(request, Optional.empty()))
+                            ConnectionStep.of((connection, request) ->
+                                            connection
+                                                    .transaction()
+                                                    .execute(request, Optional.empty()))
                                     .anywhere()
                                     .withData()
                                     .writing(connection -> connection.transaction().changes())
-                                    .once((connection, request, reply) -> connection.transaction().execute(request, Optional.of(reply)))),
+                                    .once((connection, request, reply) ->
+                                            connection
+                                                    .transaction()
+                                                    .execute(request, Optional.of(reply)))),
                     TRANSACTIONS.flow(
                             "discard",
                             Manner.ORDERS,

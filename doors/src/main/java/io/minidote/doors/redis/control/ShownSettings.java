@@ -35,7 +35,7 @@ final class ShownSettings {
         all.putAll(door.hints().all());
         Tunable.ALL.forEach(tunable -> all.put(tunable.name(), tunable.get().apply(door)));
         all.put("tcp-keepalive", Integer.toString(Transport.KEEP_ALIVE_SECONDS));
-all.put("save", "");
+        all.put("save", "");
         all.put("appendonly", "yes");
         all.put("appendfsync", SYNC.getOrDefault(all.getOrDefault("log.sync", ""), "always"));
         all.put("cluster-enabled", door.options().cluster() ? "yes" : "no");

@@ -272,7 +272,11 @@ public final class Topology {
     private static Answer sentinel(Connection connection, Request request) {
         var named = request.size() == 3;
         return switch (request.keyword(1)) {
-            case "MASTERS" -> new Answer.Many(connection.door().masterNames().stream().map(name -> master(connection, name)).toList());
+            case "MASTERS" ->
+                    new Answer.Many(
+                            connection.door().masterNames().stream()
+                                    .map(name -> master(connection, name))
+                                    .toList());
             case "MYID" -> Answer.bulk(id(connection));
             case "GET-MASTER-ADDR-BY-NAME" ->
                     named ? new Answer.Many(address(connection)) : wrongArity(request);

@@ -33,9 +33,9 @@ public record Tunable(
 
     private static final int LONGEST_NAMES = 1 << 16;
 
-private static final Pattern NAME = Pattern.compile("[^,\\s]+");
+    private static final Pattern NAME = Pattern.compile("[^,\\s]+");
 
-private static final Pattern MEMORY = Pattern.compile("([0-9]{1,15})([kmg]?b?)");
+    private static final Pattern MEMORY = Pattern.compile("([0-9]{1,15})([kmg]?b?)");
 
     static final List<Tunable> ALL =
             List.of(
@@ -92,11 +92,22 @@ private static final Pattern MEMORY = Pattern.compile("([0-9]{1,15})([kmg]?b?)")
                             Tunable::wrongLength,
                             door -> Integer.toString(door.largestValue()),
                             (door, text) -> door.limitValues((int) bytes(text).orElseThrow())),
-                    new Tunable("sentinel-masters",
- (_, text) -> text.length() <= LONGEST_NAMES ? Optional.empty() : Optional.of("the names have at most %d letters".formatted(LONGEST_NAMES)),
- door -> String.join(",", door.masterNames()),
- (door, text) -> door.masterNames(NAME.matcher(text).results().map(MatchResult::group).toList())),
- scriptTimeout("busy-reply-threshold"),
+                    new Tunable(
+                            "sentinel-masters",
+                            (_, text) ->
+                                    text.length() <= LONGEST_NAMES
+                                            ? Optional.empty()
+                                            : Optional.of(
+                                                    "the names have at most %d letters"
+                                                            .formatted(LONGEST_NAMES)),
+                            door -> String.join(",", door.masterNames()),
+                            (door, text) ->
+                                    door.masterNames(
+                                            NAME.matcher(text)
+                                                    .results()
+                                                    .map(MatchResult::group)
+                                                    .toList())),
+                    scriptTimeout("busy-reply-threshold"),
                     scriptTimeout("lua-time-limit"),
                     new Tunable(
                             "requirepass",

@@ -9,13 +9,13 @@ import io.minidote.base.Bytes;
 /// The words of a line with quotes: an inline request, or the first line of a script.
 public final class QuotedWords {
 
-private QuotedWords() {}
+    private QuotedWords() {}
 
     /// Splits a line at blanks; `"…"` may hold any of `\n \r \t \b \a \xHH`, `'…'` only `\'`.
     ///
-/// @return empty if the quotes are unbalanced
-public static Optional<List<Bytes>> split(byte[] line) {
-var length = line.length;
+    /// @return empty if the quotes are unbalanced
+    public static Optional<List<Bytes>> split(byte[] line) {
+        var length = line.length;
         var found = new ArrayList<Bytes>();
         var at = 0;
         while (true) {
@@ -43,9 +43,8 @@ var length = line.length;
     }
 
     /// Where the quoted part ends, behind its closing quote; -1 if it does not.
-    private static int quoted(
-            byte[] line, int from, byte quote, ByteArrayOutputStream to) {
-var length = line.length;
+    private static int quoted(byte[] line, int from, byte quote, ByteArrayOutputStream to) {
+        var length = line.length;
         for (var at = from; at < length; at++) {
             var next = line[at];
             if (next == quote) {
@@ -92,5 +91,4 @@ var length = line.length;
     private static boolean blank(byte letter) {
         return letter == ' ' || letter >= '\t' && letter <= '\r' || letter == 0;
     }
-
 }

@@ -2,8 +2,6 @@ package io.minidote.doors.redis.protocol;
 
 import io.minidote.base.Bytes;
 import io.netty.buffer.ByteBuf;
-import java.io.ByteArrayOutputStream;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.function.IntSupplier;
 
@@ -318,9 +316,11 @@ public final class RequestDecoder {
         in.readBytes(line);
         in.skipBytes(1);
         var split = QuotedWords.split(line);
- if (split.isEmpty()) { return malformed("unbalanced quotes in request"); }
- words = split.get().toArray(Bytes[]::new);
- return Found.REQUEST;
+        if (split.isEmpty()) {
+            return malformed("unbalanced quotes in request");
+        }
+        words = split.get().toArray(Bytes[]::new);
+        return Found.REQUEST;
     }
 
     private static String printable(byte letter) {

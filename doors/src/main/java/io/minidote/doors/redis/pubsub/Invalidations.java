@@ -253,7 +253,7 @@ public final class Invalidations {
                 clients.values().forEach(each -> each.tell(EVERYTHING));
             }
             case KeyChange.Expired expired -> changed(expired, NOBODY);
-case KeyChange.FieldsExpired expired -> changed(expired, NOBODY);
+            case KeyChange.FieldsExpired expired -> changed(expired, NOBODY);
             case KeyChange.Changed changed -> {
                 var first = changed.first();
                 if (!authors.isEmpty()) {

@@ -131,10 +131,12 @@ public final class KeyEvents {
         switch (notice) {
             case KeyChange.Expired expired -> tell(expired, new Event('x', "expired"));
             case KeyChange.FieldsExpired expired -> {
- tell(expired, new Event('h', "hexpired"));
- if (!expired.after()) { tell(expired, new Event('g', "del")); }
- }
- case KeyChange.AnyKey _ -> {} // the event names no key
+                tell(expired, new Event('h', "hexpired"));
+                if (!expired.after()) {
+                    tell(expired, new Event('g', "del"));
+                }
+            }
+            case KeyChange.AnyKey _ -> {} // the event names no key
             case KeyChange.Changed changed -> {
                 forgetBefore(changed.first());
                 for (var event : events(changed)) {

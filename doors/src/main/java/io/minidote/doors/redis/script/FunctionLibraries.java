@@ -21,18 +21,22 @@ final class FunctionLibraries {
     }
 
     /// The text of the library that has a function, in any case of its letters.
- static Optional<Bytes> codeWith(ReadContext context, String function) {
-  return FUNCTIONS.find(context, Bytes.of(function)).map(Bytes::text)
-   .or(() -> Optional.ofNullable(owners(context).get(function)))
-   .flatMap(library -> code(context, library));
- }
+    static Optional<Bytes> codeWith(ReadContext context, String function) {
+        return FUNCTIONS
+                .find(context, Bytes.of(function))
+                .map(Bytes::text)
+                .or(() -> Optional.ofNullable(owners(context).get(function)))
+                .flatMap(library -> code(context, library));
+    }
 
- /// The library of each function. The case of a function's name is ignored.
- static SortedMap<String, String> owners(ReadContext context) {
-  var owners = new TreeMap<String, String>(String.CASE_INSENSITIVE_ORDER);
-  FUNCTIONS.all(context).forEach((function, library) -> owners.put(function.text(), library.text()));
-  return owners;
- }
+    /// The library of each function. The case of a function's name is ignored.
+    static SortedMap<String, String> owners(ReadContext context) {
+        var owners = new TreeMap<String, String>(String.CASE_INSENSITIVE_ORDER);
+        FUNCTIONS
+                .all(context)
+                .forEach((function, library) -> owners.put(function.text(), library.text()));
+        return owners;
+    }
 
     static void add(Writing writing, String library, Bytes code, Iterable<String> functions) {
         LIBRARIES.put(writing, Bytes.of(library), code);

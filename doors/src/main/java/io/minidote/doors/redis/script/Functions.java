@@ -14,17 +14,11 @@ import io.minidote.doors.redis.data.Dumps;
 import io.minidote.doors.redis.data.RedisPayload;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.protocol.Glob;
-import io.minidote.lua.Chunk;
-import io.minidote.lua.LuaError;
-import io.minidote.lua.LuaString;
-import io.minidote.lua.LuaTable;
 import io.minidote.lua.Run;
-import io.minidote.lua.ScriptStopped;
 import io.minidote.replica.Writing;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 
 /// FUNCTION and FCALL: scripts with names, kept in libraries at all replicas.
@@ -34,8 +28,6 @@ import java.util.Map;
 public final class Functions {
 
     private static final CommandGroup SCRIPTING = new CommandGroup("scripting");
-
-    
 
     private static final Answer NOT_FOUND = Answer.error("Library not found");
 
@@ -164,8 +156,8 @@ public final class Functions {
             return Answer.error("Library '%s' already exists".formatted(library.name()));
         }
         var owners = FunctionLibraries.owners(context);
- for (var function : library.functions().keySet()) {
- if (!owners.getOrDefault(function, library.name()).equals(library.name())) {
+        for (var function : library.functions().keySet()) {
+            if (!owners.getOrDefault(function, library.name()).equals(library.name())) {
                 return Answer.error("Function %s already exists".formatted(function));
             }
         }
@@ -219,24 +211,33 @@ public final class Functions {
         }
         var glob = Glob.exact(pattern);
         var libraries = FunctionLibraries.all(context);
- libraries.keySet().removeIf(name -> !glob.matches(Bytes.of(name)));
- return describe(libraries, request, withCode);
- }
+        libraries.keySet().removeIf(name -> !glob.matches(Bytes.of(name)));
+        return describe(libraries, request, withCode);
+    }
 
- /// Runs the libraries on another thread, because each may take up to its time limit.
- private static Answer describe(Map<String, Bytes> libraries, Request request, boolean withCode) {
-  return new Answer.Apart(() -> new Answer.Many(libraries.entrySet().stream().map(each -> describe(each.getKey(), each.getValue(), request, withCode)).toList()));
- }
+    /// Runs the libraries on another thread, because each may take up to its time limit.
+    private static Answer describe(
+            Map<String, Bytes> libraries, Request request, boolean withCode) {
+        return new Answer.Apart(() ->
+                new Answer.Many(
+                        libraries.entrySet().stream()
+                                .map(each ->
+                                        describe(each.getKey(), each.getValue(), request, withCode))
+                                .toList()));
+    }
 
     private static Optional<Library> examine(Bytes code, Request request) {
- try { return Optional.of(Library.examine(code, ScriptContext.of(request))); } catch (Unloadable unusable) {
- return Optional.empty(); // it was loaded by a replica that allows more
+        try {
+            return Optional.of(Library.examine(code, ScriptContext.of(request)));
+        } catch (Unloadable unusable) {
+            return Optional.empty(); // it was loaded by a replica that allows more
         }
     }
 
     private static Answer describe(String name, Bytes code, Request request, boolean withCode) {
         var functions = new ArrayList<Answer>();
-        for (var function : examine(code, request).map(Library::functions).orElse(Map.of()).values()) {
+        for (var function :
+                examine(code, request).map(Library::functions).orElse(Map.of()).values()) {
             var about = new LinkedHashMap<String, Answer>();
             about.put("name", Answer.bulk(function.name()));
             about.put(
@@ -259,8 +260,7 @@ public final class Functions {
 
     private static Answer stats(ReadContext context) {
         var libraries = FunctionLibraries.all(context);
-        var functions =
-                FunctionLibraries.owners(context).size();
+        var functions = FunctionLibraries.owners(context).size();
         var lua = new LinkedHashMap<String, Answer>();
         lua.put("libraries_count", Answer.number(libraries.size()));
         lua.put("functions_count", Answer.number(functions));
@@ -274,17 +274,20 @@ public final class Functions {
 
     // --- calling
 
- /// Whether the function of an FCALL has the flag `no-writes`.
- static boolean onlyReads(ReadContext context, Request request) {
-  var name = request.word(1).text();
-  return FunctionLibraries.codeWith(context, name).flatMap(code -> examine(code, request)).flatMap(library -> library.function(name)).filter(function -> !function.writes()).isPresent();
- }
+    /// Whether the function of an FCALL has the flag `no-writes`.
+    static boolean onlyReads(ReadContext context, Request request) {
+        var name = request.word(1).text();
+        return FunctionLibraries.codeWith(context, name)
+                .flatMap(code -> examine(code, request))
+                .flatMap(library -> library.function(name))
+                .filter(function -> !function.writes())
+                .isPresent();
+    }
 
     private static Answer call(Writing writing, Request request, boolean writes) {
         var name = request.word(1).text();
         var context = ReadContext.of(writing);
-        var code =
-                FunctionLibraries.codeWith(context, name);
+        var code = FunctionLibraries.codeWith(context, name);
         if (code.isEmpty()) {
             return Answer.error("Function not found");
         }
@@ -298,8 +301,14 @@ public final class Functions {
         }
         var host = new ScriptHost();
         var door = ScriptContext.of(request);
- var run = new Run(ScriptApi.globalsOfFunctions(), door.options().scripts().limits(), door.runningScript().random, host);
- return door.runningScript().during(writing, run, () -> call(code.get(), run, host, writing, request, writes));
+        var run =
+                new Run(
+                        ScriptApi.globalsOfFunctions(),
+                        door.options().scripts().limits(),
+                        door.runningScript().random,
+                        host);
+        return door.runningScript()
+                .during(writing, run, () -> call(code.get(), run, host, writing, request, writes));
     }
 
     private static Answer call(
@@ -332,7 +341,8 @@ public final class Functions {
                                 function.callback(),
                                 ScriptApi.table(words.subList(0, keys)),
                                 ScriptApi.table(words.subList(keys, words.size()))),
-                work, function.name(),
+                work,
+                function.name(),
                 "user_function");
     }
 }

@@ -17,9 +17,13 @@ record ScriptFlags(boolean writes) {
         if (!Shebang.begins(text)) {
             return USUAL;
         }
-        var line = Shebang.words(text).orElseThrow(() -> new IllegalArgumentException("Invalid engine in script shebang"));
+        var line =
+                Shebang.words(text)
+                        .orElseThrow(() ->
+                                new IllegalArgumentException("Invalid engine in script shebang"));
         if (!line.getFirst().equals("#!lua")) {
-            throw new IllegalArgumentException("Unexpected engine in script shebang: " + line.getFirst());
+            throw new IllegalArgumentException(
+                    "Unexpected engine in script shebang: " + line.getFirst());
         }
         var writes = true;
         for (var word : line.subList(1, line.size())) {

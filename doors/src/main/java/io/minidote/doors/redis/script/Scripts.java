@@ -99,7 +99,8 @@ public final class Scripts {
                             Keys.NONE,
                             "Returns the text of a script.",
                             (context, request) ->
-                                    text(context, request, request.word(2)).<Answer>map(Answer.Bulk::new)
+                                    text(context, request, request.word(2))
+                                            .<Answer>map(Answer.Bulk::new)
                                             .orElse(NO_SCRIPT)),
                     SCRIPTING.write(
                             "script|flush [ASYNC|SYNC]",
@@ -134,28 +135,36 @@ public final class Scripts {
                 : Optional.empty();
     }
 
-    /// Whether a command about scripts changes no keys and no libraries, by its name or by the flags of its script.
- public static boolean onlyReads(Command command, Request request, ReadContext context) {
-  return switch (command.name()) {
-   case "eval_ro", "evalsha_ro", "fcall_ro", "script|load", "script|flush" -> true;
-   case "eval" -> onlyReads(request.word(1));
-   case "evalsha" -> text(context, request, request.word(1)).filter(Scripts::onlyReads).isPresent();
-   case "fcall" -> Functions.onlyReads(context, request);
-   default -> false;
-  };
- }
+    /// Whether a command about scripts changes no keys and no libraries, by its name or by the
+    /// flags of its script.
+    public static boolean onlyReads(Command command, Request request, ReadContext context) {
+        return switch (command.name()) {
+            case "eval_ro", "evalsha_ro", "fcall_ro", "script|load", "script|flush" -> true;
+            case "eval" -> onlyReads(request.word(1));
+            case "evalsha" ->
+                    text(context, request, request.word(1)).filter(Scripts::onlyReads).isPresent();
+            case "fcall" -> Functions.onlyReads(context, request);
+            default -> false;
+        };
+    }
 
- private static boolean onlyReads(Bytes text) {
-  try { return !ScriptFlags.of(text).writes(); } catch (IllegalArgumentException wrong) {
-   return true; // it will be refused
-  }
- }
+    private static boolean onlyReads(Bytes text) {
+        try {
+            return !ScriptFlags.of(text).writes();
+        } catch (IllegalArgumentException wrong) {
+            return true; // it will be refused
+        }
+    }
 
- // --- known scripts
+    // --- known scripts
 
     private static Optional<Bytes> text(ReadContext context, Request request, Bytes given) {
- var hash = Bytes.of(given.text().toLowerCase(Locale.ROOT));
- return ScriptContext.of(request).scripts().find(hash).map(Script::text).or(() -> LOADED.find(context, hash));
+        var hash = Bytes.of(given.text().toLowerCase(Locale.ROOT));
+        return ScriptContext.of(request)
+                .scripts()
+                .find(hash)
+                .map(Script::text)
+                .or(() -> LOADED.find(context, hash));
     }
 
     private static Answer load(Writing writing, Request request) {
@@ -210,10 +219,11 @@ public final class Scripts {
 
     private static Answer evalKnown(Writing writing, Request request, boolean writes) {
         var known = ScriptContext.of(request).scripts().find(request.word(1));
- if (known.isPresent()) {
- return run(writing, request, known.get(), writes); // nearly always
- }
- return text(ReadContext.of(writing), request, request.word(1)).map(text -> parse(request, text, script -> run(writing, request, script, writes)))
+        if (known.isPresent()) {
+            return run(writing, request, known.get(), writes); // nearly always
+        }
+        return text(ReadContext.of(writing), request, request.word(1))
+                .map(text -> parse(request, text, script -> run(writing, request, script, writes)))
                 .orElse(NO_SCRIPT);
     }
 
@@ -240,7 +250,9 @@ public final class Scripts {
                         door.runningScript().random,
                         host);
         return door.runningScript()
-                .during(writing, run,
+                .during(
+                        writing,
+                        run,
                         () ->
                                 execute(
                                         () -> run.execute(script.chunk()),
@@ -264,11 +276,13 @@ public final class Scripts {
             return new Answer.ScriptFailure(failure(error, name, source));
         } catch (ScriptStopped stopped) {
             return failure(stopped);
- } }
+        }
+    }
 
- static Answer.Failure failure(ScriptStopped stopped) {
- return new Answer.Failure(stopped.why().startsWith("ERR ") ? stopped.why() : "ERR " + stopped.why());
- }
+    static Answer.Failure failure(ScriptStopped stopped) {
+        return new Answer.Failure(
+                stopped.why().startsWith("ERR ") ? stopped.why() : "ERR " + stopped.why());
+    }
 
     private static Answer.Failure failure(LuaError error, String name, String source) {
         var message =

@@ -8,16 +8,23 @@ import io.minidote.base.Bytes;
 /// The first line of a script or library, such as `#!lua name=mylib`.
 final class Shebang {
 
- private static final int LONGEST = 1 << 16;
+    private static final int LONGEST = 1 << 16;
 
- private Shebang() {}
+    private Shebang() {}
 
- static boolean begins(Bytes text) { return text.length() >= 2 && text.at(0) == '#' && text.at(1) == '!'; }
+    static boolean begins(Bytes text) {
+        return text.length() >= 2 && text.at(0) == '#' && text.at(1) == '!';
+    }
 
- /// Its words without their quotes; empty if the line is malformed.
- static Optional<List<String>> words(Bytes text) {
-  var end = 0;
-  while (end < text.length() && text.at(end) != '\n' && text.at(end) != '\r') { end++; }
-  return end > LONGEST ? Optional.empty() : QuotedWords.split(text.slice(0, end).toArray()).map(words -> words.stream().map(Bytes::text).toList());
- }
+    /// Its words without their quotes; empty if the line is malformed.
+    static Optional<List<String>> words(Bytes text) {
+        var end = 0;
+        while (end < text.length() && text.at(end) != '\n' && text.at(end) != '\r') {
+            end++;
+        }
+        return end > LONGEST
+                ? Optional.empty()
+                : QuotedWords.split(text.slice(0, end).toArray())
+                        .map(words -> words.stream().map(Bytes::text).toList());
+    }
 }

@@ -215,7 +215,7 @@ public final class CommandStats {
         } else if (here.looksUp) {
             hits.note(command, request, replica, answer);
         }
-        
+
         if (here.told) {
             slow.note(micros, request, asker);
             latency.note(command, micros);

@@ -22,9 +22,9 @@ public final class Monitors {
     private static final Set<String> HIDDEN = Set.of("admin", "skip_monitor");
 
     /// A longer line is cut: a byte may take four letters, and each monitor gets a copy.
- private static final int LONGEST_LINE = 4 << 20;
+    private static final int LONGEST_LINE = 4 << 20;
 
-private final Map<ClientInfo, ObjLongConsumer<Answer>> clients = new ConcurrentHashMap<>();
+    private final Map<ClientInfo, ObjLongConsumer<Answer>> clients = new ConcurrentHashMap<>();
 
     /// @param receiver receives each line and its length, from any thread
     public void enter(ClientInfo client, ObjLongConsumer<Answer> receiver) {
@@ -64,14 +64,17 @@ private final Map<ClientInfo, ObjLongConsumer<Answer>> clients = new ConcurrentH
             line.append(" \"");
             append(word, line);
             line.append('"');
- if (line.length() > LONGEST_LINE) { line.append("..."); break; }
+            if (line.length() > LONGEST_LINE) {
+                line.append("...");
+                break;
+            }
         }
         var answer = new Answer.Status(line.toString());
         clients.values().forEach(receiver -> receiver.accept(answer, line.length()));
     }
 
     /// Shows a command of a client, before it runs.
- public void show(Command command, Request request, ClientInfo client) {
+    public void show(Command command, Request request, ClientInfo client) {
         if (!clients.isEmpty()) {
             show(command, request, client.remote());
         }
