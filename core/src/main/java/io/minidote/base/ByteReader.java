@@ -1,5 +1,6 @@
 package io.minidote.base;
 
+import java.util.function.IntConsumer;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -15,6 +16,7 @@ public class ByteReader {
     private final byte[] array;
     private int position;
     private int limit;
+    private IntConsumer beforeElements = _ -> {};
 
     public ByteReader(Bytes bytes) {
         this.bytes = bytes;
@@ -140,7 +142,13 @@ public class ByteReader {
         if (count < 0 || count > most) {
             throw tooLarge(start, "a count of " + what, most, count);
         }
+        beforeElements.accept((int) count);
         return (int) count;
+    }
+
+    /// Passes each count to `check` before its elements are read.
+    public void checkCounts(IntConsumer check) {
+        beforeElements = check;
     }
 
     private MalformedBytes tooLarge(int start, String what, long most, long value) {

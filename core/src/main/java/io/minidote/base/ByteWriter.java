@@ -21,6 +21,17 @@ public class ByteWriter {
     /// @param at the number of bytes of [#buffer] before it
     private record Large(int at, Bytes value) {}
 
+    /// The written bytes would exceed the limit of the writer.
+    public static final class TooLong extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        private TooLong() {
+            super("more bytes than the limit of the writer", null, false, false);
+        }
+    }
+
+    private int limit = LONGEST;
+
     private byte[] buffer;
 
     /// Number of written bytes in [#buffer].
@@ -37,6 +48,11 @@ public class ByteWriter {
 
     public ByteWriter(int capacity) {
         buffer = new byte[Math.max(capacity, 16)];
+    }
+
+    /// Lets a write throw [TooLong] instead of taking memory for more than `bytes`.
+    public void limit(int bytes) {
+        limit = bytes;
     }
 
     public int length() {
@@ -178,6 +194,7 @@ public class ByteWriter {
     /// The bytes themselves, without their length.
     public void writeRaw(Bytes value) {
         if (value.length() > LARGE) {
+            checkLimit(value.length());
             largeBytes = Math.addExact(largeBytes, value.length());
             large.add(new Large(length, value));
             return;
@@ -204,8 +221,15 @@ public class ByteWriter {
 
     private void room(int more) {
         if (buffer.length - length < more) {
+            checkLimit(more);
             var needed = (long) length + more;
-            buffer = Arrays.copyOf(buffer, (int) Math.min(2 * needed, LONGEST));
+            buffer = Arrays.copyOf(buffer, (int) Math.min(2 * needed, limit));
+        }
+    }
+
+    private void checkLimit(int more) {
+        if ((long) length() + more > limit) {
+            throw new TooLong();
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.minidote.codec;
 
+import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
 import io.minidote.broadcast.Frame;
@@ -54,7 +55,22 @@ public final class FrameCodec {
 
     /// @param before the origin's transaction just before this one
     public static Frame write(Tagged<Transaction> tagged, Head before) {
+        return write(tagged, before, new CausalWriter(128));
+    }
+
+    /// The same, but gives up once it needs memory for more than `most` bytes. Effects share their
+    /// values, so a frame may be far larger than its transaction in memory.
+    public static Optional<Frame> writeWithin(int most, Tagged<Transaction> tagged, Head before) {
         var out = new CausalWriter(128);
+        out.limit(most);
+        try {
+            return Optional.of(write(tagged, before, out));
+        } catch (ByteWriter.TooLong tooLong) {
+            return Optional.empty();
+        }
+    }
+
+    private static Frame write(Tagged<Transaction> tagged, Head before, CausalWriter out) {
         var self = tagged.first().replica();
         writeClocks(self, tagged.after(), tagged.seen(), tagged.time(), before, out);
         writePayload(tagged.payload(), out);

@@ -317,12 +317,17 @@ final class Writer {
                             context.state.weight(), context.settings.memory().max()));
             return;
         }
-        var own = encode(tagged);
-        var refusal = refuse(own.whole(), draft.removes());
+        var most = context.settings.limits().transactionBytes();
+        var frame =
+                FrameCodec.writeWithin(most + SMALL, tagged, context.broadcast.head(context.self));
+        var refusal =
+                frame.isPresent()
+                        ? refuse(frame.get(), draft.removes())
+                        : Optional.of(tooLarge("more than " + most));
         if (refusal.isPresent()) {
             context.reply(id, refusal.get());
         } else {
-            apply(draft, tagged, own);
+            apply(draft, tagged, own(tagged, frame.orElseThrow()));
             replyUpdated(id, result);
         }
     }
@@ -517,16 +522,18 @@ final class Writer {
         if (forOthers.isPresent()) {
             return forOthers;
         }
-        var most = context.settings.limits().transactionBytes();
-        if (bytes > most) {
-            return Optional.of(
-                    new Response.Refused(
-                            "the transaction takes %d bytes, but limit.transaction is %d"
-                                    .formatted(bytes, most)));
+        if (bytes > context.settings.limits().transactionBytes()) {
+            return Optional.of(tooLarge(Integer.toString(bytes)));
         }
         return (removes ? context.fitsRemoval(bytes) : context.fits(bytes))
                 ? Optional.empty()
                 : Optional.of(new Response.NoRoom());
+    }
+
+    private Response tooLarge(String bytes) {
+        return new Response.Refused(
+                "the transaction takes %s bytes, but limit.transaction is %d"
+                        .formatted(bytes, context.settings.limits().transactionBytes()));
     }
 
     /// Commits a transaction about the members. If there is no room, the caller tries again later.

@@ -272,7 +272,7 @@ final class BaseLibrary {
             if (!Values.isText(piece)) {
                 return Results.of(NIL, LuaString.of("reader function must return a string"));
             }
-            arguments.run.allocate(Values.text(piece).length());
+            arguments.run.build((long) source.size() + Values.text(piece).length());
             source.writeBytes(Values.text(piece).array());
         }
     }

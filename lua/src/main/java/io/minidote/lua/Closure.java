@@ -83,6 +83,9 @@ final class Closure extends LuaFunction {
             }
         }
         var more = code.variadic ? Results.after(arguments, named) : Results.NONE.values();
+        if (more.length > 0) {
+            run.allocate(8L * more.length);
+        }
         if (code.argSlot >= 0) {
             var table = new LuaTable(more.length, 1);
             for (var at = 0; at < more.length; at++) {

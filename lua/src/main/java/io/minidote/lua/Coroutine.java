@@ -76,7 +76,7 @@ final class Coroutine {
         }
         return switch (failure) {
             case null -> values;
-            case LuaError error -> throw error;
+            case RuntimeException error -> throw error;
             case ScriptStopped stopped -> throw stopped;
             case StackOverflowError _ -> throw run.error("stack overflow");
             case Throwable other -> throw new IllegalStateException("a coroutine failed", other);

@@ -1,5 +1,6 @@
 package io.minidote.lua;
 
+import java.util.function.LongConsumer;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.IdentityHashMap;
@@ -16,22 +17,51 @@ final class Heap {
 
     private static final int PARTS = 32;
 
+    private static final int CHECK_EVERY = 1 << 20;
+
+    /// A growing buffer doubles, and is copied at its end.
+    private static final int COPIES = 3;
+
+    private final LongConsumer process;
+
+    /// The bytes allocated since the last check of the process, and the size of the buffer that it
+    /// was last checked for.
+    private long unchecked;
+
+    private long built;
+
     private final long limit;
     private long untilLook;
 
-    Heap(long limit) {
+    /// @param process see [Run.Limits#heap]
+    Heap(long limit, LongConsumer process) {
+        this.process = process;
         this.limit = limit;
         untilLook = limit / 2;
     }
 
     void build(long bytes) {
+        checkLimit(bytes);
+        built = Math.min(built, bytes);
+        if (bytes - built >= CHECK_EVERY) {
+            built = bytes;
+            process.accept(COPIES * bytes);
+        }
+    }
+
+    private void checkLimit(long bytes) {
         if (bytes > limit) {
             throw new ScriptStopped("not enough memory");
         }
     }
 
     void allocate(long bytes, Run run) {
-        build(bytes);
+        checkLimit(bytes);
+        unchecked += bytes;
+        if (unchecked >= CHECK_EVERY) {
+            process.accept(COPIES * unchecked);
+            unchecked = 0;
+        }
         untilLook -= bytes;
         if (untilLook < 0) {
             var free = limit - new Reachable().from(run) - bytes;

@@ -1,5 +1,6 @@
 package io.minidote.lua;
 
+import java.util.HexFormat;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 
@@ -76,7 +77,8 @@ final class JsonWriter {
                 case '\r' -> text("\\r");
                 default -> {
                     if (character < ' ' || character == 127) {
-                        text("\\u%04x".formatted(character));
+                        run.build(out.size());
+                        text("\\u00" + HexFormat.of().toHexDigits((byte) character));
                     } else {
                         out.write(character);
                     }

@@ -1,5 +1,6 @@
 package io.minidote.lua;
 
+import java.util.function.LongConsumer;
 import java.io.ByteArrayOutputStream;
 import java.util.Map;
 
@@ -75,6 +76,8 @@ final class Lexer {
 
     private static final int END_OF_TEXT = -1;
 
+    private static final int CHECK_EVERY = 1 << 14;
+
     private final byte[] source;
     private final String chunk;
     private int at;
@@ -87,7 +90,12 @@ final class Lexer {
     /// The line of the last token that was taken.
     int lastLine = 1;
 
-    Lexer(LuaString source, String chunk) {
+    private final LongConsumer heap;
+    private int tokens;
+
+    /// @param heap gets the [#weight] now and then
+    Lexer(LuaString source, String chunk, LongConsumer heap) {
+        this.heap = heap;
         this.source = source.array();
         this.chunk = chunk;
         if (peek() == '#') {
@@ -107,7 +115,15 @@ final class Lexer {
         return keywords;
     }
 
+    /// The approximate memory of the tree for the tokens so far.
+    long weight() {
+        return at + 48L * tokens;
+    }
+
     void advance() {
+        if (++tokens % CHECK_EVERY == 0) {
+            heap.accept(weight());
+        }
         lastLine = token.line();
         token = hasAhead ? ahead : read();
         hasAhead = false;

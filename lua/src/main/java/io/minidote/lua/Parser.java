@@ -18,9 +18,9 @@ final class Parser {
     private Scope scope;
     private int depth;
 
-    Parser(LuaString source, String chunk) {
+    Parser(Lexer lexer, String chunk) {
         this.chunk = chunk;
-        lexer = new Lexer(source, chunk);
+        this.lexer = lexer;
         scope = new Scope(null, new Closure.Code(chunk), 0);
     }
 

@@ -47,13 +47,18 @@ final class Pattern {
             if (index != 0) {
                 throw run.error("invalid capture index");
             }
-            return text.slice(start, end);
+            return slice(start, end);
         }
         return switch (lengths[index]) {
             case POSITION -> (double) (starts[index] + 1);
             case UNFINISHED -> throw run.error("unfinished capture");
-            default -> text.slice(starts[index], starts[index] + lengths[index]);
+            default -> slice(starts[index], starts[index] + lengths[index]);
         };
+    }
+
+    private LuaString slice(int from, int to) {
+        run.allocate(40L + to - from);
+        return text.slice(from, to);
     }
 
     /// All captures, or the whole match where there are none.

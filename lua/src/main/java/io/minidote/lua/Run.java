@@ -1,5 +1,6 @@
 package io.minidote.lua;
 
+import java.util.function.LongConsumer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -44,8 +45,15 @@ public final class Run {
     ///
     /// @param bytes of all values that the script can reach
     /// @param coroutines that have begun and not ended
-    public record Limits(long bytes, int coroutines) {
+    /// @param heap gets the memory that the run may need next, after each megabyte of allocations.
+    ///   It ends the run by throwing if the process has less. That covers values which only the
+    ///   interpreter holds, such as the arguments of an unfinished call.
+    public record Limits(long bytes, int coroutines, LongConsumer heap) {
         public static final Limits USUAL = new Limits(64L << 20, 100);
+
+        public Limits(long bytes, int coroutines) {
+            this(bytes, coroutines, _ -> {});
+        }
     }
 
     /// @param globals as [Globals#create] makes them, with what the host adds
@@ -56,7 +64,7 @@ public final class Run {
         this.globals = globals;
         this.random = random;
         this.limits = limits;
-        heap = new Heap(limits.bytes());
+        heap = new Heap(limits.bytes(), limits.heap());
     }
 
     Object host() {
@@ -201,6 +209,7 @@ public final class Run {
     }
 
     private LuaError raiseText(String message) {
+        allocate(40L + message.length());
         return raise(LuaString.ofLatin(message));
     }
 

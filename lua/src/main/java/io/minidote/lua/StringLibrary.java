@@ -70,6 +70,7 @@ final class StringLibrary {
     }
 
     private static Object ofBytes(Arguments arguments) {
+        arguments.run.allocate(40L + arguments.count());
         var bytes = new byte[arguments.count()];
         for (var at = 0; at < bytes.length; at++) {
             var code = arguments.small(at + 1);
@@ -195,13 +196,14 @@ final class StringLibrary {
         var most = arguments.small(4, text.length() + 1);
         var anchored = pattern.length() > 0 && pattern.at(0) == '^';
         var matcher = new Pattern(arguments.run, text, pattern);
-        var result = new ByteArrayOutputStream(text.length());
+        var result = new ByteArrayOutputStream();
         var at = 0;
         var count = 0;
         while (count < most) {
             var end = matcher.match(at, anchored ? 1 : 0);
             if (end >= 0) {
                 count++;
+                arguments.run.build(result.size());
                 addReplacement(arguments.run, matcher, replacement, text, at, end, result);
                 arguments.run.build(result.size());
             }
@@ -238,7 +240,8 @@ final class StringLibrary {
                     case LuaFunction function ->
                             Results.first(run.call(function, matcher.allCaptures(start, end)));
                     default -> {
-                        addTemplate(matcher, Values.text(replacement), text, start, end, result);
+                        addTemplate(
+                                run, matcher, Values.text(replacement), text, start, end, result);
                         yield LuaString.EMPTY;
                     }
                 };
@@ -252,6 +255,7 @@ final class StringLibrary {
     }
 
     private static void addTemplate(
+            Run run,
             Pattern matcher,
             LuaString template,
             LuaString text,
@@ -265,6 +269,7 @@ final class StringLibrary {
                 continue;
             }
             at++;
+            run.build(result.size());
             var name = at < template.length() ? template.at(at) : 0;
             if (name == '0') {
                 result.write(text.array(), start, end - start);

@@ -148,6 +148,7 @@ final class StructLibrary {
                     if (text.length() < size) {
                         throw arguments.bad(argument, "string too short");
                     }
+                    arguments.run.build((long) out.size() + size);
                     out.write(text.array(), 0, size);
                     if (format.option == 's') {
                         out.write(0);
@@ -194,6 +195,7 @@ final class StructLibrary {
                         format.size = (int) Numbers.toLong(size);
                         check(arguments, data, position, format.size);
                     }
+                    arguments.run.allocate(40L + format.size);
                     values.add(data.slice(position, position + format.size));
                 }
                 case 's' -> {
@@ -204,6 +206,7 @@ final class StructLibrary {
                     if (end >= data.length()) {
                         throw arguments.error("unfinished string in data");
                     }
+                    arguments.run.allocate(40L + end - position);
                     values.add(data.slice(position, end));
                     format.size = end + 1 - position;
                 }

@@ -74,6 +74,13 @@ class TrackingTest {
     }
 
     @Test
+    void aReadOfTooManyKeysIsInvalidatedAtOnce() throws IOException {
+        client.ask("CLIENT", "TRACKING", "ON");
+        assertThat(client.ask(("EXISTS" + " k".repeat(250_000)).split(" "))).isEqualTo(":0");
+        assertThat(client.answer()).startsWith(">[\"invalidate\", [\"k\", ");
+    }
+
+    @Test
     void whatExpiresIsTold() throws IOException {
         other.ask("SET", "k", "1", "PX", "10000");
         client.ask("CLIENT", "TRACKING", "ON");

@@ -1,5 +1,8 @@
 package io.minidote.doors.redis.command;
 
+import io.minidote.doors.heap.FreeHeap;
+import io.minidote.doors.heap.HeapFull;
+import io.minidote.doors.heap.HeapMeter;
 import io.minidote.execution.InteractiveTransaction;
 import io.minidote.base.Bytes;
 import io.minidote.clock.Dot;
@@ -17,10 +20,15 @@ import io.minidote.transaction.Announcement;
 import java.util.List;
 
 /// Runs commands inside a transaction. If a command fails after it has made some of its changes,
-/// the whole transaction fails, because no part of a command may remain.
+/// the whole transaction fails, because no part of a command may remain. So it does if the heap has
+/// no room for a command.
 public final class Attempt implements Writing {
 
+    /// The heap for a key in the index of blocked commands.
+    private static final long PER_AWAITED = 500;
+
     private final Writing writing;
+    private final HeapMeter meter = new HeapMeter();
     private int changes;
 
     /// The reason why the transaction fails, or empty.
@@ -46,7 +54,17 @@ public final class Attempt implements Writing {
 
     public Answer answer(Command.Changing changing, Request request) {
         var before = changes;
-        var answer = changing.answer(this, request);
+        Answer answer;
+        try {
+            FreeHeap.toWrite(request.size());
+            answer = changing.answer(this, request);
+            if (answer instanceof Answer.Later later) {
+                FreeHeap.require(PER_AWAITED * later.objects().size());
+            }
+        } catch (HeapFull full) {
+            failed = HeapFull.WHY;
+            return Errors.HEAP_FULL;
+        }
         if (answer instanceof Answer.Failure(var error) && changes > before && failed.isEmpty()) {
             failed = error.startsWith("ERR ") ? error.substring(4) : error;
         }
@@ -76,6 +94,7 @@ public final class Attempt implements Writing {
 
     @Override
     public <S extends Crdt<S, O, E>, O, E> S read(Key<S, O, E> key) {
+        meter.step();
         return writing.read(key);
     }
 
@@ -122,6 +141,7 @@ public final class Attempt implements Writing {
 
     @Override
     public <S extends Crdt<S, O, E>, O, E> Prepared<E> update(Key<S, O, E> key, O operation) {
+        meter.step();
         var prepared = writing.update(key, operation);
         if (prepared instanceof Prepared.Effect<E>) {
             changes++;

@@ -1,5 +1,6 @@
 package io.minidote.doors.redis.command;
 
+import io.minidote.doors.heap.FreeHeap;
 import io.minidote.base.Bytes;
 import io.minidote.doors.redis.command.Command.Manner;
 import io.minidote.doors.redis.protocol.Answer;
@@ -73,6 +74,7 @@ public final class Databases {
     }
 
     public static List<Bytes> keys(Bucket bucket) {
+        FreeHeap.toList(bucket.count());
         var keys = new ArrayList<Bytes>();
         var place = 0L;
         do {

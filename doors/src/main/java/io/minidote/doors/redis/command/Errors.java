@@ -1,5 +1,6 @@
 package io.minidote.doors.redis.command;
 
+import io.minidote.doors.heap.HeapFull;
 import io.minidote.base.Bytes;
 import io.minidote.codec.ClockText;
 import io.minidote.crdt.Key;
@@ -71,6 +72,8 @@ public final class Errors {
             new Answer.Failure("WRONGPASS invalid username-password pair or user is disabled.");
 
     private static final int ECHOED = 128;
+
+    public static final Answer HEAP_FULL = Answer.error(HeapFull.WHY);
 
     private Errors() {}
 

@@ -1,5 +1,7 @@
 package io.minidote.doors.redis.command;
 
+import io.minidote.doors.heap.HeapFull;
+import io.minidote.doors.heap.HeapMeter;
 import io.minidote.base.Bytes;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
@@ -26,6 +28,14 @@ public interface ReadContext extends UserData {
 
     /// What time it is, in milliseconds since 1970: what is seen has not expired long before that.
     long now();
+
+    /// The context for a request. If that has many words, its reads end with [HeapFull] before they
+    /// fill the heap.
+    default ReadContext metered(Request request) {
+        return request.size() > MeteredContext.FEW
+                ? new MeteredContext(this, new HeapMeter())
+                : this;
+    }
 
     /// @param clock that of the replica: a view may be older than now, and a life goes on
     static ReadContext of(View view, InstantSource clock) {

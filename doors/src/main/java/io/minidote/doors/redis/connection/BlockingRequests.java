@@ -241,7 +241,7 @@ public final class BlockingRequests {
                         waiting((Response response) -> {
                             if (response instanceof Response.Covered(var view)) {
                                 connection.session().saw(view.clock());
-                                return meaning.apply(view);
+                                return connection.replyQueue().metered(() -> meaning.apply(view));
                             }
                             return answer(response);
                         });

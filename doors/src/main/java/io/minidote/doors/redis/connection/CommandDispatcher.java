@@ -1,5 +1,7 @@
 package io.minidote.doors.redis.connection;
 
+import io.minidote.doors.heap.FreeHeap;
+import io.minidote.doors.heap.HeapFull;
 import io.minidote.base.Bytes;
 import io.minidote.doors.redis.access.Login;
 import io.minidote.doors.redis.command.Command;
@@ -153,6 +155,11 @@ public final class CommandDispatcher {
         if (!command.takes(request.size())) {
             return Optional.of(Errors.wrongArity(command.name()));
         }
+        try {
+            FreeHeap.toList(request.size());
+        } catch (HeapFull full) {
+            return Optional.of(Errors.HEAP_FULL);
+        }
         var refused = refuses(command, request);
         if (refused.isPresent()) {
             return refused;
@@ -192,8 +199,12 @@ public final class CommandDispatcher {
     /// The reply to a read, or the error if the user lacks a right in the view that is read.
     private Answer permitted(
             Command command, Request request, ReadContext context, Command.Reading reading) {
-        return login.refuses(command, request, context, Login.Context.TOPLEVEL)
-                .orElseGet(() -> reading.answer(context, request));
+        try {
+            return login.refuses(command, request, context, Login.Context.TOPLEVEL)
+                    .orElseGet(() -> reading.answer(context.metered(request), request));
+        } catch (HeapFull full) {
+            return Errors.HEAP_FULL;
+        }
     }
 
     /// Replies with an error. A rejected EXEC ends its transaction.
@@ -286,10 +297,10 @@ public final class CommandDispatcher {
             case Action.Write(var changing) -> write(command, request, changing, Optional.empty());
             case Action.Flow _ -> {
                 var began = System.nanoTime();
+                flow(command, request);
                 if (!isExec(command)) {
                     connection.show(command, request);
                 }
-                flow(command, request);
                 done(command, request, began, Answer.OK);
             }
             case Action.Refuse(var why) -> refuse(why);
@@ -303,7 +314,8 @@ public final class CommandDispatcher {
     private void talk(Command command, Request request, Command.Talking talking) {
         connection.show(command, request);
         var began = System.nanoTime();
-        replyQueue.reply(done(command, request, began, talking.answer(connection, request)));
+        var answer = replyQueue.metered(() -> talking.answer(connection, request));
+        replyQueue.reply(done(command, request, began, answer));
     }
 
     private void read(Command command, Request request, Command.Reading reading) {

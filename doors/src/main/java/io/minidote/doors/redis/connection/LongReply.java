@@ -1,5 +1,7 @@
 package io.minidote.doors.redis.connection;
 
+import io.minidote.doors.redis.command.Errors;
+import io.minidote.doors.heap.HeapFull;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.protocol.RespWriter;
 import io.netty.buffer.ByteBuf;
@@ -35,6 +37,8 @@ final class LongReply implements Pending, Runnable {
             var answer = reading.get();
             connection.door().commandStats().answered(answer);
             write(answer, connection.outgoing().newBuffer());
+        } catch (HeapFull full) {
+            write(Errors.HEAP_FULL, connection.outgoing().newBuffer());
         } catch (RuntimeException | OutOfMemoryError broken) { // the latter for direct buffers
             connection.fail(broken);
         }

@@ -1,5 +1,10 @@
 package io.minidote.doors.redis.connection;
 
+import io.minidote.doors.redis.command.Errors;
+import io.minidote.doors.heap.FreeHeap;
+import io.minidote.doors.heap.HeapMeter;
+import io.minidote.doors.heap.HeapFull;
+import io.minidote.doors.heap.HeldResults;
 import java.util.function.BiPredicate;
 import io.minidote.doors.redis.access.Login;
 import io.minidote.doors.redis.command.Attempt;
@@ -22,7 +27,7 @@ final class Multi {
     private record Queued(Command command, Request request) {}
 
     /// The approximate memory of a queued command, without its words.
-    private static final int EACH = 64;
+    private static final int EACH = 100;
 
     private final Connection connection;
     private final Limits limits;
@@ -72,6 +77,12 @@ final class Multi {
             return Answer.error(
                     "the commands of a transaction have at most %d bytes (limit.query)"
                             .formatted(limits.query()));
+        }
+        try {
+            FreeHeap.toGrow(queue.size());
+        } catch (HeapFull full) {
+            spoil();
+            return Errors.HEAP_FULL;
         }
         if (!spoilt) {
             queue.add(new Queued(command, request));
@@ -166,25 +177,27 @@ final class Multi {
 
     private Answer talk(List<Answer> others) {
         var answers = new ArrayList<>(others);
+        var held = new HeldResults();
         connection.tracking().choose(choseCaching);
         for (var i = 0; i < queue.size(); i++) {
             var each = queue.get(i);
             var talking = talking(each.command());
             if (talking.isPresent()) {
                 var began = System.nanoTime();
-                var data = UserData.of(connection.door().replica().view());
-                answers.set(
-                        i,
-                        done(
-                                each,
-                                began,
-                                refused(each, data)
-                                        .orElseGet(() ->
-                                                talking.get().answer(connection, each.request()))));
+                answers.set(i, done(each, began, talk(each, talking.get(), held)));
             }
         }
         connection.tracking().choose(false);
         return whole(answers);
+    }
+
+    private Answer talk(Queued queued, Command.Talking talking, HeldResults held) {
+        try {
+            return refused(queued, UserData.of(connection.door().replica().view()))
+                    .orElseGet(() -> held.add(() -> talking.answer(connection, queued.request())));
+        } catch (HeapFull full) {
+            return Errors.HEAP_FULL;
+        }
     }
 
     /// All replies. Another thread encodes them if any takes long.
@@ -204,22 +217,33 @@ final class Multi {
     /// Runs the commands if none changes data.
     Answer read(ReadContext context) {
         var answers = new ArrayList<Answer>(queue.size());
-        for (var each : queue) {
-            connection.show(each.command(), each.request());
-            var began = System.nanoTime();
-            var reading = each.command().reading();
-            answers.add(
-                    reading.isPresent()
-                            ? done(
-                                    each,
-                                    began,
-                                    refused(each, context)
-                                            .orElseGet(() ->
-                                                    reading.get().answer(context, each.request())))
-                            : Answer.NIL);
+        var meter = new HeapMeter();
+        try {
+            for (var each : queue) {
+                meter.check();
+                connection.show(each.command(), each.request());
+                answers.add(
+                        each.command()
+                                .reading()
+                                .map(reading -> read(each, reading, context))
+                                .orElse(Answer.NIL));
+            }
+            return new Answer.Many(answers);
+        } catch (HeapFull full) {
+            return Errors.HEAP_FULL;
+        } finally {
+            showExec.run();
         }
-        showExec.run();
-        return new Answer.Many(answers);
+    }
+
+    private Answer read(Queued queued, Command.Reading reading, ReadContext context) {
+        var began = System.nanoTime();
+        var request = queued.request();
+        return done(
+                queued,
+                began,
+                refused(queued, context)
+                        .orElseGet(() -> reading.answer(context.metered(request), request)));
     }
 
     /// Runs no command, because a watched key has changed.
@@ -230,10 +254,25 @@ final class Multi {
 
     /// Runs the commands on data. A failed command gives its error, and the others still run.
     Intent.Outcome write(Writing writing) {
+        try {
+            return writeEach(writing);
+        } catch (HeapFull full) {
+            return new Intent.Outcome.Refused(HeapFull.WHY);
+        } finally {
+            showExec.run();
+        }
+    }
+
+    private Intent.Outcome writeEach(Writing writing) {
+        var meter = new HeapMeter();
         var context = ReadContext.of(writing);
         var attempt = new Attempt(writing);
         var answers = new ArrayList<Answer>(queue.size());
         for (var each : queue) {
+            if (attempt.hasFailed()) {
+                break;
+            }
+            meter.check();
             connection.show(each.command(), each.request());
             var began = System.nanoTime();
             var reading = each.command().reading();
@@ -243,7 +282,11 @@ final class Multi {
                 answers.add(done(each, began, refused.get()));
             } else if (reading.isPresent()) {
                 var answer =
-                        LongReads.answer(each.command(), each.request(), context, reading.get());
+                        LongReads.answer(
+                                each.command(),
+                                each.request(),
+                                context.metered(each.request()),
+                                reading.get());
                 answers.add(done(each, began, answer));
             } else if (changing.isPresent()) {
                 connection.door().keyEvents().note(writing.next(), each.command(), each.request());
@@ -252,7 +295,6 @@ final class Multi {
                 answers.add(Answer.NIL);
             }
         }
-        showExec.run();
         return attempt.outcome(talks() ? new Answer.Many(answers) : whole(answers));
     }
 

@@ -1,5 +1,7 @@
 package io.minidote.doors.redis.connection;
 
+import io.minidote.doors.heap.HeapFull;
+import io.minidote.doors.heap.HeldResults;
 import io.minidote.crdt.Key;
 import io.minidote.doors.redis.command.Attempt;
 import io.minidote.doors.redis.command.Command;
@@ -23,6 +25,8 @@ final class OpenTransaction {
 
     /// Empty once a commit is impossible.
     private Optional<InteractiveTransaction> sketch;
+
+    private final HeldResults changes = new HeldResults();
 
     private String over = "";
     private long bytes;
@@ -70,8 +74,11 @@ final class OpenTransaction {
         var reading = command.reading();
         try {
             return reading.isPresent()
-                    ? reading.get().answer(ReadContext.of(here), request)
-                    : change(here, command.changing().orElseThrow(), request);
+                    ? reading.get().answer(ReadContext.of(here).metered(request), request)
+                    : changes.add(() -> change(here, command.changing().orElseThrow(), request));
+        } catch (HeapFull full) {
+            end(HeapFull.WHY);
+            return state();
         } catch (TakenBack ended) {
             end(ended.why());
             return state();
@@ -105,6 +112,14 @@ final class OpenTransaction {
 
     /// All changes, as one intent.
     Intent intent() {
-        return sketch.orElseThrow().intent(Answer.OK);
+        var intent = sketch.orElseThrow().intent(Answer.OK);
+        return intent.instead(writing -> {
+            try {
+                changes.requireCopy();
+            } catch (HeapFull full) {
+                return new Intent.Outcome.Refused(HeapFull.WHY);
+            }
+            return intent.on(writing);
+        });
     }
 }

@@ -1,5 +1,6 @@
 package io.minidote.doors.redis.connection;
 
+import io.minidote.doors.heap.HeapFull;
 import io.minidote.doors.redis.backpressure.OutputBudget;
 import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.protocol.Answer;
@@ -221,6 +222,8 @@ public final class Outgoing {
         var before = buffer().writerIndex();
         try {
             writer.write(answer, protocol, out);
+        } catch (HeapFull full) {
+            writer.write(Errors.HEAP_FULL, protocol, out.writerIndex(before));
         } catch (RespWriter.TooLong tooLong) {
             out.writerIndex(before);
             endTooLong();

@@ -1,5 +1,9 @@
 package io.minidote.doors.redis.connection;
 
+import io.minidote.replica.Intent;
+import io.minidote.doors.redis.command.Errors;
+import io.minidote.doors.heap.HeapFull;
+import io.minidote.doors.heap.HeldResults;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.protocol.RespWriter;
 import io.minidote.doors.redis.script.Scripts;
@@ -36,6 +40,9 @@ public final class ReplyQueue {
     /// Whether the held request waits for the end of CLIENT PAUSE.
     private boolean paused;
 
+    /// The replies that were made behind unanswered requests.
+    private final HeldResults unsent = new HeldResults();
+
     ReplyQueue(Connection connection) {
         this.connection = connection;
         most = connection.door().options().limits().pipeline();
@@ -51,9 +58,36 @@ public final class ReplyQueue {
         return !barrier && held.isEmpty() && !connection.client().isWaiting();
     }
 
-    /// Whether the maximum number of requests is unanswered, so that no more are read.
+    /// Whether the unanswered requests are so many, or their replies so large, that no more are
+    /// read.
     boolean isFull() {
-        return pending.size() + batched >= most;
+        return pending.size() + batched >= most || !pending.isEmpty() && unsent.isLarge();
+    }
+
+    /// Makes a reply, and counts its memory for [#isFull].
+    Answer metered(Supplier<Answer> reply) {
+        try {
+            return pending.isEmpty() ? reply.get() : unsent.measure(reply);
+        } catch (HeapFull full) {
+            return Errors.HEAP_FULL;
+        }
+    }
+
+    /// The same for an intent, which is refused if earlier replies have filled the heap. The writer
+    /// runs many requests of a pipeline before their first reply is sent.
+    Intent metered(Intent intent) {
+        if (intent.isBrief()) {
+            return intent;
+        }
+        return intent.instead(writing -> {
+            try {
+                return unsent.add(() -> intent.on(writing));
+            } catch (HeapFull full) {
+                return intent.onlyLooks()
+                        ? new Intent.Outcome.Done(Errors.HEAP_FULL)
+                        : new Intent.Outcome.Refused(HeapFull.WHY);
+            }
+        });
     }
 
     /// Drops all requests that have begun, without replies.
@@ -171,6 +205,9 @@ public final class ReplyQueue {
 
     /// Adds a request that has begun.
     void add(Pending waiting) {
+        if (pending.isEmpty()) {
+            unsent.clear();
+        }
         connection.session().sendBatch();
         pending.add(waiting);
     }

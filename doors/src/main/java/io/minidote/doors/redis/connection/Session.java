@@ -222,7 +222,7 @@ public final class Session {
     }
 
     private void askOwn(Intent own, Pending.Waiting<Response> waiting) {
-        client.update(seen, deadline(), own, waiting);
+        client.update(seen, deadline(), replyQueue.metered(own), waiting);
         flushUpdates.run();
     }
 

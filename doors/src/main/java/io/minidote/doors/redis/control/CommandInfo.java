@@ -138,13 +138,12 @@ public final class CommandInfo {
         var table = request.door().commands();
         return request.size() == 2
                 ? all(request)
-                : new Answer.Many(
-                        request.from(2).stream()
-                                .map(name ->
-                                        find(table, name)
-                                                .map(command -> info(table, command))
-                                                .orElse(Answer.NIL))
-                                .toList());
+                : new Answer.Each<>(
+                        request.from(2),
+                        name ->
+                                find(table, name)
+                                        .map(command -> info(table, command))
+                                        .orElse(Answer.NIL));
     }
 
     private static Answer docs(Connection connection, Request request) {
@@ -153,7 +152,9 @@ public final class CommandInfo {
         var asked =
                 request.size() == 2
                         ? table.there()
-                        : request.from(2).stream().flatMap(name -> find(table, name).stream());
+                        : request.from(2).stream()
+                                .distinct()
+                                .flatMap(name -> find(table, name).stream());
         asked.forEach(command ->
                 docs.put(command.name(), command.docs(table.subcommands(command.name()))));
         return Answer.pairs(docs);

@@ -1,5 +1,6 @@
 package io.minidote.doors.redis.data;
 
+import io.minidote.doors.heap.FreeHeap;
 import io.minidote.crdt.ScoredSet;
 import io.minidote.crdt.ScoredSet.Scored;
 import io.minidote.doors.redis.data.Places.Place;
@@ -90,6 +91,7 @@ record Area(Place center, double width, double height, boolean isCircle) {
             var distance = distance(place);
             if (distance.isPresent() && found.size() < most) {
                 found.add(new Found(member, place, distance.getAsDouble()));
+                FreeHeap.toGrow(found.size());
             }
         }
     }

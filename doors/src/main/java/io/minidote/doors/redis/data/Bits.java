@@ -1,5 +1,6 @@
 package io.minidote.doors.redis.data;
 
+import io.minidote.doors.heap.FreeHeap;
 import io.minidote.base.Bytes;
 import io.minidote.crdt.Edit;
 import io.minidote.doors.redis.command.Command;
@@ -265,6 +266,7 @@ public final class Bits {
             if (source.isEmpty()) {
                 return Errors.WRONG_TYPE;
             }
+            FreeHeap.require(2L * source.get().length());
             sources.add(source.get().value());
         }
         var combined = combined(how.get(), sources);

@@ -1,5 +1,6 @@
 package io.minidote.doors.redis.data;
 
+import io.minidote.doors.heap.FreeHeap;
 import io.minidote.base.Bytes;
 import io.minidote.crdt.StringValue;
 import io.minidote.doors.redis.command.Errors;
@@ -81,6 +82,7 @@ final class CommonSubsequence {
                     "Insufficient memory, transient memory for LCS exceeds %d bytes"
                             .formatted(LARGEST * Integer.BYTES));
         }
+        FreeHeap.require((first.length() + 1L) * (second.length() + 1L) * Integer.BYTES);
         var common = new CommonSubsequence(first.value(), second.value());
         if (options.length()) {
             return Answer.number(common.length());

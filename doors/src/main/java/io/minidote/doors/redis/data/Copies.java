@@ -1,5 +1,7 @@
 package io.minidote.doors.redis.data;
 
+import io.minidote.doors.heap.ObjectSize;
+import io.minidote.doors.heap.FreeHeap;
 import io.minidote.base.Bytes;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
@@ -138,6 +140,7 @@ public final class Copies {
     /// @param from the key of the other object
     public static <S extends Crdt<S, O, E>, O, E> Answer make(
             Writing writing, S value, Key<S, O, E> copy, Bytes from) {
+        FreeHeap.require(ObjectSize.ofCopy(value));
         var operations = value.anew();
         if (operations.isEmpty()) {
             return notCopied(copy.type(), from);

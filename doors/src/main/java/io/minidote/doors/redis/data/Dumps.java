@@ -1,5 +1,7 @@
 package io.minidote.doors.redis.data;
 
+import io.minidote.doors.heap.ObjectSize;
+import io.minidote.doors.heap.FreeHeap;
 import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
 import io.minidote.crdt.AddWinsSet;
@@ -68,7 +70,9 @@ public final class Dumps {
 
     private static <S extends Crdt<S, O, E>, O, E> Payload.Item<S, O, E> item(
             ReadContext context, Key<S, O, E> key) {
-        return new Payload.Item<>(key.type(), context.read(key));
+        var object = context.read(key);
+        FreeHeap.require(2 * ObjectSize.ofCopy(object));
+        return new Payload.Item<>(key.type(), object);
     }
 
     /// The options after a payload.
@@ -172,6 +176,12 @@ public final class Dumps {
         if (KeySpace.clear(writing, bucket, key) instanceof Answer.Failure failure) {
             return failure;
         }
+        FreeHeap.toWrite(
+                switch (value) {
+                    case RedisPayload.Value.Members(var members) -> members.size();
+                    case RedisPayload.Value.Scores(var members, _) -> 2L * members.size();
+                    default -> 0; // packed, or written in measured steps
+                });
         var made =
                 switch (value) {
                     case RedisPayload.Value.Text(var text) ->

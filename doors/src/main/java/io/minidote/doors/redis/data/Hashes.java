@@ -1,5 +1,6 @@
 package io.minidote.doors.redis.data;
 
+import io.minidote.doors.heap.FreeHeap;
 import io.minidote.base.Bytes;
 import io.minidote.crdt.Decimal;
 import io.minidote.crdt.Field;
@@ -182,6 +183,7 @@ public final class Hashes {
     }
 
     private static List<Map.Entry<Bytes, StringValue>> fields(RecursiveResetMap hash) {
+        FreeHeap.toList(2L * hash.size());
         var fields = new ArrayList<Map.Entry<Bytes, StringValue>>();
         hash.forEach(StringValue.TYPE, (name, value) -> fields.add(Map.entry(name, value)));
         fields.sort(Map.Entry.comparingByKey());

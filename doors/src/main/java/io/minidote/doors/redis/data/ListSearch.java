@@ -1,5 +1,6 @@
 package io.minidote.doors.redis.data;
 
+import io.minidote.doors.heap.FreeHeap;
 import io.minidote.base.Bytes;
 import io.minidote.crdt.Sequence;
 import io.minidote.doors.redis.command.Errors;
@@ -34,6 +35,7 @@ final class ListSearch {
                 var at = end == End.LEFT ? i : part.size() - 1 - i;
                 if (part.get(at).equals(element)) {
                     found.add(from + at);
+                    FreeHeap.toGrow(found.size());
                 }
             }
         }

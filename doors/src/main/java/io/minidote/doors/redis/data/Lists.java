@@ -1,5 +1,7 @@
 package io.minidote.doors.redis.data;
 
+import io.minidote.doors.heap.ObjectSize;
+import io.minidote.doors.heap.FreeHeap;
 import io.minidote.base.Bytes;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.Sequence;
@@ -224,6 +226,11 @@ public final class Lists {
                 () -> done);
     }
 
+    static List<Bytes> slice(Sequence list, long from, long to) {
+        FreeHeap.require(ObjectSize.ofElements(list, to - from));
+        return list.slice(from, to);
+    }
+
     private static Answer range(ReadContext context, Request request) {
         var start = request.word(2).integer();
         var end = request.word(3).integer();
@@ -235,7 +242,7 @@ public final class Lists {
                 request,
                 list ->
                         Range.of(start.getAsLong(), end.getAsLong(), list.size())
-                                .map(range -> list.slice(range.from(), range.to()))
+                                .map(range -> slice(list, range.from(), range.to()))
                                 .<Answer>map(elements -> new Answer.Many(Answer.bytes(elements)))
                                 .orElse(Answer.NOTHING));
     }
@@ -340,11 +347,13 @@ public final class Lists {
     private static List<Operation.Delete> parts(List<Long> indexes) {
         var parts = new ArrayList<Operation.Delete>();
         for (var index : indexes.stream().sorted().toList()) {
+
             if (!parts.isEmpty() && parts.getLast().index() + parts.getLast().count() == index) {
                 var before = parts.removeLast();
                 parts.add(new Operation.Delete(before.index(), before.count() + 1));
             } else {
                 parts.add(new Operation.Delete(index, 1));
+                FreeHeap.toGrow(parts.size());
             }
         }
         return parts;

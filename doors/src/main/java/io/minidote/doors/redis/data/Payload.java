@@ -1,5 +1,6 @@
 package io.minidote.doors.redis.data;
 
+import io.minidote.doors.heap.FreeHeap;
 import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
 import io.minidote.clock.CausalReader;
@@ -103,7 +104,9 @@ public final class Payload {
     /// @param payload one that [#isWhole]
     public static Decoded<List<Item<?, ?, ?>>> read(Bytes payload) {
         var objects = payload.slice(Seal.BYTES + 1, payload.length());
-        return Decoded.of(new CausalReader(objects), Payload::readItems);
+        var in = new CausalReader(objects);
+        in.checkCounts(FreeHeap::toWrite);
+        return Decoded.of(in, Payload::readItems);
     }
 
     private static List<Item<?, ?, ?>> readItems(CausalReader in) {

@@ -56,7 +56,9 @@ final class Pops {
     private static List<Bytes> at(Sequence list, End end, long count) {
         var size = list.size();
         var most = Math.min(count, size);
-        return end == End.LEFT ? list.slice(0, most) : list.slice(size - most, size).reversed();
+        return end == End.LEFT
+                ? Lists.slice(list, 0, most)
+                : Lists.slice(list, size - most, size).reversed();
     }
 
     private static Answer take(

@@ -1,5 +1,6 @@
 package io.minidote.doors.redis.data;
 
+import io.minidote.doors.heap.FreeHeap;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
@@ -21,6 +22,7 @@ final class RandomSelection {
     /// Up to `count` different indexes in ascending order. All subsets are equally likely (Floyd,
     /// in Bentley 1987).
     static List<Integer> distinct(RandomGenerator chance, int size, long count) {
+        FreeHeap.toList(Math.min(size, count));
         var picked = new TreeSet<Integer>();
         for (var last = (int) Math.max(0, size - count); last < size; last++) {
             if (!picked.add(chance.nextInt(last + 1))) {
@@ -32,6 +34,7 @@ final class RandomSelection {
 
     /// Independent random indexes, possibly with duplicates, in the order of their choice.
     static List<Integer> any(RandomGenerator chance, int size, long count) {
+        FreeHeap.toList(size == 0 ? 0 : count);
         var picked = new ArrayList<Integer>();
         for (var i = 0; i < count && size > 0; i++) {
             picked.add(chance.nextInt(size));
@@ -48,6 +51,7 @@ final class RandomSelection {
         if (picked.size() < size / FEW) {
             return picked.stream().map(at::apply).toList();
         }
+        FreeHeap.toList(size);
         var copy = all.get();
         return picked.stream().map(copy::get).toList();
     }

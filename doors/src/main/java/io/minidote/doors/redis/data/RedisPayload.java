@@ -1,5 +1,7 @@
 package io.minidote.doors.redis.data;
 
+import io.minidote.doors.heap.HeapMeter;
+import io.minidote.doors.heap.FreeHeap;
 import io.minidote.base.Bytes;
 import io.minidote.crdt.StreamId;
 import io.minidote.crdt.StreamOperation;
@@ -74,6 +76,7 @@ public final class RedisPayload {
     }
 
     private final ByteBuffer in;
+    private final HeapMeter meter = new HeapMeter();
 
     private RedisPayload(Bytes payload) {
         in =
@@ -242,6 +245,7 @@ public final class RedisPayload {
     }
 
     Bytes string() {
+        meter.step();
         var kind = in.get(in.position()) & 0xff;
         return switch (kind) {
             case 0xc0 -> {
@@ -280,6 +284,7 @@ public final class RedisPayload {
         if (length > 300L * from.length) {
             throw new Nonsense(); // LZF cannot compress that well
         }
+        FreeHeap.require(2L * length);
         var to = new byte[length];
         var at = 0;
         var next = 0;
@@ -365,6 +370,7 @@ public final class RedisPayload {
     // --- values in one string
 
     private static ByteBuffer buffer(Bytes packed) {
+
         return ByteBuffer.wrap(packed.toArray()).order(ByteOrder.LITTLE_ENDIAN);
     }
 
@@ -373,6 +379,7 @@ public final class RedisPayload {
         var size = all.getInt();
         var integers = new ArrayList<Bytes>();
         for (var count = all.getInt(); count > 0; count--) {
+            FreeHeap.toGrow(integers.size());
             integers.add(
                     Bytes.of(
                             switch (size) {
@@ -405,6 +412,7 @@ public final class RedisPayload {
         var count = Short.toUnsignedInt(all.getShort());
         var entries = new ArrayList<Bytes>();
         while (true) {
+            FreeHeap.toGrow(entries.size());
             var from = all.position();
             var kind = all.get() & 0xff;
             if (kind == 0xff) {
@@ -458,6 +466,7 @@ public final class RedisPayload {
         var count = Short.toUnsignedInt(all.getShort());
         var entries = new ArrayList<Bytes>();
         while (true) {
+            FreeHeap.toGrow(entries.size());
             var before = all.get() & 0xff;
             if (before == 0xff) {
                 return complete(all, entries, count);

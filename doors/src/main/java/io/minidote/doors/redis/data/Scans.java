@@ -1,5 +1,6 @@
 package io.minidote.doors.redis.data;
 
+import io.minidote.doors.heap.HeapMeter;
 import io.minidote.base.Bytes;
 import io.minidote.crdt.AddWinsSet;
 import io.minidote.crdt.Crdt;
@@ -96,6 +97,7 @@ public final class Scans {
 
         private final Optional<Glob> match;
         private final boolean values;
+        private final HeapMeter meter = new HeapMeter();
         private final List<Answer> found = new ArrayList<>();
 
         Part(ScanOptions options) {
@@ -105,6 +107,7 @@ public final class Scans {
 
         void add(Bytes name, Answer... more) {
             if (match.isEmpty() || match.get().matches(name)) {
+                meter.step();
                 found.add(new Answer.Bulk(name));
                 if (values) {
                     found.addAll(List.of(more));

@@ -1,5 +1,6 @@
 package io.minidote.doors.redis.data;
 
+import io.minidote.doors.heap.FreeHeap;
 import io.minidote.base.Bytes;
 import io.minidote.crdt.AddWinsSet;
 import io.minidote.doors.redis.command.Errors;
@@ -48,22 +49,28 @@ final class SetAlgebra {
                         .members()
                         .forEach((member, _) -> {
                             if (sets.stream().allMatch(set -> set.contains(member))) {
-                                members.add(member);
+                                add(members, member);
                             }
                         });
             }
             case UNION ->
-                    sets.forEach(set -> set.members().forEach((member, _) -> members.add(member)));
+                    sets.forEach(set -> set.members().forEach((member, _) -> add(members, member)));
             case DIFF ->
                     sets.getFirst()
                             .members()
                             .forEach((member, _) -> {
                                 if (sets.stream().skip(1).noneMatch(set -> set.contains(member))) {
-                                    members.add(member);
+                                    add(members, member);
                                 }
                             });
         }
         return members;
+    }
+
+    private static void add(SortedSet<Bytes> members, Bytes member) {
+        if (members.add(member)) {
+            FreeHeap.toGrow(members.size());
+        }
     }
 
     static Answer answer(Rule rule, ReadContext context, Request request) {
@@ -79,6 +86,7 @@ final class SetAlgebra {
             return Errors.WRONG_TYPE;
         }
         var members = combined(rule, sets);
+        FreeHeap.toWrite(members.size());
         if (KeySpace.clear(writing, request.bucket(), request.word(1))
                 instanceof Answer.Failure failure) {
             return failure;

@@ -1,5 +1,6 @@
 package io.minidote.doors.redis.data;
 
+import io.minidote.doors.heap.FreeHeap;
 import io.minidote.base.Bytes;
 import io.minidote.crdt.AddWinsSet;
 import io.minidote.crdt.ScoredSet;
@@ -273,6 +274,7 @@ final class SortedSetAlgebra {
 
     /// Sorts the members by score. Turns -0 into 0.
     private static List<Scored> ranked(Map<Bytes, Double> scores) {
+        FreeHeap.toList(scores.size());
         return scores.entrySet().stream()
                 .map(entry -> new Scored(new Score(entry.getValue()).number(), entry.getKey()))
                 .sorted()
@@ -311,6 +313,7 @@ final class SortedSetAlgebra {
                         score = aggregate.of(score, more.getAsDouble() * other.weight());
                     }
                     scores.put(scored.member(), score);
+                    FreeHeap.toGrow(scores.size());
                 });
         return scores;
     }
@@ -318,6 +321,7 @@ final class SortedSetAlgebra {
     private static Map<Bytes, Double> union(List<Weighted> sets, Aggregate aggregate) {
         var scores = new HashMap<Bytes, Double>();
         for (var weighted : sets) {
+            FreeHeap.toList((long) scores.size() + weighted.set().size());
             weighted.set()
                     .forEach(scored ->
                             scores.merge(
@@ -337,6 +341,7 @@ final class SortedSetAlgebra {
                     if (rest.stream()
                             .noneMatch(other -> other.set().score(scored.member()).isPresent())) {
                         scores.put(scored.member(), scored.score());
+                        FreeHeap.toGrow(scores.size());
                     }
                 });
         return scores;

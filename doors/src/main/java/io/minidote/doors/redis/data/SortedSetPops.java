@@ -1,5 +1,6 @@
 package io.minidote.doors.redis.data;
 
+import io.minidote.doors.heap.FreeHeap;
 import io.minidote.base.Bytes;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.ScoredSet;
@@ -28,6 +29,7 @@ final class SortedSetPops {
         private List<Scored> of(ScoredSet set, long count) {
             var size = set.size();
             var most = (int) Math.min(count, size);
+            FreeHeap.toWrite(most);
             return this == MIN
                     ? set.ranking().slice(0, most)
                     : set.ranking().slice(size - most, size).reversed();

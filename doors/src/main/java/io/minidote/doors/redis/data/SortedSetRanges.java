@@ -1,5 +1,6 @@
 package io.minidote.doors.redis.data;
 
+import io.minidote.doors.heap.FreeHeap;
 import io.minidote.crdt.ScoredSet;
 import io.minidote.crdt.ScoredSet.Scored;
 import io.minidote.doors.redis.command.Errors;
@@ -44,6 +45,7 @@ final class SortedSetRanges {
                 }
                 var size = most < 0 ? left : Math.min(most, left);
                 var from = backwards ? range.to() - skipped - size : range.from() + skipped;
+                FreeHeap.toList(size);
                 return set.ranking().slice((int) from, (int) (from + size));
             }
         }

@@ -1,5 +1,6 @@
 package io.minidote.doors.redis.data;
 
+import io.minidote.doors.heap.FreeHeap;
 import io.minidote.base.Bytes;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.ScoredSet;
@@ -360,6 +361,7 @@ public final class SortedSets {
             return Answer.ZERO;
         }
         var scores = new TreeMap<Bytes, Score>();
+        FreeHeap.toWrite(2L * members.size());
         members.forEach(each -> scores.put(each.member(), new Score(each.score())));
         return RedisType.update(
                 writing,

@@ -1,5 +1,9 @@
 package io.minidote.doors.redis.data;
 
+import io.minidote.crdt.Crdt;
+import io.minidote.doors.heap.HeapMeter;
+import io.minidote.doors.heap.ObjectSize;
+import io.minidote.doors.heap.FreeHeap;
 import io.minidote.base.Bytes;
 import io.minidote.crdt.AddWinsSet;
 import io.minidote.crdt.DataType;
@@ -152,6 +156,8 @@ public final class Sorting {
             return answer(sorted);
         }
         var values = ((Sorted.Elements) sorted).values();
+        FreeHeap.require(
+                2 * values.stream().flatMap(Optional::stream).mapToLong(Bytes::length).sum());
         var target = order.target().get();
         if (KeySpace.clear(writing, request.bucket(), target) instanceof Answer.Failure failure) {
             return failure;
@@ -199,8 +205,10 @@ public final class Sorting {
         if (order.asTheyAre()) {
             elements = order.descending() ? elements.reversed() : elements;
         } else {
+            var meter = new HeapMeter();
             var weighed = new ArrayList<Weighed>(elements.size());
             for (var element : elements) {
+                meter.step();
                 var text =
                         order.by().isPresent()
                                 ? follow(context, request.bucket(), order.by().get(), element)
@@ -245,11 +253,15 @@ public final class Sorting {
     private static List<Optional<Bytes>> values(
             ReadContext context, Request request, Asked.Order order, List<Bytes> elements) {
         if (order.get().isEmpty()) {
+            FreeHeap.toList(elements.size());
             return elements.stream().map(Optional::of).toList();
         }
+        FreeHeap.toList((long) elements.size() * order.get().size());
+        var meter = new HeapMeter();
         var values = new ArrayList<Optional<Bytes>>();
         for (var element : elements) {
             for (var pattern : order.get()) {
+                meter.check();
                 values.add(follow(context, request.bucket(), pattern, element));
             }
         }
@@ -265,6 +277,7 @@ public final class Sorting {
             return Optional.of(List.of());
         }
         DataType<?, ?, ?> type = shown.get();
+        FreeHeap.require(ObjectSize.ofValue(object(context, request, type)));
         if (type == Sequence.TYPE) {
             return Optional.of(
                     context.read(new Key<>(request.bucket(), key, Sequence.TYPE)).value());
@@ -281,6 +294,11 @@ public final class Sorting {
                     set.ranking().slice(0, set.size()).stream().map(Scored::member).toList());
         }
         return Optional.empty();
+    }
+
+    private static <S extends Crdt<S, O, E>, O, E> S object(
+            ReadContext context, Request request, DataType<S, O, E> type) {
+        return context.read(new Key<>(request.bucket(), request.word(1), type));
     }
 
     // --- patterns

@@ -1,5 +1,6 @@
 package io.minidote.doors.redis.data;
 
+import io.minidote.doors.heap.HeapMeter;
 import io.minidote.crdt.EntryStream;
 import io.minidote.crdt.Prepared;
 import io.minidote.crdt.StreamEffect;
@@ -112,7 +113,13 @@ public final class Streams {
     }
 
     static Answer entries(List<StreamEntry> entries) {
-        return new Answer.Many(entries.stream().map(Streams::entry).toList());
+        var meter = new HeapMeter();
+        var answers = new ArrayList<Answer>(entries.size());
+        for (var entry : entries) {
+            meter.step();
+            answers.add(entry(entry));
+        }
+        return new Answer.Many(answers);
     }
 
     /// Converts a count; 0 means no limit.

@@ -1,5 +1,6 @@
 package io.minidote.doors.redis.options;
 
+import io.minidote.doors.heap.FreeHeap;
 import io.minidote.lua.Run;
 import java.time.Duration;
 
@@ -14,6 +15,6 @@ public record ScriptOptions(Duration timeout, long memoryBytes) {
             new ScriptOptions(Duration.ofSeconds(5), Run.Limits.USUAL.bytes());
 
     public Run.Limits limits() {
-        return new Run.Limits(memoryBytes, Run.Limits.USUAL.coroutines());
+        return new Run.Limits(memoryBytes, Run.Limits.USUAL.coroutines(), FreeHeap::require);
     }
 }

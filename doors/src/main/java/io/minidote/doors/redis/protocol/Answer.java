@@ -1,5 +1,7 @@
 package io.minidote.doors.redis.protocol;
 
+import io.minidote.base.Weighed;
+import io.minidote.doors.heap.FreeHeap;
 import io.minidote.base.Bytes;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.Key;
@@ -164,6 +166,7 @@ public sealed interface Answer {
     }
 
     static List<Answer> bytes(Collection<Bytes> all) {
+        FreeHeap.require(all.size() * Weighed.object(8));
         return all.stream().<Answer>map(Bulk::new).toList();
     }
 

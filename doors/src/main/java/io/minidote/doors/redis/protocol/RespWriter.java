@@ -1,5 +1,8 @@
 package io.minidote.doors.redis.protocol;
 
+import io.minidote.crdt.StringValue;
+import io.minidote.doors.heap.ObjectSize;
+import io.minidote.doors.heap.FreeHeap;
 import io.minidote.base.Bytes;
 import io.minidote.crdt.Field;
 import io.netty.buffer.ByteBuf;
@@ -109,6 +112,9 @@ public final class RespWriter {
             }
             case Answer.Tuples(var tuples) -> writeTuples(tuples, protocol, out);
             case Answer.Value(var state) -> {
+                if (!(state instanceof StringValue)) {
+                    FreeHeap.require(ObjectSize.ofValue(state));
+                }
                 var value = state.value();
                 if (value instanceof Bytes && !state.exists()) {
                     write(Answer.NIL, protocol, out);
@@ -163,6 +169,9 @@ public final class RespWriter {
     private void room(ByteBuf out, int needed) {
         if (out.writableBytes() < needed) {
             var more = Math.min(out.capacity(), limit + SHORT - out.readableBytes());
+            if (!out.isDirect()) { // its bytes will be copied once more
+                FreeHeap.require(2 * (out.capacity() + Math.max(needed, more)));
+            }
             out.ensureWritable((int) Math.max(needed, more));
         }
     }

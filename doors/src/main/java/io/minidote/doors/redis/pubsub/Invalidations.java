@@ -1,5 +1,7 @@
 package io.minidote.doors.redis.pubsub;
 
+import java.util.Collections;
+import java.util.Iterator;
 import io.minidote.base.Bytes;
 import io.minidote.clock.Dot;
 import io.minidote.clock.VectorClock;
@@ -62,7 +64,7 @@ public final class Invalidations {
     private static final int USUAL_KEYS = 1_000_000;
 
     /// The approximate memory of an entry, without its key.
-    private static final int EACH = 200;
+    private static final int EACH = 280;
 
     private static final Duration PATIENCE = Duration.ofSeconds(5);
 
@@ -72,6 +74,9 @@ public final class Invalidations {
 
     /// For each key, the ids of the connections that have read it.
     private final Map<Bytes, Set<Long>> readers = new ConcurrentHashMap<>();
+
+    /// Goes round a full table. A search from its beginning would pass ever more empty places.
+    private Iterator<Bytes> dropping = Collections.emptyIterator();
 
     /// The approximate memory of these keys.
     private final AtomicLong bytes = new AtomicLong();
@@ -195,7 +200,16 @@ public final class Invalidations {
     public void reads(Command command, Request request) {
         if (request.reader() != NOBODY && command.manner().flags().contains("readonly")) {
             RequestKeys.of(command, request.from(0))
-                    .ifPresent(keys -> keys.forEach(key -> read(key, request.reader())));
+                    .ifPresent(keys -> read(keys, request.reader()));
+        }
+    }
+
+    /// Keys that would take a large part of the table are invalidated at once instead.
+    private void read(List<Bytes> keys, long reader) {
+        if (keys.size() > mostBytes / EACH / 4) {
+            tell(reader, new Answer.Many(Answer.bytes(keys)));
+        } else {
+            keys.forEach(key -> read(key, reader));
         }
     }
 
@@ -215,8 +229,21 @@ public final class Invalidations {
                     all.add(reader);
                     return all;
                 });
-        if (mostKeys > 0 && readers.size() > mostKeys || bytes.get() > mostBytes) {
-            readers.keySet().stream().findAny().ifPresent(any -> changed(any, NOBODY));
+        for (var left = readers.size(); left > 0 && isOverfull(); left--) {
+            nextToDrop().ifPresent(any -> changed(any, NOBODY));
+        }
+    }
+
+    private boolean isOverfull() {
+        return mostKeys > 0 && readers.size() > mostKeys || bytes.get() > mostBytes;
+    }
+
+    private Optional<Bytes> nextToDrop() {
+        synchronized (readers) {
+            if (!dropping.hasNext()) {
+                dropping = readers.keySet().iterator();
+            }
+            return dropping.hasNext() ? Optional.of(dropping.next()) : Optional.empty();
         }
     }
 

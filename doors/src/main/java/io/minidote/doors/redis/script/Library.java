@@ -51,7 +51,7 @@ record Library(String name, Map<String, FunctionRegistry.Function> functions) {
     static Library load(Bytes code, ScriptHost host, Consumer<Chunk> execute) throws Unloadable {
         var name = name(code);
         try {
-            execute.accept(Chunk.parse(ScriptReplies.string(code), "user_function"));
+            execute.accept(ScriptCache.parse(code, "user_function"));
         } catch (LuaError error) {
             throw new Unloadable(
                     error.line() == 0

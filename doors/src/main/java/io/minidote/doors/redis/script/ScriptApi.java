@@ -20,6 +20,9 @@ final class ScriptApi {
 
     private static final Logger LOG = LoggerFactory.getLogger(ScriptApi.class);
 
+    /// A longer message of `redis.log` is cut.
+    private static final int LONGEST_LOG = 1 << 16;
+
     private static final double DEBUG = 0;
     private static final double VERBOSE = 1;
     private static final double NOTICE = 2;
@@ -169,9 +172,10 @@ final class ScriptApi {
             throw arguments.raise(ScriptReplies.error("ERR Invalid debug level."));
         }
         var message = new StringBuilder();
-        for (var place = 2; place <= arguments.count(); place++) {
+        for (var place = 2; place <= arguments.count() && message.length() < LONGEST_LOG; place++) {
+            var part = ScriptReplies.bytes(arguments.string(place));
             message.append(place == 2 ? "" : " ")
-                    .append(ScriptReplies.bytes(arguments.string(place)));
+                    .append(part.slice(0, Math.min(part.length(), LONGEST_LOG)));
         }
         if (level >= WARNING) {
             LOG.warn("a script says: {}", message);

@@ -1,5 +1,6 @@
 package io.minidote.doors.redis.script;
 
+import io.minidote.doors.heap.FreeHeap;
 import io.minidote.base.Bytes;
 import io.minidote.doors.redis.command.ScriptHash;
 import io.minidote.lua.Chunk;
@@ -16,12 +17,16 @@ public final class ScriptCache {
 
     private static final int MOST = 1_000;
 
-    /// A text longer than all of these together is parsed each time.
-    private static final long MOST_BYTES = 64L << 20;
+    /// A script heavier than all of these together is parsed each time.
+    private static final long MOST_BYTES = Runtime.getRuntime().maxMemory() / 16;
 
     /// @param name its hash, as errors show it
     /// @param flags as its first line says, `#!lua flags=no-writes`
-    record Script(Bytes text, Bytes hash, String name, Chunk chunk, ScriptFlags flags) {}
+    record Script(Bytes text, Bytes hash, String name, Chunk chunk, ScriptFlags flags) {
+        long weight() {
+            return text.length() + chunk.weight();
+        }
+    }
 
     private final Map<Bytes, Script> scripts = new LinkedHashMap<>(16, 0.75f, true);
     private long bytes;
@@ -43,19 +48,24 @@ public final class ScriptCache {
             return known.get();
         }
         var flags = ScriptFlags.of(text);
-        var chunk = Chunk.parse(LuaString.owning(text.toArray()), "user_script");
+        var chunk = parse(text, "user_script");
         var script = new Script(text, hash, hash.text(), chunk, flags);
         put(script);
         return script;
     }
 
+    static Chunk parse(Bytes text, String name) {
+        FreeHeap.require(5L * text.length()); // a long literal is copied several times
+        return Chunk.parse(LuaString.owning(text.toArray()), name, FreeHeap::require);
+    }
+
     private synchronized void put(Script script) {
         if (scripts.put(script.hash(), script) == null) {
-            bytes += script.text().length();
+            bytes += script.weight();
         }
         var oldest = scripts.values().iterator();
         while (scripts.size() > MOST || bytes > MOST_BYTES) {
-            bytes -= oldest.next().text().length();
+            bytes -= oldest.next().weight();
             oldest.remove();
         }
     }

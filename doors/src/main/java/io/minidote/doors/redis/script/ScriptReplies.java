@@ -1,5 +1,7 @@
 package io.minidote.doors.redis.script;
 
+import io.minidote.doors.heap.HeapMeter;
+import io.minidote.doors.heap.FreeHeap;
 import io.minidote.base.Bytes;
 import io.minidote.crdt.StringValue;
 import io.minidote.doors.redis.protocol.Answer;
@@ -40,10 +42,12 @@ final class ScriptReplies {
     private ScriptReplies() {}
 
     static Bytes bytes(LuaString string) {
+        FreeHeap.require(string.length());
         return Bytes.owning(string.toArray());
     }
 
     static LuaString string(Bytes bytes) {
+        FreeHeap.require(bytes.length());
         return LuaString.owning(bytes.toArray());
     }
 
@@ -121,6 +125,7 @@ final class ScriptReplies {
                 yield single(VERBATIM, verbatim);
             }
             case '%' -> {
+                FreeHeap.toList(2L * Integer.parseInt(line));
                 var map = new LuaTable();
                 for (var pairs = Integer.parseInt(line); pairs > 0; pairs--) {
                     var key = read(in, protocol);
@@ -129,6 +134,7 @@ final class ScriptReplies {
                 yield single(MAP, map);
             }
             case '~' -> {
+                FreeHeap.toList(Integer.parseInt(line));
                 var set = new LuaTable();
                 for (var elements = Integer.parseInt(line); elements > 0; elements--) {
                     set.set(read(in, protocol), Boolean.TRUE);
@@ -140,9 +146,11 @@ final class ScriptReplies {
                 if (count < 0) {
                     yield nothing(protocol);
                 }
+                FreeHeap.toList(count);
                 var array = new LuaTable(count, 0);
                 for (var at = 1; at <= count; at++) {
                     array.set(at, read(in, protocol));
+                    FreeHeap.toGrow(at);
                 }
                 yield array;
             }
@@ -164,6 +172,7 @@ final class ScriptReplies {
 
         private static final int OF_A_VALUE = 32;
 
+        private final HeapMeter meter = new HeapMeter();
         private long bytes;
 
         private Room(long bytes) {
@@ -171,6 +180,7 @@ final class ScriptReplies {
         }
 
         void take(long length) {
+            meter.step();
             bytes -= OF_A_VALUE + length;
             if (bytes < 0) {
                 throw new ScriptStopped("not enough memory");
@@ -205,10 +215,12 @@ final class ScriptReplies {
             return Answer.error("reached lua stack limit");
         }
         if (table.get(ERROR) instanceof LuaString error) {
+            room.take(error.length());
             return new Answer.Failure(
                     oneLine(RawText.of(bytes(error)).replaceFirst("[\r\n]+$", "")));
         }
         if (table.get(STATUS) instanceof LuaString status) {
+            room.take(status.length());
             return new Answer.Status(oneLine(bytes(status).text()));
         }
         if (table.get(DOUBLE) instanceof Double number) {
@@ -234,6 +246,7 @@ final class ScriptReplies {
         }
         if (table.get(VERBATIM) instanceof LuaTable verbatim
                 && verbatim.get(STRING) instanceof LuaString text) {
+            room.take(text.length());
             return new Answer.Text(bytes(text).text());
         }
         List<Answer> items = new ArrayList<>();

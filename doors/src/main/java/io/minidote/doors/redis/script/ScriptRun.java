@@ -1,5 +1,6 @@
 package io.minidote.doors.redis.script;
 
+import io.minidote.doors.heap.HeapMeter;
 import io.minidote.base.Bytes;
 import io.minidote.doors.redis.access.Login;
 import io.minidote.doors.redis.command.Attempt;
@@ -32,6 +33,8 @@ final class ScriptRun {
 
     /// The protocol whose types the script works with.
     private int protocol = RespWriter.RESP2;
+
+    private final HeapMeter meter = new HeapMeter();
 
     private int calls;
 
@@ -70,14 +73,16 @@ final class ScriptRun {
         return ScriptReplies.toScript(answer, protocol, writer);
     }
 
-    private static Bytes[] words(Arguments arguments) {
+    private Bytes[] words(Arguments arguments) {
         if (arguments.count() == 0) {
             throw arguments.raise(
                     ScriptReplies.error(
                             "ERR Please specify at least one argument for this redis lib call"));
         }
+        meter.check();
         var words = new Bytes[arguments.count()];
         for (var at = 0; at < words.length; at++) {
+            meter.step();
             words[at] =
                     switch (arguments.get(at + 1)) {
                         case LuaString string -> ScriptReplies.bytes(string);
@@ -129,7 +134,7 @@ final class ScriptRun {
         var reading = command.reading();
         if (reading.isPresent()) {
             ScriptContext.of(request).invalidations().reads(command, asked);
-            return reading.get().answer(context, asked);
+            return reading.get().answer(context.metered(asked), asked);
         }
         var changing = command.changing();
         if (changing.isPresent()) {

@@ -73,7 +73,7 @@ public final class Monitors {
         clients.values().forEach(receiver -> receiver.accept(answer, line.length()));
     }
 
-    /// Shows a command of a client, before it runs.
+    /// Shows a command of a client.
     public void show(Command command, Request request, ClientInfo client) {
         if (!clients.isEmpty()) {
             show(command, request, client.remote());

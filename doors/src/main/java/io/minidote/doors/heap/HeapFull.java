@@ -1,0 +1,14 @@
+package io.minidote.doors.heap;
+
+/// Ends a request for which the heap has no room. Its transaction must not be committed.
+public final class HeapFull extends RuntimeException {
+
+    public static final String WHY =
+            "not enough memory for this request: split it, or raise the heap (-Xmx)";
+
+    private static final long serialVersionUID = 1;
+
+    HeapFull() {
+        super(WHY, null, false, false);
+    }
+}
