@@ -18,7 +18,6 @@ module io.minidote.doors {
     exports io.minidote.doors.redis.backup to
             io.minidote.cli;
     exports io.minidote.doors.redis.data to
-            io.minidote.cli,
             io.minidote.http;
     exports io.minidote.doors.redis.options;
     exports io.minidote.doors.redis.protocol;

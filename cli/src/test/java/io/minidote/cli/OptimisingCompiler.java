@@ -4,7 +4,7 @@ import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/// Starts the nodes of a test class with the JVM's optimising compiler, which `pom.xml` turns off.
+/// Lets the JVM's optimising compiler, which `pom.xml` turns off, compile the ciphers of nodes.
 ///
 /// Only that compiler uses the processor's instructions for AES. Without them, a busy machine
 /// encrypts less than 3 MB a second.
@@ -17,7 +17,8 @@ final class OptimisingCompiler implements BeforeAllCallback, AfterAllCallback {
     @Override
     public void beforeAll(ExtensionContext context) {
         options = System.getProperty(OPTIONS, "");
-        System.clearProperty(OPTIONS);
+        System.setProperty(
+                OPTIONS, "-XX:CompilerDirectivesFile=src/test/resources/optimise-ciphers.json");
     }
 
     @Override

@@ -34,6 +34,9 @@ abstract class TroubledPeers {
 
     private static final int VALUE_BYTES = 256 << 10;
 
+    /// How often a fault is repeated.
+    static final int ROUNDS = Boolean.getBoolean("minidote.long") ? 10 : 3;
+
     private LocalCluster cluster;
 
     /// What else the nodes are told than to let their links be cut.
@@ -144,7 +147,7 @@ abstract class TroubledPeers {
     void aPeerThatIsKilledAndStartedAgainAndAgain() throws Exception {
         try (var load = Load.on("churn", List.of(one(), other()));
                 var courier = Courier.between(one(), other())) {
-            for (var round = 0; round < 5; round++) {
+            for (var round = 0; round < ROUNDS; round++) {
                 troubled().kill();
                 courier.awaitMore(20);
                 cluster.restart(2);

@@ -23,7 +23,7 @@ class TroubledPeersTest extends TroubledPeers {
     void aPeerThatFreezesAgainAndAgain() throws Exception {
         try (var load = Load.on("freezing", List.of(one(), other()));
                 var courier = Courier.between(one(), other())) {
-            for (var round = 0; round < 10; round++) {
+            for (var round = 0; round < ROUNDS; round++) {
                 signal("STOP", troubled());
                 try {
                     courier.awaitMore(20);
@@ -42,7 +42,7 @@ class TroubledPeersTest extends TroubledPeers {
     void aPeerWhoseConnectionsComeAndGo() throws Exception {
         try (var load = Load.on("come and go", List.of(one(), other()));
                 var courier = Courier.between(one(), other())) {
-            for (var round = 0; round < 10; round++) {
+            for (var round = 0; round < ROUNDS; round++) {
                 assertThat(says(troubled(), "admin", "cut", "n1").exitCode()).isEqualTo(0);
                 assertThat(says(troubled(), "admin", "cut", "n2").exitCode()).isEqualTo(0);
                 for (var each : cluster().nodes()) {

@@ -1,10 +1,10 @@
 package io.minidote.base;
 
-import java.util.function.IntConsumer;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.function.IntConsumer;
 
 /// Reads the values that [ByteWriter] has written, from bytes that may be damaged or hostile.
 ///

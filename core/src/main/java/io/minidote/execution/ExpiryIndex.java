@@ -1,6 +1,5 @@
 package io.minidote.execution;
 
-import io.minidote.state.View;
 import io.minidote.base.Bytes;
 import io.minidote.clock.HybridTime;
 import io.minidote.crdt.Crdt;
@@ -9,6 +8,7 @@ import io.minidote.crdt.Key;
 import io.minidote.crdt.RecursiveResetMap;
 import io.minidote.state.Location;
 import io.minidote.state.ObjectsBuilder;
+import io.minidote.state.View;
 import java.util.LinkedHashSet;
 import java.util.Set;
 

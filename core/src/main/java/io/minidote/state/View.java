@@ -1,6 +1,5 @@
 package io.minidote.state;
 
-import java.time.InstantSource;
 import io.minidote.base.Bytes;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.VectorClock;
@@ -9,6 +8,7 @@ import io.minidote.crdt.DataType;
 import io.minidote.crdt.Key;
 import io.minidote.membership.Membership;
 import io.minidote.membership.Upgrade;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.function.Consumer;
 

@@ -1,12 +1,10 @@
 package io.minidote.watch;
 
-import io.minidote.crdt.RecursiveResetMap;
-import java.util.HashSet;
-import java.util.Set;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Key;
+import io.minidote.crdt.RecursiveResetMap;
 import io.minidote.execution.WorkingState;
 import io.minidote.membership.Upgrade;
 import io.minidote.replica.Action;
@@ -18,9 +16,11 @@ import io.minidote.transaction.Transaction;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;

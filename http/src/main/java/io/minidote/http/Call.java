@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -60,7 +61,7 @@ record Call(
         var values = new TreeMap<>(pathVariables);
         var rest = new LinkedHashMap<>(query);
         for (var name : query.keySet()) {
-            if (IN_PARAMETER.equals(values.get(name)) && bytes(name).size() == 1) {
+            if (Objects.equals(values.get(name), IN_PARAMETER) && bytes(name).size() == 1) {
                 values.put(name, bytes(name).getFirst());
                 rest.remove(name);
             }

@@ -335,7 +335,10 @@ public final class Minidote extends Database implements AutoCloseable {
         var response = ask(answer -> node.open(clock, deadline(), answer)).join();
         if (response instanceof Response.Opened(var number, var at, var view, _)) {
             return new Transaction(
-                    this, admission, number, new InteractiveTransaction(at, view, view.at(node::now).time()));
+                    this,
+                    admission,
+                    number,
+                    new InteractiveTransaction(at, view, view.at(node::now).time()));
         }
         throw NotDone.because(response);
     }
