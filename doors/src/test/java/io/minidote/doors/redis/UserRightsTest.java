@@ -12,6 +12,7 @@ import io.minidote.state.View;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -364,6 +365,43 @@ class UserRightsTest {
             assertThat(client.ask("CLIENT", "PAUSE", "100000")).startsWith("-LOADING");
             assertThat(client.ask("CONFIG", "SET", "requirepass", "mine")).startsWith("-LOADING");
             assertThat(client.ask("CLIENT", "GETNAME")).isEqualTo("nil");
+        }
+    }
+
+    @Test
+    void aClientOfAJoiningNodeNeedsThePasswordOfTheCluster() throws IOException {
+        var member = Replicas.running("a").node("a");
+        var withoutUsers = member.view();
+        var joining = new AtomicBoolean(true);
+        var node =
+                (ReplicaAccess)
+                        Proxy.newProxyInstance(
+                                ReplicaAccess.class.getClassLoader(),
+                                new Class<?>[] {ReplicaAccess.class},
+                                (_, method, arguments) ->
+                                        switch (joining.get() ? method.getName() : "") {
+                                            case "view" -> withoutUsers;
+                                            case "serving" ->
+                                                    new ReplicaAccess.Serving.NotYet("joining");
+                                            default -> method.invoke(member, arguments);
+                                        });
+        try (var there =
+                        RedisDoor.open(
+                                RedisDoorOptions.at(0), member, Admin.none(), NodeInfo.none());
+                var here =
+                        RedisDoor.open(
+                                RedisDoorOptions.at(0), node, Admin.none(), NodeInfo.none());
+                var operator = new RespClient(there.address());
+                var monitor = new RespClient(here.address());
+                var early = new RespClient(here.address())) {
+            assertThat(operator.ask("ACL", "SETUSER", "default", ">secret")).isEqualTo("+OK");
+            assertThat(early.ask("GET", "k")).startsWith("-LOADING");
+            assertThat(monitor.ask("MONITOR")).isEqualTo("+OK");
+            joining.set(false);
+            assertThat(early.ask("GET", "k")).startsWith("-NOAUTH");
+            assertThat(early.ask("AUTH", "secret")).isEqualTo("+OK");
+            assertThat(early.ask("SET", "k", "private")).isEqualTo("+OK");
+            assertThat(monitor.answer()).isEqualTo("closed");
         }
     }
 

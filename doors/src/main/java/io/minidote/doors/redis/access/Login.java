@@ -78,17 +78,20 @@ public final class Login implements Permissions {
         entered = false;
     }
 
-    /// Whether it may ask for more than to log in. What the users are is not known before the disk
-    /// has been read; nor is there any data then.
+    /// Whether it may ask for more than to log in. The users are unknown until the node has read
+    /// its disk and joined its cluster; it serves no data before that.
     public boolean hasEntered() {
         if (entered) {
             return true;
         }
+        var serves = replica.serving() instanceof ReplicaAccess.Serving.Yes;
         var view = replica.view();
         if (!users.areOpen(UserData.of(view))) {
             return false;
         }
-        entered = view != View.EMPTY;
+        if (serves && view != View.EMPTY) {
+            entered = true;
+        }
         return true;
     }
 

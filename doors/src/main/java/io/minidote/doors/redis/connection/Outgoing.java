@@ -193,7 +193,9 @@ public final class Outgoing {
             if (!channel.isActive() || !next.isWanted().getAsBoolean()) {
                 continue;
             }
-            if (next.inTurn()) {
+            if (!connection.login().hasEntered()) {
+                connection.close(); // it subscribed before the node knew of a password
+            } else if (next.inTurn()) {
                 connection.replyQueue().addMessage(next.answer());
             } else {
                 write(next.answer(), connection.clientInfo().protocol);
