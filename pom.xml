@@ -51,8 +51,8 @@
         <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
         <maven.compiler.release>25</maven.compiler.release>
         <minidote.jar>${project.build.directory}/${project.build.finalName}.jar</minidote.jar>
-        <!-- Most tests end before the JVM's optimising compiler pays. The profile "long" has it. -->
-        <test.compiler>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m</test.compiler>
+        <!-- Most tests end before large units of compilation pay. -->
+        <test.compiler>-XX:FreqInlineSize=60 -XX:InlineSmallCode=800 -XX:MaxInlineLevel=9</test.compiler>
         <!-- Skipped tests name their programs here; the module cli prints the list. -->
         <minidote.missing-programs>${maven.multiModuleProjectDirectory}/target/missing-programs.txt</minidote.missing-programs>
 
@@ -428,8 +428,6 @@
                         <useModulePath>false</useModulePath>
                         <trimStackTrace>false</trimStackTrace>
                         <redirectTestOutputToFile>true</redirectTestOutputToFile>
-                        <!-- Two classes at a time, each in a process of its own: many of them mostly wait for processes. -->
-                        <forkCount>2</forkCount>
                         <systemPropertyVariables>
                             <minidote.missing-programs>${minidote.missing-programs}</minidote.missing-programs>
                         </systemPropertyVariables>
@@ -522,11 +520,11 @@
 
     <profiles>
         <profile>
-            <!-- The build of ./minidote, without Error Prone. Its classes have a folder of their own:
+            <!-- A build without Error Prone, as ./minidote makes it. Its classes have a folder of their own:
                  otherwise a later mvn verify would find nothing to compile, and check nothing. -->
-            <id>launcher</id>
+            <id>unchecked</id>
             <build>
-                <directory>${project.basedir}/target/launcher</directory>
+                <directory>${project.basedir}/target/unchecked</directory>
                 <pluginManagement>
                     <plugins>
                         <plugin>

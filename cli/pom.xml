@@ -19,6 +19,8 @@
         <minidote.installation>${project.basedir}/target/minidote</minidote.installation>
         <minidote.jar>${minidote.installation}/lib/minidote.jar</minidote.jar>
         <maven.build.timestamp.format>yyyy-MM-dd'T'HH:mm:ssZ</maven.build.timestamp.format>
+        <!-- These tests mostly wait, and end before the optimising compiler pays. -->
+        <test.compiler>-XX:TieredStopAtLevel=1</test.compiler>
     </properties>
 
     <dependencies>
@@ -113,7 +115,7 @@
                 </executions>
                 <configuration>
                     <!-- Most of them wait for links, timeouts and disks most of the time. -->
-                    <forkCount>3</forkCount>
+                    <forkCount>4</forkCount>
                     <systemPropertyVariables>
                         <minidote.installation>${minidote.installation}</minidote.installation>
                         <!-- Nodes that live for seconds end before the second stage of their JVM pays. -->

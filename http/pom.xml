@@ -12,6 +12,12 @@
     <name>Minidote http</name>
     <description>HTTP in front of a node: an API in JSON, metrics, health checks and the console.</description>
 
+    <properties>
+        <!-- These tests mostly wait, and end before the optimising compiler pays. -->
+        <test.compiler>-XX:TieredStopAtLevel=1</test.compiler>
+        <forkCount>2</forkCount>
+    </properties>
+
     <dependencies>
         <dependency>
             <groupId>io.minidote</groupId>

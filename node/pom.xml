@@ -12,6 +12,11 @@
     <name>Minidote node</name>
     <description>One running replica: link, loop, configuration, metrics, embedded API.</description>
 
+    <properties>
+        <!-- These tests mostly wait, and end before the optimising compiler pays. -->
+        <test.compiler>-XX:TieredStopAtLevel=1</test.compiler>
+    </properties>
+
     <dependencies>
         <dependency>
             <groupId>io.minidote</groupId>

@@ -2,25 +2,26 @@ package io.minidote.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+
+import io.minidote.node.Configuration;
+import io.minidote.node.Setting;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import redis.clients.jedis.Jedis;
 import redis.clients.jedis.args.FunctionRestorePolicy;
 import redis.clients.jedis.exceptions.JedisException;
 import redis.clients.jedis.util.SafeEncoder;
-import redis.clients.jedis.Jedis;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Timeout;
-import java.util.function.Supplier;
-import java.util.function.Function;
-import java.util.concurrent.CompletableFuture;
-import java.util.Optional;
-import java.util.Map;
-import java.nio.file.Path;
-import io.minidote.node.Setting;
-import io.minidote.node.Configuration;
-import org.junit.jupiter.api.Test;
-import java.util.List;
-import java.io.IOException;
 
 /// No library or script keeps a node from serving, or from stopping.
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)

@@ -1,10 +1,10 @@
 package io.minidote.lua;
 
-import java.util.function.LongConsumer;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.Set;
+import java.util.function.LongConsumer;
 
 /// Keeps a run within its memory.
 ///

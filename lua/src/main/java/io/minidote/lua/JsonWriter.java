@@ -1,8 +1,8 @@
 package io.minidote.lua;
 
-import java.util.HexFormat;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
 
 /// Writes a value as JSON, as `cjson.encode` does.
 final class JsonWriter {

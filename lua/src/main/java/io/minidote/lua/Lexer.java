@@ -1,8 +1,8 @@
 package io.minidote.lua;
 
-import java.util.function.LongConsumer;
 import java.io.ByteArrayOutputStream;
 import java.util.Map;
+import java.util.function.LongConsumer;
 
 /// Splits a script into tokens, one ahead of the parser.
 final class Lexer {

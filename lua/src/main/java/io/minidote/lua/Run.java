@@ -1,9 +1,9 @@
 package io.minidote.lua;
 
-import java.util.function.LongConsumer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// One execution of a script: its globals, its limits, and the calls in progress.

@@ -1,8 +1,9 @@
 package io.minidote.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import org.junit.jupiter.api.Test;
+
 import java.time.Instant;
+import org.junit.jupiter.api.Test;
 
 class ExpiredReadsTest {
 

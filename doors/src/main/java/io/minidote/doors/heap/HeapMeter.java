@@ -1,7 +1,7 @@
 package io.minidote.doors.heap;
 
-import java.lang.management.ManagementFactory;
 import com.sun.management.ThreadMXBean;
+import java.lang.management.ManagementFactory;
 
 /// Measures the allocations of a loop, and throws [HeapFull] before they fill the heap. For one
 /// thread at a time.

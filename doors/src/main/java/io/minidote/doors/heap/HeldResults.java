@@ -1,7 +1,7 @@
 package io.minidote.doors.heap;
 
-import java.util.function.Supplier;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 
 /// Measures commands whose results stay in memory together: the unsent replies of a pipeline, or
 /// the changes of an interactive transaction. From any thread.

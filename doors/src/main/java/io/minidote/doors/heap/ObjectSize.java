@@ -1,8 +1,8 @@
 package io.minidote.doors.heap;
 
 import io.minidote.crdt.AddWinsSet;
-import io.minidote.crdt.Sequence;
 import io.minidote.crdt.Crdt;
+import io.minidote.crdt.Sequence;
 
 /// Estimates of the heap for work on a whole object.
 public final class ObjectSize {

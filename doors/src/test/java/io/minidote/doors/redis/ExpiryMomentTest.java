@@ -1,10 +1,11 @@
 package io.minidote.doors.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import java.time.Duration;
-import org.junit.jupiter.api.Test;
-import java.util.List;
+
 import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
 
 /// Content is hidden and reported at its time, long before it is removed.
 class ExpiryMomentTest extends OneDoor {

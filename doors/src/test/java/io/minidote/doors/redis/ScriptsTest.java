@@ -1,6 +1,5 @@
 package io.minidote.doors.redis;
 
-import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.doors.redis.options.Admin;
@@ -8,6 +7,7 @@ import io.minidote.doors.redis.options.NodeInfo;
 import io.minidote.doors.redis.options.RedisDoorOptions;
 import io.minidote.doors.redis.options.ScriptOptions;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;

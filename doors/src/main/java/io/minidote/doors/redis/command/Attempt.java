@@ -1,9 +1,5 @@
 package io.minidote.doors.redis.command;
 
-import io.minidote.doors.heap.FreeHeap;
-import io.minidote.doors.heap.HeapFull;
-import io.minidote.doors.heap.HeapMeter;
-import io.minidote.execution.InteractiveTransaction;
 import io.minidote.base.Bytes;
 import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
@@ -11,7 +7,11 @@ import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.Prepared;
+import io.minidote.doors.heap.FreeHeap;
+import io.minidote.doors.heap.HeapFull;
+import io.minidote.doors.heap.HeapMeter;
 import io.minidote.doors.redis.protocol.Answer;
+import io.minidote.execution.InteractiveTransaction;
 import io.minidote.replica.Intent;
 import io.minidote.replica.ReadMark;
 import io.minidote.replica.Writing;

@@ -1,7 +1,7 @@
 package io.minidote.doors.redis.command;
 
-import io.minidote.doors.heap.FreeHeap;
 import io.minidote.base.Bytes;
+import io.minidote.doors.heap.FreeHeap;
 import io.minidote.doors.redis.command.Command.Manner;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.protocol.Glob;

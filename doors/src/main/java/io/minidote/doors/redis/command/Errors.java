@@ -1,9 +1,9 @@
 package io.minidote.doors.redis.command;
 
-import io.minidote.doors.heap.HeapFull;
 import io.minidote.base.Bytes;
 import io.minidote.codec.ClockText;
 import io.minidote.crdt.Key;
+import io.minidote.doors.heap.HeapFull;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.protocol.Glob;
 import io.minidote.doors.redis.protocol.RawText;

@@ -1,12 +1,12 @@
 package io.minidote.doors.redis.command;
 
-import java.util.List;
-import io.minidote.state.Bucket;
+import io.minidote.base.Bytes;
+import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.Key;
-import io.minidote.crdt.Crdt;
-import io.minidote.base.Bytes;
 import io.minidote.doors.heap.HeapMeter;
+import io.minidote.state.Bucket;
+import java.util.List;
 
 /// A context for a command that reads many keys. Each read may copy an object to the heap.
 record MeteredContext(ReadContext context, HeapMeter meter) implements ReadContext {

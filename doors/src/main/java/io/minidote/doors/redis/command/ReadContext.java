@@ -1,11 +1,10 @@
 package io.minidote.doors.redis.command;
 
-import io.minidote.doors.heap.HeapFull;
-import io.minidote.doors.heap.HeapMeter;
 import io.minidote.base.Bytes;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.Key;
+import io.minidote.doors.heap.HeapMeter;
 import io.minidote.doors.users.UserData;
 import io.minidote.replica.Writing;
 import io.minidote.state.Bucket;

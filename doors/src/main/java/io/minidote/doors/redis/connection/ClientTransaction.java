@@ -1,6 +1,5 @@
 package io.minidote.doors.redis.connection;
 
-import java.util.function.BiPredicate;
 import io.minidote.clock.HybridTime;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Errors;
@@ -15,6 +14,7 @@ import io.minidote.replica.ReadMark;
 import io.minidote.replica.Response;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiPredicate;
 
 /// The transaction of one client, and its watched keys. It is either a queue of commands since
 /// MULTI, which EXEC runs, or an interactive transaction since MINIDOTE.BEGIN. Runs on the

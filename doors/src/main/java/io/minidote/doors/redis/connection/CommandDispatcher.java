@@ -1,8 +1,8 @@
 package io.minidote.doors.redis.connection;
 
+import io.minidote.base.Bytes;
 import io.minidote.doors.heap.FreeHeap;
 import io.minidote.doors.heap.HeapFull;
-import io.minidote.base.Bytes;
 import io.minidote.doors.redis.access.Login;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Command.Action;

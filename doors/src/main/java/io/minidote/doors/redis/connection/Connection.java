@@ -1,12 +1,12 @@
 package io.minidote.doors.redis.connection;
 
-import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.access.Login;
 import io.minidote.doors.redis.backpressure.OutputBudget;
 import io.minidote.doors.redis.backpressure.PatientClient;
 import io.minidote.doors.redis.backpressure.Wakeup;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Errors;
+import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.protocol.RequestDecoder;
 import io.minidote.doors.redis.protocol.RespWriter;

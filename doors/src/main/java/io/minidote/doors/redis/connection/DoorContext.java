@@ -1,6 +1,5 @@
 package io.minidote.doors.redis.connection;
 
-import java.util.concurrent.ForkJoinPool;
 import io.minidote.base.Bytes;
 import io.minidote.clock.ReplicaId;
 import io.minidote.crdt.StreamReaders;
@@ -42,6 +41,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
 
 /// Everything that the connections of one door share.

@@ -1,7 +1,7 @@
 package io.minidote.doors.redis.connection;
 
-import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.heap.HeapFull;
+import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.protocol.RespWriter;
 import io.netty.buffer.ByteBuf;

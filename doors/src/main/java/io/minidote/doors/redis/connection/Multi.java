@@ -1,15 +1,14 @@
 package io.minidote.doors.redis.connection;
 
-import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.heap.FreeHeap;
-import io.minidote.doors.heap.HeapMeter;
 import io.minidote.doors.heap.HeapFull;
+import io.minidote.doors.heap.HeapMeter;
 import io.minidote.doors.heap.HeldResults;
-import java.util.function.BiPredicate;
 import io.minidote.doors.redis.access.Login;
 import io.minidote.doors.redis.command.Attempt;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Command.Action;
+import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.protocol.Answer;
@@ -20,6 +19,7 @@ import io.minidote.replica.Writing;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiPredicate;
 
 /// The commands of a client since MULTI, which EXEC runs as one transaction.
 final class Multi {

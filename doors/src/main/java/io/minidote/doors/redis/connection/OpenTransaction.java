@@ -1,8 +1,8 @@
 package io.minidote.doors.redis.connection;
 
+import io.minidote.crdt.Key;
 import io.minidote.doors.heap.HeapFull;
 import io.minidote.doors.heap.HeldResults;
-import io.minidote.crdt.Key;
 import io.minidote.doors.redis.command.Attempt;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.ReadContext;

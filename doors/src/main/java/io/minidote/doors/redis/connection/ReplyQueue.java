@@ -1,12 +1,12 @@
 package io.minidote.doors.redis.connection;
 
-import io.minidote.replica.Intent;
-import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.heap.HeapFull;
 import io.minidote.doors.heap.HeldResults;
+import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.protocol.RespWriter;
 import io.minidote.doors.redis.script.Scripts;
+import io.minidote.replica.Intent;
 import java.util.ArrayDeque;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;

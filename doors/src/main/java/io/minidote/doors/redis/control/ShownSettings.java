@@ -1,7 +1,7 @@
 package io.minidote.doors.redis.control;
 
-import io.minidote.doors.sockets.Transport;
 import io.minidote.doors.redis.connection.DoorContext;
+import io.minidote.doors.sockets.Transport;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;

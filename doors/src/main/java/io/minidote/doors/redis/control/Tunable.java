@@ -1,6 +1,5 @@
 package io.minidote.doors.redis.control;
 
-import java.util.regex.MatchResult;
 import io.minidote.base.Bytes;
 import io.minidote.doors.redis.connection.DoorContext;
 import io.minidote.doors.redis.eviction.EvictionPolicy;
@@ -17,6 +16,7 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.ObjLongConsumer;
 import java.util.function.ToLongFunction;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /// A setting that CONFIG SET changes, until the door closes.

@@ -1,8 +1,8 @@
 package io.minidote.doors.redis.data;
 
-import io.minidote.doors.heap.FreeHeap;
 import io.minidote.crdt.ScoredSet;
 import io.minidote.crdt.ScoredSet.Scored;
+import io.minidote.doors.heap.FreeHeap;
 import io.minidote.doors.redis.data.Places.Place;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.minidote.doors.redis.data;
 
-import io.minidote.doors.heap.FreeHeap;
 import io.minidote.base.Bytes;
 import io.minidote.crdt.Edit;
+import io.minidote.doors.heap.FreeHeap;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Command.Keys;
 import io.minidote.doors.redis.command.Command.Manner;

@@ -1,7 +1,5 @@
 package io.minidote.doors.redis.data;
 
-import io.minidote.doors.heap.ObjectSize;
-import io.minidote.doors.heap.FreeHeap;
 import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
 import io.minidote.crdt.AddWinsSet;
@@ -9,6 +7,8 @@ import io.minidote.crdt.Crdt;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.ScoredSet;
 import io.minidote.crdt.Sequence;
+import io.minidote.doors.heap.FreeHeap;
+import io.minidote.doors.heap.ObjectSize;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Command.Keys;
 import io.minidote.doors.redis.command.Command.Manner;

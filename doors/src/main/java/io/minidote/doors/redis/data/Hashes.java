@@ -1,6 +1,5 @@
 package io.minidote.doors.redis.data;
 
-import io.minidote.doors.heap.FreeHeap;
 import io.minidote.base.Bytes;
 import io.minidote.crdt.Decimal;
 import io.minidote.crdt.Field;
@@ -9,6 +8,7 @@ import io.minidote.crdt.RecursiveResetMap;
 import io.minidote.crdt.RecursiveResetMap.Effect;
 import io.minidote.crdt.RecursiveResetMap.Operation;
 import io.minidote.crdt.StringValue;
+import io.minidote.doors.heap.FreeHeap;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Command.Keys;
 import io.minidote.doors.redis.command.Command.Manner;

@@ -1,8 +1,8 @@
 package io.minidote.doors.redis.data;
 
-import io.minidote.doors.heap.FreeHeap;
 import io.minidote.base.Bytes;
 import io.minidote.crdt.Sequence;
+import io.minidote.doors.heap.FreeHeap;
 import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;

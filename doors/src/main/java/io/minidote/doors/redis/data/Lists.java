@@ -1,12 +1,12 @@
 package io.minidote.doors.redis.data;
 
-import io.minidote.doors.heap.ObjectSize;
-import io.minidote.doors.heap.FreeHeap;
 import io.minidote.base.Bytes;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.Sequence;
 import io.minidote.crdt.Sequence.Effect;
 import io.minidote.crdt.Sequence.Operation;
+import io.minidote.doors.heap.FreeHeap;
+import io.minidote.doors.heap.ObjectSize;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Command.Keys;
 import io.minidote.doors.redis.command.Command.Manner;

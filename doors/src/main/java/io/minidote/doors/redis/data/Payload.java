@@ -1,6 +1,5 @@
 package io.minidote.doors.redis.data;
 
-import io.minidote.doors.heap.FreeHeap;
 import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
 import io.minidote.clock.CausalReader;
@@ -17,6 +16,7 @@ import io.minidote.crdt.Draft;
 import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Prepared;
 import io.minidote.crdt.Stamp;
+import io.minidote.doors.heap.FreeHeap;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,10 +1,10 @@
 package io.minidote.doors.redis.data;
 
-import io.minidote.doors.heap.HeapMeter;
-import io.minidote.doors.heap.FreeHeap;
 import io.minidote.base.Bytes;
 import io.minidote.crdt.StreamId;
 import io.minidote.crdt.StreamOperation;
+import io.minidote.doors.heap.FreeHeap;
+import io.minidote.doors.heap.HeapMeter;
 import java.io.ByteArrayOutputStream;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;

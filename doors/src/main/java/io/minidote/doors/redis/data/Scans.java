@@ -1,12 +1,12 @@
 package io.minidote.doors.redis.data;
 
-import io.minidote.doors.heap.HeapMeter;
 import io.minidote.base.Bytes;
 import io.minidote.crdt.AddWinsSet;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.RecursiveResetMap;
 import io.minidote.crdt.ScoredSet;
 import io.minidote.crdt.StringValue;
+import io.minidote.doors.heap.HeapMeter;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Command.Keys;
 import io.minidote.doors.redis.command.Command.Manner;

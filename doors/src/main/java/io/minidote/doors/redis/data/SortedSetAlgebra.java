@@ -1,11 +1,11 @@
 package io.minidote.doors.redis.data;
 
-import io.minidote.doors.heap.FreeHeap;
 import io.minidote.base.Bytes;
 import io.minidote.crdt.AddWinsSet;
 import io.minidote.crdt.ScoredSet;
 import io.minidote.crdt.ScoredSet.Score;
 import io.minidote.crdt.ScoredSet.Scored;
+import io.minidote.doors.heap.FreeHeap;
 import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;

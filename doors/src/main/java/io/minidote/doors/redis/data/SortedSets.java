@@ -1,6 +1,5 @@
 package io.minidote.doors.redis.data;
 
-import io.minidote.doors.heap.FreeHeap;
 import io.minidote.base.Bytes;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.ScoredSet;
@@ -8,6 +7,7 @@ import io.minidote.crdt.ScoredSet.Effect;
 import io.minidote.crdt.ScoredSet.Operation;
 import io.minidote.crdt.ScoredSet.Score;
 import io.minidote.crdt.ScoredSet.Scored;
+import io.minidote.doors.heap.FreeHeap;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Command.Keys;
 import io.minidote.doors.redis.command.Command.Manner;

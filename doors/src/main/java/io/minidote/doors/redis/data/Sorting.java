@@ -1,16 +1,16 @@
 package io.minidote.doors.redis.data;
 
-import io.minidote.crdt.Crdt;
-import io.minidote.doors.heap.HeapMeter;
-import io.minidote.doors.heap.ObjectSize;
-import io.minidote.doors.heap.FreeHeap;
 import io.minidote.base.Bytes;
 import io.minidote.crdt.AddWinsSet;
+import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.ScoredSet;
 import io.minidote.crdt.ScoredSet.Scored;
 import io.minidote.crdt.Sequence;
+import io.minidote.doors.heap.FreeHeap;
+import io.minidote.doors.heap.HeapMeter;
+import io.minidote.doors.heap.ObjectSize;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Command.Keys;
 import io.minidote.doors.redis.command.Command.Manner;

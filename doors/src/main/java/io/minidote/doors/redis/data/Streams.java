@@ -1,12 +1,12 @@
 package io.minidote.doors.redis.data;
 
-import io.minidote.doors.heap.HeapMeter;
 import io.minidote.crdt.EntryStream;
 import io.minidote.crdt.Prepared;
 import io.minidote.crdt.StreamEffect;
 import io.minidote.crdt.StreamEntry;
 import io.minidote.crdt.StreamId;
 import io.minidote.crdt.StreamOperation;
+import io.minidote.doors.heap.HeapMeter;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Command.Keys;
 import io.minidote.doors.redis.command.Command.Manner;

@@ -1,10 +1,10 @@
 package io.minidote.doors.redis.protocol;
 
-import io.minidote.base.Weighed;
-import io.minidote.doors.heap.FreeHeap;
 import io.minidote.base.Bytes;
+import io.minidote.base.Weighed;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.Key;
+import io.minidote.doors.heap.FreeHeap;
 import io.minidote.replica.Change;
 import io.minidote.replica.Writing;
 import java.math.BigInteger;

@@ -1,10 +1,10 @@
 package io.minidote.doors.redis.protocol;
 
+import io.minidote.base.Bytes;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
-import java.util.Optional;
 import java.util.List;
-import io.minidote.base.Bytes;
+import java.util.Optional;
 
 /// The words of a line with quotes: an inline request, or the first line of a script.
 public final class QuotedWords {

@@ -1,10 +1,10 @@
 package io.minidote.doors.redis.protocol;
 
-import io.minidote.crdt.StringValue;
-import io.minidote.doors.heap.ObjectSize;
-import io.minidote.doors.heap.FreeHeap;
 import io.minidote.base.Bytes;
 import io.minidote.crdt.Field;
+import io.minidote.crdt.StringValue;
+import io.minidote.doors.heap.FreeHeap;
+import io.minidote.doors.heap.ObjectSize;
 import io.netty.buffer.ByteBuf;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;

@@ -1,7 +1,5 @@
 package io.minidote.doors.redis.pubsub;
 
-import java.util.Collections;
-import java.util.Iterator;
 import io.minidote.base.Bytes;
 import io.minidote.clock.Dot;
 import io.minidote.clock.VectorClock;
@@ -15,7 +13,9 @@ import io.minidote.replica.ReplicaAccess;
 import io.minidote.replica.Response;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -1,7 +1,5 @@
 package io.minidote.doors.redis.script;
 
-import io.minidote.doors.redis.script.Library.Unloadable;
-import java.util.Optional;
 import io.minidote.base.Bytes;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Command.Keys;
@@ -14,12 +12,14 @@ import io.minidote.doors.redis.data.Dumps;
 import io.minidote.doors.redis.data.RedisPayload;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.protocol.Glob;
+import io.minidote.doors.redis.script.Library.Unloadable;
 import io.minidote.lua.Run;
 import io.minidote.replica.Writing;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /// FUNCTION and FCALL: scripts with names, kept in libraries at all replicas.
 ///

@@ -1,18 +1,18 @@
 package io.minidote.doors.redis.script;
 
-import java.util.function.Consumer;
-import java.util.Optional;
-import java.util.Locale;
-import java.util.Map;
-import io.minidote.lua.ScriptStopped;
-import io.minidote.lua.RedisRandom;
+import io.minidote.base.Bytes;
+import io.minidote.doors.redis.protocol.Answer;
+import io.minidote.lua.Chunk;
+import io.minidote.lua.LuaError;
 import io.minidote.lua.LuaString;
 import io.minidote.lua.LuaTable;
-import io.minidote.lua.LuaError;
-import io.minidote.lua.Chunk;
+import io.minidote.lua.RedisRandom;
 import io.minidote.lua.Run;
-import io.minidote.doors.redis.protocol.Answer;
-import io.minidote.base.Bytes;
+import io.minidote.lua.ScriptStopped;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
 
 /// A library of functions after its top level has run.
 record Library(String name, Map<String, FunctionRegistry.Function> functions) {

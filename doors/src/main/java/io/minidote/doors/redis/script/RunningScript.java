@@ -1,17 +1,17 @@
 package io.minidote.doors.redis.script;
 
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.ForkJoinPool;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.ArrayList;
-import java.util.Set;
 import io.minidote.doors.redis.command.Attempt;
-import io.minidote.replica.Writing;
 import io.minidote.lua.RedisRandom;
 import io.minidote.lua.Run;
 import io.minidote.lua.ScriptStopped;
+import io.minidote.replica.Writing;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /// The script that runs now, if any: how long it has been running, and its end from outside.

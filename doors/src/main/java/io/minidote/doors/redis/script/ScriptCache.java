@@ -1,7 +1,7 @@
 package io.minidote.doors.redis.script;
 
-import io.minidote.doors.heap.FreeHeap;
 import io.minidote.base.Bytes;
+import io.minidote.doors.heap.FreeHeap;
 import io.minidote.doors.redis.command.ScriptHash;
 import io.minidote.lua.Chunk;
 import io.minidote.lua.LuaString;

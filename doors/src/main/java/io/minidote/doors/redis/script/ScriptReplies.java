@@ -1,9 +1,9 @@
 package io.minidote.doors.redis.script;
 
-import io.minidote.doors.heap.HeapMeter;
-import io.minidote.doors.heap.FreeHeap;
 import io.minidote.base.Bytes;
 import io.minidote.crdt.StringValue;
+import io.minidote.doors.heap.FreeHeap;
+import io.minidote.doors.heap.HeapMeter;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.protocol.RawText;
 import io.minidote.doors.redis.protocol.RespWriter;

@@ -1,7 +1,7 @@
 package io.minidote.doors.redis.script;
 
-import io.minidote.doors.heap.HeapMeter;
 import io.minidote.base.Bytes;
+import io.minidote.doors.heap.HeapMeter;
 import io.minidote.doors.redis.access.Login;
 import io.minidote.doors.redis.command.Attempt;
 import io.minidote.doors.redis.command.Command;

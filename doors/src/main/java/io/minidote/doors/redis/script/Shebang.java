@@ -1,9 +1,9 @@
 package io.minidote.doors.redis.script;
 
-import java.util.Optional;
-import java.util.List;
-import io.minidote.doors.redis.protocol.QuotedWords;
 import io.minidote.base.Bytes;
+import io.minidote.doors.redis.protocol.QuotedWords;
+import java.util.List;
+import java.util.Optional;
 
 /// The first line of a script or library, such as `#!lua name=mylib`.
 final class Shebang {

@@ -46,7 +46,8 @@ public final class Programs {
     }
 
     private static Path jar() {
-        return Path.of(System.getProperty(PROPERTY, "tools/benchmark-programs/target/programs"), JAR);
+        return Path.of(
+                System.getProperty(PROPERTY, "tools/benchmark-programs/target/programs"), JAR);
     }
 
     /// Starts one of them.
