@@ -50,9 +50,12 @@
     <properties>
         <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
         <maven.compiler.release>25</maven.compiler.release>
+        <minidote.build>target</minidote.build>
         <minidote.jar>${project.build.directory}/${project.build.finalName}.jar</minidote.jar>
-        <!-- Most tests end before large units of compilation pay. -->
-        <test.compiler>-XX:FreqInlineSize=60 -XX:InlineSmallCode=800 -XX:MaxInlineLevel=9</test.compiler>
+        <!-- Most tests end before optimising pays: only the hottest code is optimised, in small units. -->
+        <test.compiler>-XX:FreqInlineSize=60 -XX:InlineSmallCode=800 -XX:MaxInlineLevel=9 -XX:Tier4InvocationThreshold=60000 -XX:Tier4MinInvocationThreshold=6000 -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000</test.compiler>
+        <!-- The cheapest collector. It leaves no garbage behind, because some tests measure the heap. -->
+        <test.collector>-XX:+UseSerialGC -Xmn96m -XX:MarkSweepDeadRatio=0 -XX:MarkSweepAlwaysCompactCount=1</test.collector>
         <!-- Skipped tests name their programs here; the module cli prints the list. -->
         <minidote.missing-programs>${maven.multiModuleProjectDirectory}/target/missing-programs.txt</minidote.missing-programs>
 
@@ -429,11 +432,12 @@
                         <trimStackTrace>false</trimStackTrace>
                         <redirectTestOutputToFile>true</redirectTestOutputToFile>
                         <systemPropertyVariables>
+                            <minidote.build>${minidote.build}</minidote.build>
                             <minidote.missing-programs>${minidote.missing-programs}</minidote.missing-programs>
                         </systemPropertyVariables>
                         <!-- Lincheck rewrites the classes under test by an agent it loads itself, and looks
                              into what they hold, such as comparators. -->
-                        <argLine>${test.compiler} --enable-native-access=ALL-UNNAMED -XX:+EnableDynamicAgentLoading --add-opens java.base/java.util=ALL-UNNAMED</argLine>
+                        <argLine>${test.compiler} ${test.collector} --enable-native-access=ALL-UNNAMED -XX:+EnableDynamicAgentLoading --add-opens java.base/java.util=ALL-UNNAMED</argLine>
                     </configuration>
                 </plugin>
                 <plugin>
@@ -523,8 +527,11 @@
             <!-- A build without Error Prone, as ./minidote makes it. Its classes have a folder of their own:
                  otherwise a later mvn verify would find nothing to compile, and check nothing. -->
             <id>unchecked</id>
+            <properties>
+                <minidote.build>target/unchecked</minidote.build>
+            </properties>
             <build>
-                <directory>${project.basedir}/target/unchecked</directory>
+                <directory>${project.basedir}/${minidote.build}</directory>
                 <pluginManagement>
                     <plugins>
                         <plugin>

@@ -12,6 +12,10 @@
     <name>Minidote core</name>
     <description>The database as a function of what happens to it.</description>
 
+    <properties>
+        <forkCount>2</forkCount>
+    </properties>
+
     <build>
         <plugins>
             <plugin>

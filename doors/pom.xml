@@ -12,6 +12,10 @@
     <name>Minidote doors</name>
     <description>How clients come in.</description>
 
+    <properties>
+        <forkCount>2</forkCount>
+    </properties>
+
     <dependencies>
         <dependency>
             <groupId>io.minidote</groupId>

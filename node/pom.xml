@@ -12,11 +12,6 @@
     <name>Minidote node</name>
     <description>One running replica: link, loop, configuration, metrics, embedded API.</description>
 
-    <properties>
-        <!-- These tests mostly wait, and end before the optimising compiler pays. -->
-        <test.compiler>-XX:TieredStopAtLevel=1</test.compiler>
-    </properties>
-
     <dependencies>
         <dependency>
             <groupId>io.minidote</groupId>
@@ -61,7 +56,7 @@
                 <!-- Half of them wait for links and timeouts. -->
                 <artifactId>maven-surefire-plugin</artifactId>
                 <configuration>
-                    <forkCount>3</forkCount>
+                    <forkCount>4</forkCount>
                     <properties>
                         <!-- Only for the methods of classes with @Execution(CONCURRENT). -->
                         <configurationParameters>

@@ -22,7 +22,8 @@ import org.junit.jupiter.api.Test;
 /// clocks and random numbers. So the compiled classes are read, and all uses of those are reported.
 class WallTest {
 
-    private static final Path CORE = Path.of("target/classes");
+    private static final Path BUILD = Path.of(System.getProperty("minidote.build", "target"));
+    private static final Path CORE = BUILD.resolve("classes");
 
     /// As they stand in class files, also inside descriptors.
     private static final Pattern FORBIDDEN_TYPE =
@@ -62,7 +63,7 @@ class WallTest {
     /// Lest the wall be a painting: it sees each kind of offence in classes that commit it.
     @Test
     void offendersAreTold() throws IOException {
-        assertThat(offences(Path.of("target/test-classes/io/minidote/offenders")))
+        assertThat(offences(BUILD.resolve("test-classes/io/minidote/offenders")))
                 .containsExactlyInAnyOrder(
                         "Clockwatcher calls java/lang/System.nanoTime",
                         "Gambler names java/util/Random",

@@ -24,7 +24,8 @@ class LayersTest {
 
     private static final Path ROOT = Path.of("..");
     private static final String SOURCES = "src/main/java/io/minidote";
-    private static final String CLASSES = "target/classes/io/minidote";
+    private static final String CLASSES =
+            System.getProperty("minidote.build", "target") + "/classes/io/minidote";
 
     private static final Pattern LISTED = Pattern.compile("^ {2}([a-z][a-z.]*) +\\S.*");
     private static final Pattern IMPORT =

@@ -3,6 +3,7 @@ package io.minidote.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.local.NodeProcess;
+import io.minidote.local.Reply;
 import java.util.ArrayList;
 import java.util.List;
 import tools.jackson.databind.JsonNode;
@@ -49,10 +50,12 @@ final class Operator {
         throw new AssertionError(node.place().name() + " does not know " + replica);
     }
 
+    /// Asks the node directly: tests poll this, and parsing a command line costs more than the
+    /// request.
     private static JsonNode json(NodeProcess node, String command) {
-        var said = says(node, command, "--json");
-        assertThat(said.exitCode()).as(said.err()).isEqualTo(0);
-        return JsonMapper.shared().readTree(said.out());
+        var reply = node.probe("MINIDOTE.ADMIN", command, "--json");
+        assertThat(reply).isInstanceOf(Reply.Text.class);
+        return JsonMapper.shared().readTree(reply.text());
     }
 
     static void signal(String name, NodeProcess node) throws Exception {

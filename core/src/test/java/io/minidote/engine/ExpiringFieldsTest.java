@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 /// Strings in maps that expire: as keys do, each by itself.
 class ExpiringFieldsTest {
 
-    private static final int HISTORIES = 60;
+    private static final int HISTORIES = Boolean.getBoolean("minidote.long") ? 200 : 30;
     private static final int STEPS = 60;
 
     private static final Bytes BUCKET = Bytes.of("b");

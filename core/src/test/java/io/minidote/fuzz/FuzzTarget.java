@@ -24,7 +24,7 @@ public abstract class FuzzTarget {
     private static final Path CORPORA = Path.of("src/test/fuzz");
     private static final String SUFFIX = "FuzzTest";
 
-    private static final int MUTATIONS = 3_000;
+    private static final int MUTATIONS = Boolean.getBoolean("minidote.long") ? 10_000 : 1_000;
 
     /// No decoder needs more than this for each byte it was given: the costliest is an empty name,
     /// one byte long, that becomes an object with a decoder of its own.

@@ -93,6 +93,7 @@ class LinkProcessesTest {
                         List.of(
                                 java,
                                 "-Xmx256m",
+                                "-XX:+UseSerialGC",
                                 "-cp",
                                 System.getProperty("java.class.path"),
                                 LinkProcess.class.getName(),

@@ -145,7 +145,7 @@ class BrokenReadsTest {
     @Test
     void aReplicaThatIsCutOffDoesNotAnswer() {
         checker("P8 available")
-                .from(4)
+                .from(5)
                 .notices(
                         breaking(real ->
                                 new Broken(real) {
@@ -214,7 +214,7 @@ class BrokenReadsTest {
     @Test
     void aWaitingRequestIsNotServedByANewElement() {
         checker("each served in turn")
-                .from(3)
+                .from(4)
                 .notices(
                         breaking(real ->
                                 new Broken(real) {

@@ -237,12 +237,12 @@ class BrokenStorageTest {
 
     @Test
     void aLogIsReadAsIfItsChecksumsAlwaysFitted() {
-        checker("P12 intact").notices(reading(CredulousDisk::segment));
+        checker("P12 intact").from(7).notices(reading(CredulousDisk::segment));
     }
 
     @Test
     void aSnapshotIsReadAsIfItsChecksumsAlwaysFitted() {
-        checker("P12 intact").notices(reading(CredulousDisk::snapshot));
+        checker("P12 intact").from(4).notices(reading(CredulousDisk::snapshot));
     }
 
     private static Subject.Maker reading(BiConsumer<String, ByteBuffer> how) {

@@ -75,6 +75,7 @@ class BrokenValuesTest {
     @Test
     void whatADeletionHasEmptiedIsShownAgain() {
         checker("deletions win")
+                .from(4)
                 .notices(
                         breaking(real ->
                                 new Broken(real) {

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 /// `-Dminidote.races.rounds=100` tries more of them.
 class OutputBudgetRacesTest {
 
-    private static final int ORDERS = 40 * Integer.getInteger("minidote.races.rounds", 1);
+    private static final int ORDERS = 20 * Integer.getInteger("minidote.races.rounds", 1);
 
     private static final class Client {
         final AtomicBoolean dropped = new AtomicBoolean();

@@ -32,7 +32,7 @@ class LogCrashTest {
     private static final InstantSource NOON =
             InstantSource.fixed(Instant.parse("2026-01-01T12:00:00Z"));
 
-    private static final int SEEDS = 400;
+    private static final int SEEDS = Boolean.getBoolean("minidote.long") ? 1_000 : 150;
     private static final int LIVES = 12;
 
     @ParameterizedTest

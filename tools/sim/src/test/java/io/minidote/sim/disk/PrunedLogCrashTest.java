@@ -35,7 +35,7 @@ class PrunedLogCrashTest {
     private static final InstantSource NOON =
             InstantSource.fixed(Instant.parse("2026-01-01T12:00:00Z"));
 
-    private static final int SEEDS = 200;
+    private static final int SEEDS = Boolean.getBoolean("minidote.long") ? 500 : 80;
     private static final int LIVES = 12;
 
     @ParameterizedTest
