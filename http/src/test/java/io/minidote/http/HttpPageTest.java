@@ -151,6 +151,7 @@ class HttpPageTest {
     /// Errors of scripts are told apart by their first word, which may be anything.
     @Test
     void textsOfClientsStayInsideTheLabelsOfMetrics() throws Exception {
+        Program.CURL.require();
         try (var server = new NodeWithRedis();
                 var door = HttpDoor.open(HttpDoorOptions.at(0), server)) {
             for (var word : List.of("A\\nminidote_ready", "B\\\"}9", "C\\\\")) {
