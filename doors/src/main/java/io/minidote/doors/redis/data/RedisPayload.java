@@ -5,6 +5,7 @@ import io.minidote.crdt.StreamId;
 import io.minidote.crdt.StreamOperation;
 import io.minidote.doors.heap.FreeHeap;
 import io.minidote.doors.heap.HeapMeter;
+import io.minidote.doors.redis.rdb.Crc64;
 import java.io.ByteArrayOutputStream;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -29,9 +30,6 @@ public final class RedisPayload {
 
     private static final int FOOTER = 10;
     private static final int LIBRARY = 245;
-
-    /// The polynomial of Jones, with its bits reversed.
-    private static final long POLYNOMIAL = 0x95ac9329ac4bc9b5L;
 
     private static final int LONGEST = 512 << 20;
 
@@ -97,14 +95,9 @@ public final class RedisPayload {
     }
 
     private static long checksum(byte[] bytes, int length) {
-        var sum = 0L;
-        for (var i = 0; i < length; i++) {
-            sum ^= bytes[i] & 0xff;
-            for (var bit = 0; bit < 8; bit++) {
-                sum = (sum & 1) == 0 ? sum >>> 1 : sum >>> 1 ^ POLYNOMIAL;
-            }
-        }
-        return sum;
+        var sum = new Crc64();
+        sum.update(bytes, 0, length);
+        return sum.getValue();
     }
 
     // --- libraries of functions

@@ -1,0 +1,2 @@
+/// Reads RDB, the format of Redis and Valkey for snapshots and for the payloads of DUMP.
+package io.minidote.doors.redis.rdb;
