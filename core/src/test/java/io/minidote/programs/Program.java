@@ -20,6 +20,8 @@ import org.junit.jupiter.api.Assumptions;
 public enum Program {
     /// Other versions have other commands, error texts and payloads.
     REDIS_SERVER("Redis 7.0", "redis-server", "redis-server --version | grep -F ' v=7.0.'"),
+    REDIS_8("Redis 8.8", new CondaServer("redis", "8.8")),
+    VALKEY("Valkey 9.1", new CondaServer("valkey", "9.1")),
     REDIS_CLI("redis-cli 7 or newer", "redis-tools", atLeastSeven("redis-cli")),
     REDIS_BENCHMARK("redis-benchmark 7 or newer", "redis-tools", atLeastSeven("redis-benchmark")),
     CHROMIUM("Chromium", "chromium", "chromium --version"),
@@ -49,16 +51,44 @@ public enum Program {
 
     private static final Map<Program, Boolean> INSTALLED = new ConcurrentHashMap<>();
 
+    /// A server from conda-forge, which is installed in `target/servers` of the top folder.
+    private record CondaServer(String name, String version) {
+        String executable() {
+            return Path.of(System.getProperty(LIST, "../target/missing-programs.txt"))
+                    .toAbsolutePath()
+                    .resolveSibling("servers/%s/bin/%s-server".formatted(name, name))
+                    .toString();
+        }
+    }
+
     private final String title;
-    private final String packages;
+    private final String remedy;
     private final String probe;
+    private final String server;
 
     /// @param packages of Debian 12
     /// @param probe a shell command that succeeds if the right version is installed
     Program(String title, String packages, String probe) {
         this.title = title;
-        this.packages = packages;
         this.probe = probe;
+        remedy = "apt install " + packages;
+        server = packages;
+    }
+
+    Program(String title, CondaServer conda) {
+        this.title = title;
+        server = conda.executable();
+        probe = "'%s' --version | grep -F ' v=%s.'".formatted(server, conda.version());
+        remedy =
+                "micromamba create -y -p \"$PWD/target/servers/%s\" -c conda-forge %s-server=%s"
+                        .formatted(conda.name(), conda.name(), conda.version());
+    }
+
+    /// The executable of [#REDIS_SERVER], [#REDIS_8] or [#VALKEY]. Skips the running test if it is
+    /// missing.
+    public String server() {
+        require();
+        return server;
     }
 
     private static String atLeastSeven(String program) {
@@ -74,7 +104,7 @@ public enum Program {
     /// Skips the running test unless this program is installed.
     public void require() {
         if (!INSTALLED.computeIfAbsent(this, _ -> succeeds(probe))) {
-            skip(title, "apt install " + packages);
+            skip(title, remedy);
         }
     }
 

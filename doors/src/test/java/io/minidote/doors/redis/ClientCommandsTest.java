@@ -7,6 +7,7 @@ import io.minidote.doors.redis.options.Admin;
 import io.minidote.doors.redis.options.NodeInfo;
 import io.minidote.doors.redis.options.RedisDoorOptions;
 import io.minidote.doors.redis.protocol.Answer;
+import io.minidote.programs.RedisServer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.doors.redis.command.CommandCategories;
 import io.minidote.doors.users.KnownCommands;
+import io.minidote.programs.RedisServer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;

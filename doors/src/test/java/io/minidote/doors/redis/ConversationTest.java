@@ -8,6 +8,7 @@ import io.minidote.doors.redis.options.NodeInfo;
 import io.minidote.doors.redis.options.RedisDoorOptions;
 import io.minidote.doors.redis.protocol.Limits;
 import io.minidote.doors.redis.protocol.RequestDecoder;
+import io.minidote.programs.RedisServer;
 import io.minidote.store.Layout;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;

@@ -7,6 +7,7 @@ import io.minidote.doors.redis.options.Admin;
 import io.minidote.doors.redis.options.NodeInfo;
 import io.minidote.doors.redis.options.RedisDoorOptions;
 import io.minidote.doors.redis.protocol.RespWriter;
+import io.minidote.programs.RedisServer;
 import io.minidote.store.Layout;
 import java.io.IOException;
 import java.math.BigDecimal;

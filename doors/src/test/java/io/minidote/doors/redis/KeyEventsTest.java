@@ -6,6 +6,7 @@ import io.minidote.doors.redis.options.Admin;
 import io.minidote.doors.redis.options.NodeInfo;
 import io.minidote.doors.redis.options.RedisDoorOptions;
 import io.minidote.doors.redis.pubsub.KeyEvents;
+import io.minidote.programs.RedisServer;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;

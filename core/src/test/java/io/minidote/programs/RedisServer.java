@@ -1,45 +1,55 @@
-package io.minidote.doors.redis;
+package io.minidote.programs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.minidote.programs.Program;
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.Writer;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 
-/// A Redis of the machine this runs on, with nothing in it, at a free port of the loopback.
-final class RedisServer implements AutoCloseable {
+/// A Redis or Valkey at a free port of the loopback.
+public final class RedisServer implements AutoCloseable {
 
-    private static final String PROGRAM = "redis-server";
     private static final String READY = "Ready to accept connections";
 
     private final Process process;
     private final int port;
 
-    /// @param folder an empty one
-    RedisServer(Path folder) throws IOException {
-        Program.REDIS_SERVER.require();
+    /// Starts Redis 7.0.
+    public RedisServer(Path folder) throws IOException {
+        this(Program.REDIS_SERVER, folder);
+    }
+
+    /// @param folder the server's own; it loads a `dump.rdb` that is there
+    /// @param options further arguments, which override the usual ones
+    public RedisServer(Program program, Path folder, String... options) throws IOException {
         port = freePort();
+        var command = new ArrayList<>(List.of(program.server(), "--port", Integer.toString(port)));
+        command.addAll(List.of("--bind", "127.0.0.1", "--save", "", "--appendonly", "no"));
+        command.addAll(List.of("--hz", "500")); // how often it looks at the time
+        command.addAll(List.of(options));
         process =
-                new ProcessBuilder(
-                                PROGRAM,
-                                "--port",
-                                Integer.toString(port),
-                                "--bind",
-                                "127.0.0.1",
-                                "--save",
-                                "",
-                                "--appendonly",
-                                "no",
-                                "--hz", // how often it looks at the time
-                                "500")
-                        .directory(folder.toFile())
+                new ProcessBuilder(command)
+                        .directory(Files.createDirectories(folder).toFile())
                         .redirectErrorStream(true)
                         .start();
         awaitReady(process.inputReader());
+        Thread.ofPlatform().daemon().start(this::discardLog);
+    }
+
+    /// A full pipe would stop the server.
+    private void discardLog() {
+        try {
+            process.inputReader().transferTo(Writer.nullWriter());
+        } catch (IOException _) {
+            // The server has ended.
+        }
     }
 
     private static int freePort() throws IOException {
@@ -56,10 +66,10 @@ final class RedisServer implements AutoCloseable {
                 return;
             }
         }
-        assertThat(said).as("what %s says before it ends", PROGRAM).contains(READY);
+        assertThat(said).as("the log of the server").contains(READY);
     }
 
-    InetSocketAddress address() {
+    public InetSocketAddress address() {
         return new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
     }
 
