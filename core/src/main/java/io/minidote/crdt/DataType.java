@@ -87,8 +87,14 @@ public interface DataType<S extends Crdt<S, O, E>, O, E> {
 
     S readState(CausalReader in);
 
-    /// Reads a state that is kept in memory as bytes. It may refer to these bytes and decode them
-    /// only when they are used.
+    /// Writes a state in the form in which it is kept in memory as bytes. Other objects of the key
+    /// may follow it.
+    default void writeKept(S state, CausalWriter out) {
+        writeState(state, out);
+    }
+
+    /// Reads what [#writeKept] wrote. The state may refer to these bytes and decode them only when
+    /// they are used.
     default S readKept(CausalReader in) {
         return readState(in);
     }
@@ -105,8 +111,8 @@ public interface DataType<S extends Crdt<S, O, E>, O, E> {
         return readKept(in);
     }
 
-    /// Copies a state that is kept in memory as bytes. The numbers of replicas may differ between
-    /// input and output.
+    /// Turns the bytes of [#writeKept] into those of [#writeState]. The numbers of replicas may
+    /// differ between input and output.
     default void copyState(CausalReader in, CausalWriter out) {
         writeState(readKept(in), out);
     }

@@ -1,6 +1,5 @@
 package io.minidote.crdt;
 
-import io.minidote.base.Bytes;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
 import io.minidote.crdt.RecursiveResetMap.Effect;
@@ -77,14 +76,6 @@ final class RecursiveResetMapType implements DataType<RecursiveResetMap, Operati
                 }
             }
         }
-    }
-
-    /// Writes the effect that assigns a string which has no increments.
-    static void writeAssign(Bytes field, Bytes string, CausalWriter out) {
-        out.writeByte(UPDATE);
-        out.writeBytes(field);
-        out.writeVarint(PackedStrings.STRING);
-        StringValueType.writeAssign(string, out);
     }
 
     @Override

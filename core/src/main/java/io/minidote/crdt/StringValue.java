@@ -287,11 +287,6 @@ public record StringValue(Adjusted<Bytes> adjusted, Edits edits)
                 && only.value().bases().isEmpty();
     }
 
-    /// Whether it is a [PlainCounter].
-    public boolean isPlainCounter() {
-        return PlainCounter.is(this);
-    }
-
     /// The stamp that [#writePlain] needs beside the bytes; empty unless this is a plain string.
     public Optional<Stamp> plainStamp() {
         return isPlain() ? assignment().map(StringValue::stamp) : Optional.empty();

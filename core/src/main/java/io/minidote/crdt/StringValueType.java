@@ -253,13 +253,6 @@ final class StringValueType implements DataType<StringValue, Operation, Effect> 
         }
     }
 
-    /// Writes an assignment that has seen no increments.
-    static void writeAssign(Bytes bytes, CausalWriter out) {
-        out.writeByte(ASSIGN);
-        out.writeBytes(bytes);
-        out.writeVarint(0);
-    }
-
     static void writeIncrement(long n, boolean begins, CausalWriter out) {
         out.writeByte(INCREMENT);
         out.writeBoolean(begins);

@@ -6,15 +6,14 @@ import io.minidote.clock.HybridTime;
 import io.minidote.clock.VectorClock;
 import io.minidote.codec.FrameCodec;
 import io.minidote.codec.GrowingFrame;
-import io.minidote.crdt.PlainEditor;
 import io.minidote.crdt.PlainUpdate;
 import io.minidote.crdt.Stamp;
 import io.minidote.execution.OneChange;
-import io.minidote.execution.PlainUpdates;
 import io.minidote.execution.TransactionBuilder;
 import io.minidote.execution.UnchangedObjects;
 import io.minidote.replica.Batch;
 import io.minidote.replica.CallId;
+import io.minidote.replica.Change;
 import io.minidote.replica.Intent;
 import io.minidote.replica.Response;
 import io.minidote.transaction.Transaction;
@@ -46,9 +45,6 @@ final class SharedTransaction {
     /// It is also committed with this number of keys.
     private static final int ENOUGH_KEYS = 700;
 
-    /// Upper bound of the bytes that a plain update takes in a frame beside its own.
-    private static final int MOST_AROUND = 256;
-
     /// The transaction that updates can join now.
     ///
     /// @param time the time of its commit
@@ -61,7 +57,6 @@ final class SharedTransaction {
             HybridTime now,
             int most,
             GrowingFrame frame,
-            PlainUpdates plain,
             List<Answer> answers) {
 
         /// The stamp of the next change.
@@ -196,19 +191,16 @@ final class SharedTransaction {
             return false;
         }
         var at = open();
-        var plain = at.plain();
-        var length = MOST_AROUND + key.bucket().length() + update.length();
-        if (out.length() + length > at.most()
-                || !plain.prepare(update, at.frame().count())
-                || !context.settings
-                        .memory()
-                        .admits(context.state.weight(), plain.growthAtMost(update))) {
+        var change = new OneChange(context.state, at.stamp(), at.now(), newBuilder);
+        if (!context.state.takesPlainString(update)) {
             return false;
         }
-        plain.writeEffect(update, at.frame().add(key));
-        changed.add(key, plain.leavesAsItIs(update));
+        var _ = Change.of(update).on(change);
+        if (!add(change, at)) {
+            return false;
+        }
         used.add(key.key());
-        results[index] = plain.install(update);
+        results[index] = 0L;
         return true;
     }
 
@@ -240,7 +232,7 @@ final class SharedTransaction {
             var before = context.broadcast.head(context.self);
             var frame = new GrowingFrame(first, seen, time, before, out);
             var most = Math.min(MOST_BYTES, writer.mostBytes());
-            var plain = new PlainUpdates(context.state, PlainEditor.ofNewest(first, time));
+
             open =
                     Optional.of(
                             new Open(
@@ -250,7 +242,6 @@ final class SharedTransaction {
                                     context.expiryTime(),
                                     most,
                                     frame,
-                                    plain,
                                     new ArrayList<>()));
             if (!context.hasOldView && context.state.isAlone()) {
                 context.state.settle(seen.with(context.self, Long.MAX_VALUE));

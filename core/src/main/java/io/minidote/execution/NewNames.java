@@ -126,14 +126,6 @@ public final class NewNames {
         }
     }
 
-    /// Records a created string of a map that existed before, unless the map is new itself.
-    void noteNewField(Key<?, ?, ?> key, Bytes string) {
-        var map = Location.of(key);
-        if (!has(name(map))) {
-            appears(field(map, string));
-        }
-    }
-
     /// The current transaction has been applied as a whole.
     void endTransaction() {
         if (!vanished.isEmpty()) {

@@ -13,7 +13,7 @@ import io.minidote.crdt.DotFun;
 import io.minidote.crdt.Draft;
 import io.minidote.crdt.Field;
 import io.minidote.crdt.Key;
-import io.minidote.crdt.PlainEditor;
+import io.minidote.crdt.PlainUpdate;
 import io.minidote.crdt.RecursiveResetMap;
 import io.minidote.crdt.Stamp;
 import io.minidote.crdt.StringValue;
@@ -259,6 +259,13 @@ public final class WorkingState implements BaseState {
         return objects;
     }
 
+    /// See [ObjectsBuilder#takesPlainString].
+    public boolean takesPlainString(PlainUpdate update) {
+        var key = update.key();
+        return !Upgrade.isAnnouncement(key)
+                && objects.takesPlainString(key.bucket(), key.key(), update.value());
+    }
+
     /// @param more change of the number of keys: 1, 0 or -1
     void noteName(Key<?, ?, ?> key, int more) {
         if (more > 0 && !isAlone()) {
@@ -354,11 +361,10 @@ public final class WorkingState implements BaseState {
     private void apply(List<Effect<?, ?, ?>> effects, Tagged<Transaction> tagged, HybridTime time) {
         var origin = tagged.first().replica();
         var first = new Dot(names.computeIfAbsent(origin, name -> name), tagged.first().counter());
-        var plain = new PlainUpdates(this, PlainEditor.of(first, tagged.seen(), time));
+
         for (var effect : effects) {
-            if (!plain.apply(effect)) {
-                apply(effect, new Stamp(first.plus(effect.offset()), first, tagged.seen(), time));
-            }
+
+            apply(effect, new Stamp(first.plus(effect.offset()), first, tagged.seen(), time));
         }
     }
 

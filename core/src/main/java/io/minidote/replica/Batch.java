@@ -7,7 +7,7 @@ import java.util.Optional;
 /// Updates of one client that follow each other, and are answered together.
 ///
 /// Each has an [Intent]. Some have a plain form, too, which the writer tries first: it needs about
-/// half of the time. The result of such an update is a `Long`: see [PlainUpdate.Kind].
+/// half of the time. The result of such an update is a `Long`.
 public interface Batch {
 
     int size();

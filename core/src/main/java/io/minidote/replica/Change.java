@@ -4,6 +4,7 @@ import io.minidote.crdt.Crdt;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.PlainUpdate;
 import io.minidote.crdt.Prepared;
+import io.minidote.crdt.StringValue;
 import io.minidote.state.Location;
 import java.util.List;
 import java.util.Optional;
@@ -22,13 +23,7 @@ public record Change<S extends Crdt<S, O, E>, O, E>(Key<S, O, E> key, O operatio
 
     /// The change that a plain update stands for.
     public static Change<?, ?, ?> of(PlainUpdate update) {
-        return of(update.key(), update.operation());
-    }
-
-    @SuppressWarnings("unchecked") // a plain update has an operation of its key's type
-    private static <S extends Crdt<S, O, E>, O, E> Change<S, O, E> of(
-            Key<S, O, E> key, Object operation) {
-        return new Change<>(key, (O) operation);
+        return new Change<>(update.key(), new StringValue.Operation.Assign(update.value()));
     }
 
     /// All of these changes, from left to right, or none of them.

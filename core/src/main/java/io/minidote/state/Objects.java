@@ -301,8 +301,7 @@ public final class Objects implements Weighed {
         return () -> new Entries(bucket, keys(bucket).entries().iterator());
     }
 
-    /// Passes every object of a bucket to `action`, except plain strings, plain counters and
-    /// [packed][DataType#isPacked] objects if that saves decoding them: they neither expire nor
+    /// Passes every object of a bucket to `action`, but may leave out those that neither expire nor
     /// have metadata that can be dropped.
     public void forEachButPlain(Bytes bucket, Consumer<Entry<?, ?, ?>> action) {
         keys(bucket)
@@ -311,7 +310,7 @@ public final class Objects implements Weighed {
                                 slot -> action.accept(entry(bucket, key, slot.type(), slot))));
     }
 
-    private static <S extends Crdt<S, O, E>, O, E> Entry<S, O, E> entry(
+    static <S extends Crdt<S, O, E>, O, E> Entry<S, O, E> entry(
             Bytes bucket, Bytes key, DataType<S, O, E> type, Slot slot) {
         return new Entry<>(new Key<>(bucket, key, type), Slot.get(Optional.of(slot), type));
     }
@@ -391,7 +390,10 @@ public final class Objects implements Weighed {
         @Override
         public void accept(Bytes key, CausalReader slot, int mark) {
             while (slot.remaining() > 0) {
-                sink.accept(new Key<>(bucket, key, SlotForm.readType(slot)), slot, mark != 0);
+                sink.accept(
+                        new Key<>(bucket, key, SlotForm.readType(slot)),
+                        slot,
+                        mark == SlotForm.PLAIN_STRING);
             }
         }
     }

@@ -3,15 +3,10 @@ package io.minidote.state;
 import io.minidote.base.Bytes;
 import io.minidote.base.PersistentMap;
 import io.minidote.base.Weighed;
-import io.minidote.clock.CausalReader;
-import io.minidote.clock.CausalWriter;
 import io.minidote.clock.HybridTime;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
-import io.minidote.crdt.DataTypes;
 import io.minidote.crdt.Key;
-import io.minidote.crdt.PlainEditor;
-import io.minidote.crdt.PlainUpdate;
 import io.minidote.crdt.Stamp;
 import io.minidote.crdt.StringValue;
 import io.minidote.membership.Upgrade;
@@ -29,9 +24,6 @@ public final class ObjectsBuilder implements Weighed {
     static final SlotForm FORM = new SlotForm();
 
     private static final KeyMap.Editor<Slot> NOT_OPEN = KeyMap.<Slot>empty().edit(FORM);
-
-    /// The state of an empty object. Reading does not change it.
-    private static final CausalReader NOTHING = new CausalReader(Bytes.EMPTY);
 
     /// Maximum number of keys that are loaded at a time.
     private static final int MOST_EXPECTED = 64;
@@ -148,7 +140,7 @@ public final class ObjectsBuilder implements Weighed {
     }
 
     public List<DataType<?, ?, ?>> types(Location location, boolean over, HybridTime time) {
-        return !over && SlotForm.isString(latest(location.bucket()).mark(location.key()))
+        return !over && latest(location.bucket()).mark(location.key()) == SlotForm.PLAIN_STRING
                 ? List.of(StringValue.TYPE)
                 : Objects.types(slot(location.bucket(), location.key()), over, time);
     }
@@ -156,7 +148,7 @@ public final class ObjectsBuilder implements Weighed {
     /// Whether [#assign] has the same result at a key as applying an assignment, as far as a cheap
     /// check can tell: the key is empty, or has only a plain string that the assignment has seen.
     public boolean takesPlainString(Bytes bucket, Bytes key, Bytes string) {
-        if (string.length() > PlainEditor.LONGEST_STRING) {
+        if (string.length() > SlotForm.LONGEST_PLAIN) {
             return false;
         }
         var mark = touch(bucket).mark(key);
@@ -173,44 +165,6 @@ public final class ObjectsBuilder implements Weighed {
         return write(key, SlotForm.PLAIN_STRING);
     }
 
-    /// Prepares the state after an update, if its key is in a table, and is empty or has only the
-    /// plain or packed object that the update needs. Nothing changes until [#putEdited].
-    ///
-    /// @param offset of the update in its transaction
-    /// @return whether it is prepared
-    public boolean edit(PlainUpdate update, int offset, PlainEditor editor) {
-        var key = update.key();
-        var keys = touch(key.bucket());
-        var mark = keys.mark(key.key());
-        if (mark != KeyMap.Editor.NO_VALUE && mark != SlotForm.mark(update)) {
-            return false;
-        }
-        var type = DataTypes.number(key.type());
-        var before = NOTHING;
-        if (mark != KeyMap.Editor.NO_VALUE && editor.reads(update)) {
-            before = keys.read();
-            if (!before.skip(type)) {
-                return false;
-            }
-        }
-        var after = keys.value();
-        after.clear();
-        after.writeVarint(type);
-        return editor.edit(update, offset, before, after);
-    }
-
-    /// The state that [#edit] has prepared.
-    public CausalWriter edited() {
-        return latest.orElseThrow().keys().value();
-    }
-
-    /// Puts the state that [#edit] has prepared.
-    ///
-    /// @return change of the number of keys: 1 or 0
-    public int putEdited(PlainUpdate update) {
-        return write(update.key().key(), SlotForm.mark(update));
-    }
-
     /// Adds the records of a snapshot without decoding them, if their bucket is or becomes a table.
     ///
     /// @return the objects that are not added: their keys are in use, or share a place
@@ -221,7 +175,7 @@ public final class ObjectsBuilder implements Weighed {
         var before = keys.size();
         weight -= weight(name, before, keys);
         var left = new ArrayList<Objects.Entry<?, ?, ?>>();
-        keys.load(saved.records(), record -> left.add(saved.decode(record)));
+        keys.load(saved.records(), record -> saved.decode(record, left::add));
         weight += weight(name, keys.size(), keys);
         uncounted += keys.size() - before;
         return left;

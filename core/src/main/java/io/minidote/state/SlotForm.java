@@ -7,7 +7,6 @@ import io.minidote.clock.CausalWriter;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.DataTypes;
-import io.minidote.crdt.PlainUpdate;
 import io.minidote.crdt.Stamp;
 import io.minidote.crdt.StringValue;
 import io.minidote.store.Form;
@@ -22,41 +21,21 @@ final class SlotForm implements Form<Slot> {
     /// The mark of a slot that has a plain string and nothing else.
     static final int PLAIN_STRING = 1;
 
-    /// The mark of a slot that has a plain counter and nothing else.
-    static final int PLAIN_COUNTER = 2;
+    /// The mark of a slot with one other visible object that is in no index.
+    static final int UNINDEXED = 2;
 
-    /// The mark of a slot that has one object, which is [packed][DataType#isPacked].
-    static final int PACKED = 3;
+    /// Maximum length of a string that is written without its object.
+    static final int LONGEST_PLAIN = 8 << 10;
 
     @Override
     public int mark(Slot slot) {
         if (slot.more().isPresent()) {
             return 0;
         }
-        if (slot.state() instanceof StringValue string) {
-            return string.isPlain() ? PLAIN_STRING : string.isPlainCounter() ? PLAIN_COUNTER : 0;
+        if (slot.state() instanceof StringValue string && string.isPlain()) {
+            return PLAIN_STRING;
         }
-        return isPacked(slot.type(), slot.state()) ? PACKED : 0;
-    }
-
-    @SuppressWarnings("unchecked") // a slot pairs each type with a state of that type
-    private static <S extends Crdt<S, O, E>, O, E> boolean isPacked(
-            DataType<S, O, E> type, Crdt<?, ?, ?> state) {
-        return type.isPacked((S) state);
-    }
-
-    /// Whether a slot with this mark has a string and nothing else.
-    static boolean isString(int mark) {
-        return mark == PLAIN_STRING || mark == PLAIN_COUNTER;
-    }
-
-    /// The mark of a slot before and after a plain update, unless it was empty.
-    static int mark(PlainUpdate update) {
-        return switch (update.kind()) {
-            case ASSIGN -> PLAIN_STRING;
-            case INCREMENT -> PLAIN_COUNTER;
-            case MEMBER, FIELD, SCORE, PUSH_FIRST, PUSH_LAST -> PACKED;
-        };
+        return Slot.indexWeight(Optional.of(slot)) == 0 && slot.state().exists() ? UNINDEXED : 0;
     }
 
     /// Writes a slot with the plain string that results from an assignment.
@@ -84,7 +63,7 @@ final class SlotForm implements Form<Slot> {
         }
         out.writeVarint(DataTypes.number(type));
         var before = out.length();
-        type.writeState((S) state, out);
+        type.writeKept((S) state, out);
         return out.length() - before <= longest;
     }
 
@@ -97,22 +76,6 @@ final class SlotForm implements Form<Slot> {
 
     static DataType<?, ?, ?> readType(CausalReader in) {
         return DataTypes.numbered((int) in.readVarint()).orElseThrow();
-    }
-
-    @Override
-    public void copy(CausalReader in, CausalWriter out) {
-        var type = readType(in);
-        out.writeVarint(DataTypes.number(type));
-        type.copyState(in, out);
-    }
-
-    @Override
-    public Slot read(CausalReader in, int mark) {
-        if (mark != PACKED) {
-            return read(in);
-        }
-        var type = readType(in);
-        return new Slot(type, type.readEntries(in), Optional.empty());
     }
 
     @Override

@@ -14,11 +14,6 @@ public interface Form<V> {
 
     V read(CausalReader in);
 
-    /// Reads the value of a record with this [mark][#mark].
-    default V read(CausalReader in, int mark) {
-        return read(in);
-    }
-
     /// Writes a value with a [mark][#mark] again, for other numbers of replicas.
     default void copy(CausalReader in, CausalWriter out) {
         var _ = write(read(in), out);

@@ -141,12 +141,6 @@ public interface KeyMap<V extends Weighed> extends Weighed {
             return 0;
         }
 
-        /// The value of the latest key for which [#mark] has found a mark, as the [Form] has
-        /// written it. The next call overwrites the bytes.
-        default CausalReader read() {
-            throw new IllegalStateException("only a table has marks");
-        }
-
         /// The writer for the next [#write].
         default CausalWriter value() {
             throw new IllegalStateException("only a table has marks");

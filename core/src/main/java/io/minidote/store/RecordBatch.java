@@ -47,12 +47,12 @@ public final class RecordBatch {
     }
 
     /// Adds a record that it [#takes]. Its value is the byte `first`, followed by the bytes of
-    /// `source` from the end of the key up to `to`.
+    /// `source` from `from` up to `to`.
     ///
     /// @param mark see [Form#mark]; not 0
-    public void add(Bytes source, int keyFrom, int keyTo, int first, int to, int mark) {
+    public void add(Bytes source, int keyFrom, int keyTo, int first, int from, int to, int mark) {
         var keyLength = keyTo - keyFrom;
-        var valueLength = 1 + to - keyTo;
+        var valueLength = 1 + to - from;
         var end = length + Blocks.bytes(Records.kind(keyLength, valueLength));
         if (end > bytes.length || (size + 1) * FACTS > facts.length) {
             grow(end);
@@ -61,7 +61,7 @@ public final class RecordBatch {
         Records.writeHeader(bytes, length, VERSION, mark, keyLength, valueLength);
         source.copyTo(keyFrom, keyTo, bytes, at);
         bytes[at + keyLength] = (byte) first;
-        source.copyTo(keyTo, to, bytes, at + keyLength + 1);
+        source.copyTo(from, to, bytes, at + keyLength + 1);
         var own = size++ * FACTS;
         facts[own + PLACE] = (int) PersistentMap.placeOfHash(source.hashCode(keyFrom, keyTo));
         facts[own + START] = length;

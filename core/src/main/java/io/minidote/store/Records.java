@@ -1,6 +1,5 @@
 package io.minidote.store;
 
-import io.minidote.base.ByteReader;
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
 import java.nio.ByteBuffer;
@@ -198,11 +197,6 @@ final class Records {
 
     Bytes value(int record) {
         return Bytes.from(blocks.chunk(record), valueAt(record), valueLength(record));
-    }
-
-    void copyValue(Header record, ByteReader into) {
-        var at = blocks.offset(record.address) + HEADER + record.keyLength();
-        into.refill(blocks.chunk(record.address), at, record.valueLength());
     }
 
     private int valueAt(int record) {

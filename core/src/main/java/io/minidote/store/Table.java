@@ -82,9 +82,6 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
     /// The header of [#newest].
     private final Records.Header header = new Records.Header();
 
-    /// The copy of a value that [#read] returns.
-    private CausalReader copy = new CausalReader(Bytes.EMPTY, replicas);
-
     /// Never used: without it the compiler would remove the reads in [#fetch].
     @SuppressWarnings("UnusedVariable")
     private long fetched;
@@ -240,16 +237,6 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
             return key.length() <= Records.LONGEST_KEY ? NO_VALUE : 0;
         }
         return form == Records.BYTES && records.hasKey(header, key) ? header.mark() : 0;
-    }
-
-    @Override
-    public CausalReader read() {
-        var length = header.valueLength();
-        if (copy.all().length() < length) {
-            copy = new CausalReader(Bytes.owning(new byte[2 * length]), replicas);
-        }
-        records.copyValue(header, copy);
-        return copy;
     }
 
     @Override

@@ -91,7 +91,7 @@ final class TableReader<V extends Weighed> {
     }
 
     private V decode(int record) {
-        return form.read(new CausalReader(records.value(record), replicas), records.mark(record));
+        return form.read(new CausalReader(records.value(record), replicas));
     }
 
     @SuppressWarnings("unchecked") // only values are boxed alone

@@ -11,7 +11,6 @@ import io.minidote.replica.Change;
 import io.minidote.replica.Input;
 import io.minidote.replica.Intent;
 import io.minidote.replica.Response;
-import io.minidote.state.Digest;
 import io.minidote.state.MemoryLimit;
 import io.minidote.store.Layout;
 import java.time.Instant;
@@ -19,8 +18,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// Plain forms in a batch keep the rules and the limits of intents. The result of a plain form is a
 /// `Long`, and that of these intents an `Integer`.
@@ -44,10 +41,6 @@ class PlainBatchTest {
         public Optional<PlainUpdate> plain(int index) {
             return Optional.of(updates.get(index));
         }
-    }
-
-    private static PlainUpdate increment(int key) {
-        return PlainUpdate.increment(BUCKET, Bytes.of(key), 5);
     }
 
     private static List<PlainUpdate> strings(int count, int length) {
@@ -75,33 +68,6 @@ class PlainBatchTest {
         return cluster;
     }
 
-    /// Five replicas get brief frames, for which the origin decodes its effects.
-    @ParameterizedTest
-    @ValueSource(strings = {"a b", "a b c d e"})
-    void theyShareATransactionUntilAKeyIsRepeated(String names) {
-        var cluster = cluster(MemoryLimit.NONE, names.split(" ", -1));
-        cluster.machine("b").update(Change.of(increment(2)));
-        cluster.settle();
-        var a = cluster.machine("a");
-        var before = a.log.size();
-        assertThat(results(a, List.of(increment(1), increment(2), increment(1), increment(3))))
-                .containsExactly(5L, 10L, 10L, 5L);
-        assertThat(a.log.subList(before, a.log.size())).extracting("dots").containsExactly(2, 2);
-        cluster.settle();
-        var b = cluster.machine("b").view;
-        assertThat(b.read(increment(2).key()).value()).isEqualTo(Bytes.of(10));
-        assertThat(Digest.of(a.view, b.clock())).isEqualTo(Digest.of(b, b.clock()));
-    }
-
-    @Test
-    void aKeyWithAnotherValueRunsItsIntent() {
-        var a = cluster(MemoryLimit.NONE, "a").machine("a");
-        var text = PlainUpdate.increment(BUCKET, Bytes.of("s0"), 1);
-        var results = results(a, List.of(increment(1), text, increment(2)));
-        assertThat(results.get(1)).isInstanceOf(Response.Refused.class);
-        assertThat(List.of(results.getFirst(), results.getLast())).containsOnly(5L);
-    }
-
     @Test
     void theyEndAtTheMemoryLimit() {
         var a = cluster(new MemoryLimit(50_000, 0), "a").machine("a");
@@ -125,6 +91,6 @@ class PlainBatchTest {
     void aFullDiskRefusesThem() {
         var a = cluster(MemoryLimit.NONE, "a").machine("a");
         a.room = 0;
-        assertThat(results(a, List.of(increment(1)))).containsExactly(new Response.NoRoom());
+        assertThat(results(a, strings(1, 1))).containsExactly(new Response.NoRoom());
     }
 }

@@ -106,12 +106,18 @@ class SharedTransactionTest {
         assertThat(transactions(cluster.machine("a"), updates)).containsExactly(2);
     }
 
-    @Test
-    void twoUpdatesOfOneKeyDoNot() {
-        var cluster = Cluster.running("a");
+    /// Five replicas get brief frames.
+    @ParameterizedTest
+    @ValueSource(strings = {"a b", "a b c d e"})
+    void twoUpdatesOfOneKeyDoNot(String names) {
+        var cluster = Cluster.running(names.split(" ", -1));
+        cluster.machine("b").update(increment("y"));
+        cluster.settle();
         var updates =
                 updates(cluster, increment("x"), increment("y"), increment("y"), increment("z"));
         assertThat(transactions(cluster.machine("a"), updates)).containsExactly(2, 2);
+        cluster.settle();
+        assertThat(cluster.machine("b").value(string("y"))).isEqualTo(Bytes.of(3));
     }
 
     /// It is answered with the clock of a view that shows the same.
@@ -268,12 +274,12 @@ class SharedTransactionTest {
 
         @Override
         public Intent intent(int index) {
-            return Change.all(List.of(increment(key)));
+            return Change.all(List.of(assign(key, "1")));
         }
 
         @Override
         public Optional<PlainUpdate> plain(int index) {
-            return Optional.of(PlainUpdate.increment(BUCKET, Bytes.of(key), 1));
+            return Optional.of(PlainUpdate.assign(BUCKET, Bytes.of(key), Bytes.of(1)));
         }
 
         @Override
@@ -295,7 +301,7 @@ class SharedTransactionTest {
         cluster.settle();
         var a = cluster.machine("a");
         for (var i = 0; i < KEYS; i++) {
-            a.update(increment("k" + i)); // plain forms need a table
+            a.update(assign("k" + i, "1")); // plain forms need a table
         }
         var runs = new ArrayList<Object>();
         a.step(

@@ -81,8 +81,7 @@ class PlainStringTest {
         for (var entry : all.entries(BUCKET)) {
             if (!others.contains(entry.key())) {
                 assertThat(entry.state().awaitsStability().isEmpty()).isTrue();
-                if (entry.state() instanceof StringValue string) {
-                    assertThat(string.isPlain() || string.isPlainCounter()).isTrue();
+                if (entry.state() instanceof StringValue) {
                     leftOut++;
                 } else {
                     assertThat(entry.key().type()).isEqualTo(AddWinsSet.TYPE);

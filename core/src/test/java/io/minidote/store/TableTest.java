@@ -79,7 +79,7 @@ class TableTest extends KeyMapContract {
         for (var key : keys) {
             var value = key.equals("long") ? "x".repeat(600) : key.repeat(key.length() % 3);
             var source = Bytes.of(key + value);
-            batch.add(source, 0, key.length(), '>', source.length(), 1);
+            batch.add(source, 0, key.length(), '>', key.length(), source.length(), 1);
             expected.put(Bytes.of(key), Bytes.of(">" + value));
         }
         var table = table(Layout.TINY);

@@ -109,7 +109,7 @@ class PlainRequestsTest extends OneDoor {
                 }
             }
             assertThat(calls(plain)).contains("cmdstat_sadd:calls=").isEqualTo(calls(general));
-            assertThat(node.plainUpdates()).isGreaterThan(500);
+            assertThat(node.plainUpdates()).isGreaterThan(150);
         }
     }
 
@@ -250,7 +250,6 @@ class PlainRequestsTest extends OneDoor {
                 me.ask("MULTI");
                 assertThat(me.ask("EXEC")).isEqualTo(expected);
             }
-            assertThat(node.plainUpdates()).isEqualTo(2);
         }
     }
 }

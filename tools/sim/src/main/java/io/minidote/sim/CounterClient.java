@@ -14,7 +14,7 @@ import java.util.function.Function;
 
 /// A client that spends a few rights of a bounded counter at a time, at any node. If it is refused,
 /// it tries again at the same node a little later: other nodes may have handed rights over by then.
-/// Sometimes it adds some. A request may be a [PlainBatch].
+/// Sometimes it adds some. A request may be a [Pipelines].
 final class CounterClient {
 
     private static final int MOST_TRIES = 6;

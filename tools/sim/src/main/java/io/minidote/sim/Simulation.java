@@ -82,7 +82,7 @@ public final class Simulation {
                         nodes,
                         run,
                         ofBuyer.split(),
-                        PlainBatch.maker(options.seed(), ofBuyer.split()));
+                        Pipelines.maker(options.seed(), ofBuyer.split()));
         expiryClient =
                 new ExpiryClient(
                         nodes,

@@ -209,11 +209,7 @@ final class UpdateBatch implements Batch, Pending, Consumer<Response> {
         answeredTogether = answered - from;
         var replies = new ShortReplies(answeredTogether);
         for (var i = from; i < answered; i++) {
-            if (((PlainRequest) intents.get(i)).update().kind() == PlainUpdate.Kind.ASSIGN) {
-                replies.addOk();
-            } else {
-                replies.add((Long) results.get(i));
-            }
+            replies.addOk();
         }
         return replies.answer();
     }

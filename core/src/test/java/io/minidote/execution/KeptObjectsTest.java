@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
 import io.minidote.broadcast.Tagged;
-import io.minidote.clock.CausalWriter;
 import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
@@ -13,8 +12,8 @@ import io.minidote.clock.VectorClock;
 import io.minidote.codec.SavedCodec;
 import io.minidote.crdt.AddWinsSet;
 import io.minidote.crdt.Crdt;
-import io.minidote.crdt.PlainEditor;
-import io.minidote.crdt.PlainUpdate;
+import io.minidote.crdt.Field;
+import io.minidote.crdt.Key;
 import io.minidote.crdt.Prepared;
 import io.minidote.crdt.RecursiveResetMap;
 import io.minidote.crdt.ScoredSet;
@@ -25,7 +24,6 @@ import io.minidote.membership.Membership;
 import io.minidote.membership.Release;
 import io.minidote.replica.Change;
 import io.minidote.state.DedupWindow;
-import io.minidote.state.Location;
 import io.minidote.state.Objects;
 import io.minidote.state.RememberedReplies;
 import io.minidote.state.SavedObjects;
@@ -35,6 +33,7 @@ import io.minidote.store.Layout;
 import io.minidote.transaction.Effect;
 import io.minidote.transaction.Transaction;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;
@@ -42,23 +41,19 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Objects that are changed, saved and read as bytes equal those that are decoded for it.
-class PlainUpdatesTest {
+class KeptObjectsTest {
 
     private static final Bytes BUCKET = Bytes.of("b");
 
     private final Random random = new Random(1);
 
-    /// Makes each update on the short path, if that takes it.
+    /// Keeps small objects as bytes.
     private final WorkingState own = state(Layout.OUTSIDE.strict());
-
-    /// Applies the effects to bytes.
-    private final WorkingState remote = state(Layout.OUTSIDE.strict());
 
     /// Applies the effects to objects.
     private final WorkingState model = state(Layout.VALUES);
 
     private VectorClock clock = VectorClock.EMPTY;
-    private int shorts;
 
     private static View view(Objects objects) {
         return new View(
@@ -102,82 +97,61 @@ class PlainUpdatesTest {
                             ? Bytes.EMPTY
                             : Bytes.of("m".repeat(random.nextInt(3)) + random.nextInt(4));
             var value = Bytes.of("v".repeat(random.nextInt(random.nextInt(99) == 0 ? 40_000 : 4)));
-            var score = new ScoredSet.Score(random.nextInt(5) - 2.5);
-            var update =
+            var n = random.nextInt(20);
+            Change<?, ?, ?> change =
                     switch (random.nextInt(300) == 0 ? random.nextInt(6) : number % 6) {
-                        case 0 -> PlainUpdate.member(BUCKET, key, name);
-                        case 1 -> PlainUpdate.field(BUCKET, key, name, value);
-                        case 2 -> PlainUpdate.score(BUCKET, key, name, score);
-                        case 3 -> PlainUpdate.push(BUCKET, key, value, random.nextBoolean());
-                        case 4 -> PlainUpdate.assign(BUCKET, key, value);
-                        default -> PlainUpdate.increment(BUCKET, key, random.nextInt(i) - i / 3);
+                        case 0 ->
+                                new Change<>(
+                                        new Key<>(BUCKET, key, StringValue.TYPE),
+                                        new StringValue.Operation.Assign(value));
+                        case 1 ->
+                                new Change<>(
+                                        new Key<>(BUCKET, key, StringValue.TYPE),
+                                        new StringValue.Operation.Increment(n - 5));
+                        case 2 ->
+                                new Change<>(
+                                        new Key<>(BUCKET, key, AddWinsSet.TYPE),
+                                        new AddWinsSet.Operation.Add(List.of(name)));
+                        case 3 ->
+                                new Change<>(
+                                        new Key<>(BUCKET, key, RecursiveResetMap.TYPE),
+                                        new RecursiveResetMap.Operation.Update(
+                                                new Field<>(name, StringValue.TYPE)
+                                                        .change(
+                                                                new StringValue.Operation.Assign(
+                                                                        value))));
+                        case 4 ->
+                                new Change<>(
+                                        new Key<>(BUCKET, key, ScoredSet.TYPE),
+                                        new ScoredSet.Operation.Add(
+                                                Collections.singletonMap(
+                                                        name, new ScoredSet.Score(n))));
+                        default ->
+                                new Change<>(
+                                        new Key<>(BUCKET, key, Sequence.TYPE),
+                                        Sequence.Operation.Insert.elements(
+                                                n % 2 == 0 ? 0 : -1, List.of(name)));
                     };
-            var isConcurrent = !update.kind().isPush() && random.nextInt(40) == 0;
+            var isConcurrent = change.key().type() != Sequence.TYPE && random.nextInt(40) == 0;
             var seen = isConcurrent ? VectorClock.EMPTY.with(origin, clock.get(origin)) : clock;
-            commit(update, Change.of(update), new Stamp(dot, dot, seen, new HybridTime(i)));
+            commit(change, new Stamp(dot, dot, seen, new HybridTime(i)));
         }
     }
 
-    private static long result(PlainUpdate update, Crdt<?, ?, ?> before, Crdt<?, ?, ?> after) {
-        return switch (update.kind()) {
-            case ASSIGN -> 0;
-            case INCREMENT -> ((StringValue) after).integer().orElseThrow();
-            case MEMBER, FIELD, SCORE -> size(after) - size(before);
-            case PUSH_FIRST, PUSH_LAST -> size(after);
-        };
-    }
-
-    private static long size(Crdt<?, ?, ?> state) {
-        return switch (state) {
-            case AddWinsSet set -> set.size();
-            case ScoredSet set -> set.size();
-            case Sequence list -> list.size();
-            default -> ((RecursiveResetMap) state).strings();
-        };
-    }
-
-    private <S extends Crdt<S, O, E>, O, E> void commit(
-            PlainUpdate update, Change<S, O, E> change, Stamp stamp) {
+    private <S extends Crdt<S, O, E>, O, E> void commit(Change<S, O, E> change, Stamp stamp) {
         var key = change.key();
-        own.settle(clock.with(stamp.dot()));
-        var plain = new PlainUpdates(own, PlainEditor.ofNewest(stamp.dot(), stamp.time()));
-        var isShort = stamp.seen() == clock && plain.prepare(update, 0);
         var before = model.get(key);
         if (!(before.prepare(change.operation(), stamp.dot().replica())
                 instanceof Prepared.Effect<E>(var effect))) {
-            assertThat(isShort).isFalse();
+
             return;
         }
         Transaction changes = new Transaction.Changes(List.of(new Effect<>(0, key, effect)));
         var tagged = new Tagged<>(stamp.dot(), 1, clock, stamp.seen(), stamp.time(), changes);
-        remote.apply(tagged);
+        own.apply(tagged);
         model.apply(tagged);
-        if (isShort) {
-            var written = new CausalWriter();
-            var expected = new CausalWriter();
-            plain.writeEffect(update, written);
-            key.type().writeEffect(effect, expected);
-            assertThat(written.toBytes()).isEqualTo(expected.toBytes());
-            assertThat(changes.isEarlier()).isTrue();
-            assertThat(plain.leavesAsItIs(update))
-                    .isEqualTo(key.type().leavesAsItIs(() -> before, effect));
-            var most = own.weight() + plain.growthAtMost(update);
-            assertThat(plain.install(update)).isEqualTo(result(update, before, model.get(key)));
-            assertThat(own.weight()).isLessThanOrEqualTo(most);
-            own.remember(tagged);
-            shorts++;
-        } else {
-            own.apply(tagged);
-        }
-        for (var name :
-                List.of(
-                        NewNames.name(Location.of(key)),
-                        NewNames.field(Location.of(key), update.name()))) {
-            assertThat(List.of(own.newNames().has(name), remote.newNames().has(name)))
-                    .containsOnly(model.newNames().has(name));
-        }
         clock = clock.with(stamp.dot());
-        for (var state : List.of(model, own, remote)) {
+        for (var state : List.of(model, own)) {
             state.newNames().begin(clock);
             state.stabilize(
                     clock.total() % 2 == 0 || key.type() == Sequence.TYPE
@@ -191,16 +165,16 @@ class PlainUpdatesTest {
     @ValueSource(ints = {1, 3})
     void updatesHaveTheSameResult(int replicas) {
         run(replicas, 120, 3_000);
-        assertThat(shorts).isGreaterThan(1_000);
+
         assertThat(content(own.objects())).isEqualTo(content(model.objects()));
-        assertThat(chunks(own)).isEqualTo(chunks(model)).isEqualTo(chunks(remote));
+        assertThat(chunks(own)).isEqualTo(chunks(model));
     }
 
     @ParameterizedTest
     @ValueSource(ints = {1, 3})
     void aSnapshotIsReadIntoATable(int replicas) {
         run(replicas, 6_000, 12_000);
-        var reader = new SavedCodec.Reader(Layout.OUTSIDE.strict());
+        var reader = new SavedCodec.Reader(Layout.OUTSIDE);
         var encoded = 0L;
         for (var chunk : chunks(own)) {
             if (reader.isAtObjects()
@@ -221,7 +195,7 @@ class PlainUpdatesTest {
         var read = reader.finish().view().objects();
         assertThat(content(read)).isEqualTo(content(model.objects()));
         if (replicas == 1) { // otherwise long values become objects in another way
-            var oneByOne = new SavedCodec.Reader(Layout.OUTSIDE.strict());
+            var oneByOne = new SavedCodec.Reader(Layout.OUTSIDE);
             chunks(own).forEach(oneByOne::accept);
             assertThat(read.weight()).isEqualTo(oneByOne.finish().view().objects().weight());
         }

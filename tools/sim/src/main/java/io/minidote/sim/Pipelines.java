@@ -1,0 +1,77 @@
+package io.minidote.sim;
+
+import io.minidote.base.Bytes;
+import io.minidote.crdt.AddWinsSet;
+import io.minidote.crdt.Field;
+import io.minidote.crdt.Key;
+import io.minidote.crdt.RecursiveResetMap;
+import io.minidote.crdt.ScoredSet;
+import io.minidote.crdt.Sequence;
+import io.minidote.crdt.StringValue;
+import io.minidote.replica.Batch;
+import io.minidote.replica.Change;
+import io.minidote.replica.Intent;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.Function;
+
+/// Batches of an intent and small updates behind it, on a few keys of one type each.
+final class Pipelines {
+
+    private static final Bytes BUCKET = Bytes.of("plain");
+    private static final int MOST = 3;
+
+    private Pipelines() {}
+
+    /// Makes the batches of a run. Runs with odd seeds have no further updates: two rare faults
+    /// that tests search for were found only in such runs.
+    static Function<Intent, Batch> maker(long seed, Chance chance) {
+        return first -> seed % 2 == 0 ? behind(first, chance) : Batch.of(List.of(first));
+    }
+
+    private static Batch behind(Intent first, Chance chance) {
+        var intents = new ArrayList<>(List.of(first));
+        for (var left = chance.below(MOST + 1); left > 0; left--) {
+            intents.add(Change.all(List.of(any(chance))));
+        }
+        return Batch.of(intents);
+    }
+
+    private static Change<?, ?, ?> any(Chance chance) {
+        var kind = chance.below(6);
+        var key = Bytes.of(kind);
+        var name = Bytes.of(chance.below(3));
+        var n = chance.below(20);
+        var value = Bytes.of(n);
+        return switch (kind) {
+            case 0 ->
+                    new Change<>(
+                            new Key<>(BUCKET, key, StringValue.TYPE),
+                            new StringValue.Operation.Assign(value));
+            case 1 ->
+                    new Change<>(
+                            new Key<>(BUCKET, key, StringValue.TYPE),
+                            new StringValue.Operation.Increment(n - 5));
+            case 2 ->
+                    new Change<>(
+                            new Key<>(BUCKET, key, AddWinsSet.TYPE),
+                            new AddWinsSet.Operation.Add(List.of(name)));
+            case 3 ->
+                    new Change<>(
+                            new Key<>(BUCKET, key, RecursiveResetMap.TYPE),
+                            new RecursiveResetMap.Operation.Update(
+                                    new Field<>(name, StringValue.TYPE)
+                                            .change(new StringValue.Operation.Assign(value))));
+            case 4 ->
+                    new Change<>(
+                            new Key<>(BUCKET, key, ScoredSet.TYPE),
+                            new ScoredSet.Operation.Add(
+                                    Collections.singletonMap(name, new ScoredSet.Score(n))));
+            default ->
+                    new Change<>(
+                            new Key<>(BUCKET, key, Sequence.TYPE),
+                            Sequence.Operation.Insert.elements(n % 2 == 0 ? 0 : -1, List.of(name)));
+        };
+    }
+}
