@@ -90,12 +90,13 @@ class MixedReleasesTest {
     }
 
     @Test
-    void secondReleaseIsUpgradedAndSharesAllFormats() throws Exception {
+    void secondReleaseIsUpgradedAndItsFormatsStayInUse() throws Exception {
         start(Released.SECOND, "--http-port=off", "--script-timeout=60s");
         awaitNewFormats();
         for (var i = 0; i < LAST; i++) {
             upgrade(i);
-            awaitNewFormats();
+            assertThat(upgradeStatus(i)).contains("\"complete\":false,\"level\":1");
+            assertThat(upgradeStatus(LAST)).contains("\"complete\":true");
         }
         if (Boolean.getBoolean("minidote.long")) {
             earlierNodeReadsEveryTypeFromAnUpgradedOne(Released.SECOND);
@@ -109,6 +110,7 @@ class MixedReleasesTest {
         statesAreEqual();
         largeValueReachesTheLastNode(9_000_000);
         upgrade(LAST);
+        awaitNewFormats();
         noWriteIsLost();
     }
 

@@ -60,17 +60,26 @@ public interface DataType<S extends Crdt<S, O, E>, O, E> {
         return false;
     }
 
-    /// Whether the previous release can read the effect. An effect that it can't read is written
-    /// only once every member accepts this release. A type that is new in this release must return
-    /// false: the default is for types that the previous release has.
+    /// Whether the first release, which has format level 0, can read the effect.
     default boolean isEarlierEffect(E effect) {
         return true;
     }
 
-    /// The same for a state. A type that is new in this release returns true only for the empty
+    /// The same for a state. A type that the first release lacks returns true only for the empty
     /// one.
     default boolean isEarlierState(S state) {
         return true;
+    }
+
+    /// The lowest format level that has the effect. It is written only once every member accepts
+    /// that level. A type with effects above level 1 overrides this.
+    default int effectLevel(E effect) {
+        return isEarlierEffect(effect) ? 0 : 1;
+    }
+
+    /// The same for the bytes of [#writeState].
+    default int stateLevel(S state) {
+        return isEarlierState(state) ? 0 : 1;
     }
 
     /// The greatest length at which a state is kept in memory as bytes, which each use decodes;

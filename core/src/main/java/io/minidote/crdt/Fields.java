@@ -285,18 +285,18 @@ record Fields(
         return effect.field().type().removes(effect.effect());
     }
 
-    /// See [DataType#isEarlierEffect].
-    static <S extends Crdt<S, O, E>, O, E> boolean isEarlier(Field.Effect<S, O, E> effect) {
-        return effect.field().type().isEarlierEffect(effect.effect());
+    /// See [DataType#effectLevel].
+    static <S extends Crdt<S, O, E>, O, E> int level(Field.Effect<S, O, E> effect) {
+        return effect.field().type().effectLevel(effect.effect());
     }
 
-    /// See [DataType#isEarlierState].
-    boolean isEarlier() {
-        return fields().stream().allMatch(this::isEarlier);
+    /// See [DataType#stateLevel].
+    int level() {
+        return fields().stream().mapToInt(this::level).max().orElse(0);
     }
 
-    private <S extends Crdt<S, O, E>, O, E> boolean isEarlier(Field<S, O, E> field) {
-        return field.type().isEarlierState(get(field));
+    private <S extends Crdt<S, O, E>, O, E> int level(Field<S, O, E> field) {
+        return field.type().stateLevel(get(field));
     }
 
     <S extends Crdt<S, O, E>, O, E> Prepared<Field.Change<?, ?, ?>> again(

@@ -140,12 +140,22 @@ public record GrowOnlyMap(Fields fields)
 
         @Override
         public boolean isEarlierEffect(Field.Effect<?, ?, ?> effect) {
-            return Fields.isEarlier(effect);
+            return effectLevel(effect) == 0;
+        }
+
+        @Override
+        public int effectLevel(Field.Effect<?, ?, ?> effect) {
+            return Fields.level(effect);
         }
 
         @Override
         public boolean isEarlierState(GrowOnlyMap state) {
-            return state.fields.isEarlier();
+            return stateLevel(state) == 0;
+        }
+
+        @Override
+        public int stateLevel(GrowOnlyMap state) {
+            return state.fields.level();
         }
 
         @Override

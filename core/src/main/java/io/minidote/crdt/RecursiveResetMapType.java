@@ -50,15 +50,26 @@ final class RecursiveResetMapType implements DataType<RecursiveResetMap, Operati
 
     @Override
     public boolean isEarlierEffect(Effect effect) {
+        return effectLevel(effect) == 0;
+    }
+
+    @Override
+    public int effectLevel(Effect effect) {
         return switch (effect) {
-            case Effect.Update(var update) -> Fields.isEarlier(update);
-            case Effect.Remove(var resets) -> resets.stream().allMatch(Fields::isEarlier);
+            case Effect.Update(var update) -> Fields.level(update);
+            case Effect.Remove(var resets) ->
+                    resets.stream().mapToInt(Fields::level).max().orElse(0);
         };
     }
 
     @Override
     public boolean isEarlierState(RecursiveResetMap state) {
-        return state.fields().isEarlier();
+        return stateLevel(state) == 0;
+    }
+
+    @Override
+    public int stateLevel(RecursiveResetMap state) {
+        return state.fields().level();
     }
 
     @Override

@@ -273,10 +273,10 @@ final class ReplicaContext {
                 && !fits((int) Math.min(bytes + settings.limits().transactionBytes(), 1 << 30));
     }
 
-    /// Whether a peer reads the messages that this release added.
+    /// Whether a peer reads the messages of format level 1.
     boolean accepts(ReplicaId peer) {
         return switch (settings.release()) {
-            case ANNOUNCED -> state.upgrade().accepting().contains(peer);
+            case ANNOUNCED, LEVEL_ONE -> state.upgrade().acceptedBy(peer) > 0;
             case ASSUMED -> true;
             case EARLIER -> false;
         };

@@ -16,33 +16,34 @@ final class UpgradeHandler {
 
     private final ReplicaContext context;
     private final Writer writer;
+    private final Release release;
 
-    /// The latest replicas that are no members and accept this release, with the largest
-    /// transaction that each takes.
-    private final SequencedMap<ReplicaId, Integer> accepting = new LinkedHashMap<>();
+    /// The level and the limit of the latest replicas that are about to join.
+    private final SequencedMap<ReplicaId, PeerMessage.Accepts> accepting = new LinkedHashMap<>();
 
     UpgradeHandler(ReplicaContext context, Writer writer) {
         this.context = context;
         this.writer = writer;
+        release = context.settings.release();
     }
 
     /// Tells a member what this replica accepts, before it asks to join.
     void tell(ReplicaId member) {
-        if (context.settings.release() == Release.ANNOUNCED) {
+        if (release.announces()) {
             context.send(
                     member.name(),
                     new PeerMessage.Accepts(
-                            Upgrade.LEVEL, context.settings.limits().transactionBytes()));
+                            release.level(), context.settings.limits().transactionBytes()));
         }
     }
 
     /// Records what a replica accepts that is about to ask to join.
     void accepts(ReplicaId replica, PeerMessage.Accepts accepts) {
-        if (accepts.level() >= Upgrade.LEVEL && context.settings.release() == Release.ANNOUNCED) {
+        if (accepts.level() > 0 && release.announces()) {
             if (accepting.size() == MOST_ACCEPTING) {
                 accepting.pollFirstEntry();
             }
-            accepting.put(replica, accepts.largest());
+            accepting.put(replica, accepts);
         }
     }
 
@@ -50,23 +51,17 @@ final class UpgradeHandler {
     ///
     /// @return whether it may join
     boolean admits(ReplicaId replica) {
-        int largest = accepting.getOrDefault(replica, 0);
-        var isEarlier = largest == 0;
-        var isRequired =
-                context.settings.release() == Release.ANNOUNCED
-                        && !context.state.upgrade().requiring().isEmpty();
-        if (isEarlier && isRequired) {
+        var accepts = accepting.get(replica);
+        var level = accepts == null ? 0 : Math.min(accepts.level(), release.level());
+        var required =
+                release.announces()
+                        ? Math.min(context.state.upgrade().requiredToJoin(), release.level())
+                        : 0;
+        if (level < required) {
             context.send(replica.name(), new PeerMessage.Refused(Upgrade.REFUSAL));
             return false;
         }
-        return isEarlier
-                || writer.issue(
-                                Upgrade.announcement(
-                                        replica,
-                                        context.state.get(Upgrade.key(replica)),
-                                        isRequired,
-                                        largest))
-                        .isEmpty();
+        return accepts == null || issue(replica, level, required, accepts.largest());
     }
 
     void joined(ReplicaId replica) {
@@ -78,25 +73,28 @@ final class UpgradeHandler {
         var upgrade = context.state.upgrade();
         var largest = context.settings.limits().transactionBytes();
         var isKnown = upgrade.largest().getOrDefault(context.self, 0) == largest;
-        var requires = upgrade.requiring().contains(context.self);
-        if (context.settings.release() != Release.ANNOUNCED
-                || isKnown && requires // nearly always
+        var required = upgrade.requiredBy(context.self);
+        if (!release.announces()
+                || isKnown && required >= release.level() // nearly always
                 || !context.membership().remains(context.self)
                 || context.hasEnded
                 || context.leave.isPresent()) {
             return;
         }
-        var others = upgrade.earlier();
-        others.remove(context.self);
-        if (others.isEmpty() || !isKnown) {
-            var announced = context.state.get(Upgrade.key(context.self));
-            var _ =
-                    writer.issue(
-                            Upgrade.announcement(
-                                    context.self,
-                                    announced,
-                                    requires || others.isEmpty(),
-                                    largest));
+        var common = release.level();
+        for (var member : upgrade.members()) {
+            if (!member.equals(context.self)) {
+                common = Math.min(common, upgrade.acceptedBy(member));
+            }
         }
+        if (!isKnown || common > required || upgrade.acceptedBy(context.self) < release.level()) {
+            var _ = issue(context.self, release.level(), Math.max(common, required), largest);
+        }
+    }
+
+    private boolean issue(ReplicaId replica, int accepts, int requires, int largest) {
+        var before = context.state.get(Upgrade.key(replica));
+        return writer.issue(Upgrade.announcement(replica, before, accepts, requires, largest))
+                .isEmpty();
     }
 }

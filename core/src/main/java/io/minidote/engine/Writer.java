@@ -19,7 +19,6 @@ import io.minidote.execution.Expired;
 import io.minidote.execution.OneChange;
 import io.minidote.execution.TransactionBuilder;
 import io.minidote.execution.TransactionDraft;
-import io.minidote.membership.Release;
 import io.minidote.membership.Upgrade;
 import io.minidote.replica.CallId;
 import io.minidote.replica.Change;
@@ -445,11 +444,11 @@ final class Writer {
     /// `Writing#isUpgraded` says so; this is for what was not decided there, such as the updates of
     /// an earlier replica of this node that are reissued.
     boolean mayWrite(List<Effect<?, ?, ?>> effects) {
-        return context.state.isUpgraded() || effects.stream().allMatch(Effect::isEarlier);
+        return context.state.level() == Upgrade.LEVEL || effects.stream().allMatch(this::mayWrite);
     }
 
     boolean mayWrite(Effect<?, ?, ?> effect) {
-        return context.state.isUpgraded() || effect.isEarlier();
+        return context.state.level() == Upgrade.LEVEL || effect.level() <= context.state.level();
     }
 
     String notYet() {
@@ -474,7 +473,7 @@ final class Writer {
     /// Refuses a transaction that is too long for a member: it would drop it, and with it all that
     /// follows.
     private Optional<Response> refuseForOthers(int bytes) {
-        if (context.settings.release() == Release.ANNOUNCED
+        if (context.settings.release().announces()
                 && bytes > Math.min(SMALL, context.settings.limits().earlierTransactionBytes())) {
             var smallest =
                     context.state
@@ -498,7 +497,7 @@ final class Writer {
     /// The maximum length of a transaction that every member accepts.
     int mostBytes() {
         var limits = context.settings.limits();
-        if (context.settings.release() != Release.ANNOUNCED) {
+        if (!context.settings.release().announces()) {
             return limits.transactionBytes();
         }
         var upgrade = context.state.upgrade();

@@ -44,6 +44,11 @@ interface BaseState {
         return membership().remaining();
     }
 
-    /// Whether every member accepts the effects and states that this release added.
-    boolean isUpgraded();
+    /// The highest format level that every member accepts. A transaction writes no effect above it.
+    int level();
+
+    /// Whether every member accepts format level 1.
+    default boolean isUpgraded() {
+        return level() > 0;
+    }
 }

@@ -76,8 +76,8 @@ public final class InteractiveTransaction implements Writing {
         }
 
         @Override
-        public boolean isUpgraded() {
-            return view.isUpgraded();
+        public int level() {
+            return view.level();
         }
     }
 
@@ -143,8 +143,8 @@ public final class InteractiveTransaction implements Writing {
     }
 
     @Override
-    public boolean isUpgraded() {
-        return builder.isUpgraded();
+    public int level() {
+        return builder.level();
     }
 
     @Override

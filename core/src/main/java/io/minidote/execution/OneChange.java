@@ -227,8 +227,8 @@ public final class OneChange implements Writing, TransactionDraft {
     }
 
     @Override
-    public boolean isUpgraded() {
-        return state.isUpgraded();
+    public int level() {
+        return state.level();
     }
 
     @Override

@@ -160,8 +160,8 @@ public final class TransactionBuilder implements Writing, TransactionDraft {
     }
 
     @Override
-    public boolean isUpgraded() {
-        return base.isUpgraded();
+    public int level() {
+        return base.level();
     }
 
     @Override

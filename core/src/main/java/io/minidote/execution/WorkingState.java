@@ -68,7 +68,7 @@ public final class WorkingState implements BaseState {
     /// Computed when it is needed; emptied when members or their announcements change.
     private Optional<Announced> announced = Optional.empty();
 
-    private record Announced(Upgrade upgrade, boolean isComplete) {}
+    private record Announced(Upgrade upgrade, int level) {}
 
     /// Covers every event so far while no later one can be concurrent with any of them; empty at
     /// other times. The objects that change meanwhile get no metadata that would be dropped at
@@ -185,8 +185,8 @@ public final class WorkingState implements BaseState {
     }
 
     @Override
-    public boolean isUpgraded() {
-        return announced().isComplete();
+    public int level() {
+        return announced().level();
     }
 
     /// The progress of the members' upgrade to this release.
@@ -197,13 +197,7 @@ public final class WorkingState implements BaseState {
     private Announced announced() {
         if (announced.isEmpty()) {
             var upgrade = Upgrade.of(membership, objects::get);
-            var isComplete =
-                    switch (release) {
-                        case ANNOUNCED -> upgrade.isComplete();
-                        case ASSUMED -> !membership.members().isEmpty();
-                        case EARLIER -> false;
-                    };
-            announced = Optional.of(new Announced(upgrade, isComplete));
+            announced = Optional.of(new Announced(upgrade, release.writes(upgrade)));
         }
         return announced.get();
     }
@@ -554,7 +548,7 @@ public final class WorkingState implements BaseState {
                 objects.build(),
                 membership,
                 answers,
-                isUpgraded(),
+                level(),
                 expiryIndex.next(time));
     }
 }

@@ -10,7 +10,31 @@ public enum Release {
     /// clocks: an announcement is a transaction like any other.
     ASSUMED,
 
-    /// It behaves like a member of the earlier release: it announces nothing and uses nothing new.
+    /// It behaves like a member of the release with format level 1. For the simulator.
+    LEVEL_ONE,
+
+    /// It behaves like a member of the first release: it announces nothing and uses nothing new.
     /// For the simulator.
-    EARLIER
+    EARLIER;
+
+    /// The highest format level that the replica reads.
+    public int level() {
+        return switch (this) {
+            case ANNOUNCED, ASSUMED -> Upgrade.LEVEL;
+            case LEVEL_ONE -> 1;
+            case EARLIER -> 0;
+        };
+    }
+
+    /// Whether the replica makes announcements, and follows those of the members.
+    public boolean announces() {
+        return this == ANNOUNCED || this == LEVEL_ONE;
+    }
+
+    /// The highest format level that the replica may write.
+    public int writes(Upgrade upgrade) {
+        return this == ASSUMED && !upgrade.members().isEmpty()
+                ? level()
+                : Math.min(level(), upgrade.level());
+    }
 }

@@ -6,6 +6,7 @@ import io.minidote.crdt.GrowOnlySet;
 import io.minidote.crdt.Key;
 import io.minidote.transaction.Effect;
 import io.minidote.transaction.Transaction;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -23,9 +24,10 @@ import java.util.function.Function;
 /// announcements are wherever the data is, and count for absent members, too. No client can reset
 /// them.
 ///
-/// There are two steps. A member first announces that it _accepts_ what this release added. Once it
-/// sees that all members do, it announces that it _requires_ it: from then on it lets no replica of
-/// the earlier release join. The upgrade is complete when all members require it.
+/// Formats have _levels_: each release that adds an effect, a state or a message has the next one.
+/// There are two steps. A member first announces the level that it _accepts_. Once it sees that all
+/// members accept a level, it announces that it _requires_ it: from then on it lets no replica of a
+/// lower level join. A level is in use when all members require it.
 ///
 /// One step would not do. Replicas a and b accept; a sees that, and uses a new effect; at the same
 /// time b lets c join, which runs the earlier release and can't read the effect. With two steps,
@@ -40,17 +42,17 @@ import java.util.function.Function;
 ///
 /// @param members all members. One that is being forgotten counts until it is retired: only then is
 ///   it certain that every join it has granted is known here
-/// @param accepting the members that accept what this release added
-/// @param requiring the members that also require it of replicas that join
+/// @param accepted the highest level that each member reads
+/// @param required the level that each member requires of replicas that join
 /// @param largest the bytes of the largest transaction that each takes, as far as it has said so
 public record Upgrade(
         SortedSet<ReplicaId> members,
-        SortedSet<ReplicaId> accepting,
-        SortedSet<ReplicaId> requiring,
+        NavigableMap<ReplicaId, Integer> accepted,
+        NavigableMap<ReplicaId, Integer> required,
         NavigableMap<ReplicaId, Integer> largest) {
 
-    /// The number of this release among those that added something; the one before has 0.
-    public static final int LEVEL = 1;
+    /// The format level of this release. The first release has 0.
+    public static final int LEVEL = 2;
 
     /// Holds the announcements; reserved for them.
     public static final Bytes BUCKET = Bytes.of("minidote:releases");
@@ -67,8 +69,8 @@ public record Upgrade(
 
     public Upgrade {
         members = Collections.unmodifiableSortedSet(new TreeSet<>(members));
-        accepting = Collections.unmodifiableSortedSet(new TreeSet<>(accepting));
-        requiring = Collections.unmodifiableSortedSet(new TreeSet<>(requiring));
+        accepted = Collections.unmodifiableNavigableMap(new TreeMap<>(accepted));
+        required = Collections.unmodifiableNavigableMap(new TreeMap<>(required));
         largest = Collections.unmodifiableNavigableMap(new TreeMap<>(largest));
     }
 
@@ -76,20 +78,17 @@ public record Upgrade(
             Membership membership,
             Function<Key<GrowOnlySet, GrowOnlySet.Operation, GrowOnlySet.Operation>, GrowOnlySet>
                     objects) {
-        var accepting = new TreeSet<ReplicaId>();
-        var requiring = new TreeSet<ReplicaId>();
+        var accepted = new TreeMap<ReplicaId, Integer>();
+        var required = new TreeMap<ReplicaId, Integer>();
         var largest = new TreeMap<ReplicaId, Integer>();
         for (var member : membership.members()) {
             var announced = objects.apply(key(member));
-            if (has(announced, REQUIRES)) {
-                requiring.add(member);
-                accepting.add(member);
-            } else if (has(announced, ACCEPTS)) {
-                accepting.add(member);
-            }
+            var requires = highest(announced, REQUIRES);
+            required.put(member, requires);
+            accepted.put(member, Math.max(requires, highest(announced, ACCEPTS)));
             latest(announced).ifPresent(size -> largest.put(member, size.bytes()));
         }
-        return new Upgrade(membership.members(), accepting, requiring, largest);
+        return new Upgrade(membership.members(), accepted, required, largest);
     }
 
     /// The set in which a member's announcements are.
@@ -102,15 +101,16 @@ public record Upgrade(
         return key.bucket().equals(BUCKET);
     }
 
-    /// A later release accepts what this one added, too.
-    private static boolean has(GrowOnlySet announced, String what) {
+    /// A level includes all lower ones.
+    private static int highest(GrowOnlySet announced, String prefix) {
+        var highest = 0;
         for (var each : announced.elements().list()) {
             var text = each.toString();
-            if (text.startsWith(what) && level(text.substring(what.length())) >= LEVEL) {
-                return true;
+            if (text.startsWith(prefix)) {
+                highest = Math.max(highest, number(text.substring(prefix.length())));
             }
         }
-        return false;
+        return highest;
     }
 
     private record Size(int number, int bytes) {}
@@ -120,7 +120,7 @@ public record Upgrade(
         for (var each : announced.elements().list()) {
             var words = each.toString().split(" ");
             if (words.length == 3 && each.toString().startsWith(TAKES)) {
-                var size = new Size(level(words[1]), level(words[2]));
+                var size = new Size(number(words[1]), number(words[2]));
                 if (latest.isEmpty() || latest.get().number() < size.number()) {
                     latest = Optional.of(size);
                 }
@@ -129,7 +129,7 @@ public record Upgrade(
         return latest;
     }
 
-    private static int level(String digits) {
+    private static int number(String digits) {
         try {
             return Integer.parseInt(digits);
         } catch (NumberFormatException unknown) {
@@ -140,15 +140,20 @@ public record Upgrade(
     /// Announces what a member accepts.
     ///
     /// @param before what it has announced
-    /// @param requires whether it also requires this release of replicas that join
+    /// @param accepts the highest level that it reads
+    /// @param requires the level that it requires of replicas that join
     /// @param largest the bytes of the largest transaction that it takes
     public static Transaction announcement(
-            ReplicaId member, GrowOnlySet before, boolean requires, int largest) {
+            ReplicaId member, GrowOnlySet before, int accepts, int requires, int largest) {
         var number = latest(before).map(size -> size.number() + 1).orElse(0);
-        var words =
-                List.of(
-                        Bytes.of((requires ? REQUIRES : ACCEPTS) + LEVEL),
-                        Bytes.of(TAKES + number + " " + largest));
+        var words = new ArrayList<Bytes>();
+        if (accepts > requires) {
+            words.add(Bytes.of(ACCEPTS + accepts));
+        }
+        if (requires > 0) {
+            words.add(Bytes.of(REQUIRES + requires));
+        }
+        words.add(Bytes.of(TAKES + number + " " + largest));
         return new Transaction.Changes(
                 List.of(new Effect<>(0, key(member), new GrowOnlySet.Operation.Add(words))));
     }
@@ -165,22 +170,40 @@ public record Upgrade(
     /// The members that have not announced that they accept what this release added. While there is
     /// one, each member can go back to the earlier release.
     public SortedSet<ReplicaId> earlier() {
-        return without(accepting);
+        return below(accepted);
     }
 
     /// The members that the upgrade waits for.
     public SortedSet<ReplicaId> awaited() {
-        return without(requiring);
+        return below(required);
     }
 
-    private SortedSet<ReplicaId> without(SortedSet<ReplicaId> some) {
-        var others = new TreeSet<>(members);
-        others.removeAll(some);
-        return others;
+    private SortedSet<ReplicaId> below(Map<ReplicaId, Integer> levels) {
+        var below = new TreeSet<>(members);
+        below.removeIf(member -> levels.getOrDefault(member, 0) >= LEVEL);
+        return below;
     }
 
-    /// Whether effects, states and sizes that this release added may be written.
+    public int acceptedBy(ReplicaId member) {
+        return accepted.getOrDefault(member, 0);
+    }
+
+    public int requiredBy(ReplicaId member) {
+        return required.getOrDefault(member, 0);
+    }
+
+    /// The lowest level with which a replica may join.
+    public int requiredToJoin() {
+        return required.isEmpty() ? 0 : Collections.max(required.values());
+    }
+
+    /// The highest level of the effects and states that may be written.
+    public int level() {
+        return required.isEmpty() ? 0 : Math.min(LEVEL, Collections.min(required.values()));
+    }
+
+    /// Whether all formats of this release may be written.
     public boolean isComplete() {
-        return !members.isEmpty() && requiring.size() == members.size();
+        return level() == LEVEL;
     }
 }

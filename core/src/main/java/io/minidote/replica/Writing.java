@@ -40,9 +40,13 @@ public interface Writing {
     /// history. Changes by this transaction do not count.
     boolean touched(List<ReadMark> looks);
 
-    /// True once every member accepts the effects and states that this release added. Until then a
-    /// transaction uses only those of the release before.
-    boolean isUpgraded();
+    /// The highest format level that every member accepts. A transaction writes no effect above it.
+    int level();
+
+    /// Whether every member accepts format level 1.
+    default boolean isUpgraded() {
+        return level() > 0;
+    }
 
     /// Prepares an operation as the next change. Where it is refused, the transaction is as before.
     <S extends Crdt<S, O, E>, O, E> Prepared<E> update(Key<S, O, E> key, O operation);

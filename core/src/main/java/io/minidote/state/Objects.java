@@ -132,9 +132,9 @@ public final class Objects implements Weighed {
             return new Entry<>(key, state);
         }
 
-        /// Whether the previous release can read it.
-        public boolean isEarlier() {
-            return key.type().isEarlierState(state);
+        /// The lowest format level that has the state.
+        public int level() {
+            return key.type().stateLevel(state);
         }
     }
 

@@ -19,7 +19,7 @@ import java.util.function.Consumer;
 /// @param time the time that decides which content has expired. Each event of its replica that
 ///   `clock` does not cover is later
 /// @param answers the remembered answers to requests with ids
-/// @param isUpgraded whether every member accepts the effects and states that this release added
+/// @param level the highest format level that every member accepts
 /// @param nextExpiry no further content expires before this time, in milliseconds since 1970
 public record View(
         VectorClock clock,
@@ -28,7 +28,7 @@ public record View(
         Objects objects,
         Membership membership,
         RememberedReplies answers,
-        boolean isUpgraded,
+        int level,
         long nextExpiry) {
 
     /// The [#nextExpiry] of a view in which no further content expires.
@@ -52,10 +52,18 @@ public record View(
             Membership membership,
             RememberedReplies answers,
             boolean isUpgraded) {
-        this(clock, stable, time, objects, membership, answers, isUpgraded, NEVER);
+        this(
+                clock,
+                stable,
+                time,
+                objects,
+                membership,
+                answers,
+                isUpgraded ? Upgrade.LEVEL : 0,
+                NEVER);
     }
 
-    /// A view that derives from its objects whether the upgrade is complete.
+    /// A view that derives the format level from its objects.
     public View(
             VectorClock clock,
             VectorClock stable,
@@ -70,13 +78,19 @@ public record View(
                 objects,
                 membership,
                 answers,
-                Upgrade.of(membership, objects::get).isComplete());
+                Upgrade.of(membership, objects::get).level(),
+                NEVER);
+    }
+
+    /// Whether every member accepts format level 1.
+    public boolean isUpgraded() {
+        return level > 0;
     }
 
     /// The same for a reader from which its objects may be [taken back][Objects#takeBack].
     public View lend() {
         return new View(
-                clock, stable, time, objects.lend(), membership, answers, isUpgraded, nextExpiry);
+                clock, stable, time, objects.lend(), membership, answers, level, nextExpiry);
     }
 
     /// Whether content may have expired since this view was made.
@@ -92,7 +106,7 @@ public record View(
             return this;
         }
         var later = time.max(HybridTime.at(now.instant()));
-        return new View(clock, stable, later, objects, membership, answers, isUpgraded, nextExpiry);
+        return new View(clock, stable, later, objects, membership, answers, level, nextExpiry);
     }
 
     public <S extends Crdt<S, O, E>, O, E> S read(Key<S, O, E> key) {

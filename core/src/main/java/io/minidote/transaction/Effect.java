@@ -8,8 +8,8 @@ import io.minidote.crdt.Key;
 /// @param offset its place in the transaction, from 0: its dot is the transaction's first plus this
 public record Effect<S extends Crdt<S, O, E>, O, E>(int offset, Key<S, O, E> key, E effect) {
 
-    /// Whether the earlier release can read it.
-    public boolean isEarlier() {
-        return key.type().isEarlierEffect(effect);
+    /// The lowest format level that has it.
+    public int level() {
+        return key.type().effectLevel(effect);
     }
 }

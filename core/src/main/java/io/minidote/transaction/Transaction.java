@@ -31,7 +31,12 @@ public sealed interface Transaction {
 
     /// Whether the earlier release can read it.
     default boolean isEarlier() {
-        return effects().stream().allMatch(Effect::isEarlier);
+        return level() == 0;
+    }
+
+    /// The lowest format level that has all its effects.
+    default int level() {
+        return effects().stream().mapToInt(Effect::level).max().orElse(0);
     }
 
     /// The same transaction with the effects that `which` accepts, and without messages.

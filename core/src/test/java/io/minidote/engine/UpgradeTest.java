@@ -18,6 +18,7 @@ import io.minidote.replica.Response;
 import io.minidote.state.View;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /// New effects wait until every member accepts them.
@@ -240,5 +241,59 @@ class UpgradeTest {
                                                 new AddWinsSet.Operation.Add(
                                                         List.of(Bytes.of("milk"))))))
                 .isInstanceOf(Response.Updated.class);
+    }
+
+    private static List<Integer> levels(Cluster cluster) {
+        return Stream.of("a", "b", "c").map(name -> cluster.machine(name).view.level()).toList();
+    }
+
+    private static Cluster ofLevelOne() {
+        var cluster = earlier("a", "b", "c");
+        List.of("a", "b", "c").forEach(name -> run(cluster, name, Release.LEVEL_ONE));
+        cluster.settle();
+        return cluster;
+    }
+
+    @Test
+    void theLevelIsThatOfTheOldestMember() {
+        var cluster = earlier("a", "b", "c");
+        run(cluster, "b", Release.LEVEL_ONE);
+        upgrade(cluster, "a");
+        assertThat(levels(cluster)).containsOnly(0);
+        upgrade(cluster, "c");
+        assertThat(levels(cluster)).containsOnly(1);
+        upgrade(cluster, "b");
+        assertThat(levels(cluster)).containsOnly(2);
+    }
+
+    @Test
+    void aMemberThatGoesBackToLevelOneHoldsTheLevel() {
+        var cluster = ofLevelOne();
+        cluster.machine("b").published.clear();
+        upgrade(cluster, "a");
+        run(cluster, "a", Release.LEVEL_ONE);
+        upgrade(cluster, "b", "c");
+        assertThat(cluster.machine("b").published).extracting(View::level).containsOnly(1);
+        upgrade(cluster, "a");
+        assertThat(levels(cluster)).containsOnly(2);
+    }
+
+    @Test
+    void levelOneJoinsUntilLevelTwoIsRequired() {
+        var cluster = ofLevelOne();
+        upgrade(cluster, "a");
+        cluster.wipe("c", 9);
+        run(cluster, "c", Release.LEVEL_ONE);
+        cluster.settle();
+        assertThat(cluster.machine("a").view.membership().members())
+                .contains(new ReplicaId("c", 9));
+        assertThat(levels(cluster)).containsOnly(1);
+        upgrade(cluster, "b", "c");
+        cluster.wipe("c", 10);
+        run(cluster, "c", Release.LEVEL_ONE);
+        cluster.settle();
+        assertThat(cluster.machine("c").notes).anyMatch(note -> note.contains("upgrade this node"));
+        upgrade(cluster, "c");
+        assertThat(levels(cluster)).containsOnly(2);
     }
 }

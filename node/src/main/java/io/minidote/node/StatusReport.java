@@ -295,6 +295,7 @@ record StatusReport(
         var upgrade = replica.upgrade();
         var values = new LinkedHashMap<String, Object>();
         values.put("complete", upgrade.isComplete());
+        values.put("level", upgrade.level());
         values.put("earlier_release", upgrade.earlier().stream().map(ReplicaId::toString).toList());
         values.put("waits_for", upgrade.awaited().stream().map(ReplicaId::toString).toList());
         return values;

@@ -138,7 +138,7 @@ final class NodeDisk {
             tagged.add(each);
         }
         for (var each : tagged) {
-            check(each.payload().isEarlier(), each);
+            check(each.payload().level(), each);
             trace("appends", each, each.time().packed());
             run.tell(new Event.Appended(self, each));
             each.payload().effects().forEach(effect -> count(effect, each.first().replica()));
@@ -225,10 +225,8 @@ final class NodeDisk {
     /// That does not hold after a forget by force. The side that has forgotten all others completes
     /// the upgrade, and can't know of replicas that the other side lets in. These drop what they
     /// can't read, until the smaller side joins the larger one.
-    private void check(boolean isEarlier, Object what) {
-        if (!isEarlier
-                && release == Release.EARLIER
-                && run.tally.of(Count.FORGOTTEN_BY_FORCE) == 0) {
+    private void check(int level, Object what) {
+        if (level > release.level() && run.tally.of(Count.FORGOTTEN_BY_FORCE) == 0) {
             throw new PromiseBroken(
                     "mixed releases",
                     "%s runs the earlier release and can't read %s".formatted(self, what));
@@ -239,7 +237,7 @@ final class NodeDisk {
     void adopt(SavedState saved) throws IOException {
         var objects = saved.view().objects();
         for (var bucket : objects.buckets()) {
-            objects.entries(bucket).forEach(object -> check(object.isEarlier(), object));
+            objects.entries(bucket).forEach(object -> check(object.level(), object));
         }
         sync();
         try {

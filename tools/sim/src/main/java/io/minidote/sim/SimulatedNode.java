@@ -67,8 +67,7 @@ final class SimulatedNode {
     private boolean fresh = true;
     private Optional<RunningNode> running = Optional.empty();
 
-    /// Whether it runs the earlier release.
-    private boolean isEarlier;
+    private Release release = Release.ANNOUNCED;
 
     /// Whether the cluster has forgotten an earlier replica of this node, and so exists.
     private boolean startedOver;
@@ -120,7 +119,9 @@ final class SimulatedNode {
                         Duration.ofMillis(chance.pick(List.of(100L, 2_000L, 1_000_000L))),
                         0,
                         Duration.ZERO);
-        isEarlier = run.isMixed;
+        if (run.isMixed) {
+            release = salt % 3 == 0 ? Release.EARLIER : Release.LEVEL_ONE;
+        }
         memory = salt % 8 == 0 ? LITTLE_MEMORY : MemoryLimit.NONE;
         disk = new SimulatedDisk(chance.seed());
         seenDisk = maker.disk(disk);
@@ -266,26 +267,26 @@ final class SimulatedNode {
     }
 
     Release release() {
-        return isEarlier ? Release.EARLIER : Release.ANNOUNCED;
+        return release;
     }
 
     /// Makes the node run the release of another one: the earlier release can't open data of this
     /// one.
     void runReleaseOf(SimulatedNode other) {
-        isEarlier = other.isEarlier;
+        release = other.release;
     }
 
     /// Stops the node if it runs the earlier release. It starts again with this one.
     void finishUpgrade() {
-        if (isEarlier) {
+        if (release != Release.ANNOUNCED) {
             crash(false);
             upgrade();
         }
     }
 
     private void upgrade() {
-        if (isEarlier) {
-            isEarlier = false;
+        if (release != Release.ANNOUNCED) {
+            release = Release.ANNOUNCED;
             run.tally.add(Count.UPGRADED);
         }
     }
@@ -459,10 +460,11 @@ final class SimulatedNode {
     ///
     /// @param altered whether the message was changed on the way
     void receive(Envelope envelope, long fingerprint, boolean altered) {
-        if (isEarlier && !envelope.message().isEarlier()) {
+        if (release == Release.EARLIER && !envelope.message().isEarlier()) {
             return;
         }
-        if (isEarlier && envelope.message().equals(new PeerMessage.Refused(Upgrade.REFUSAL))) {
+        if (release != Release.ANNOUNCED
+                && envelope.message().equals(new PeerMessage.Refused(Upgrade.REFUSAL))) {
             crash(false);
             upgrade();
             run.agenda.in(TICK_MICROS, this::start);

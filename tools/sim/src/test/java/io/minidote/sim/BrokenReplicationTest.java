@@ -429,7 +429,7 @@ class BrokenReplicationTest {
                             (self, settings, saved) ->
                                     Subject.real(
                                             self,
-                                            settings.release() == Release.EARLIER
+                                            settings.release() != Release.ANNOUNCED
                                                     ? settings
                                                     : settings.with(Release.ASSUMED),
                                             saved),

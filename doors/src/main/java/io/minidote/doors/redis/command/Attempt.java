@@ -125,8 +125,8 @@ public final class Attempt implements Writing {
     }
 
     @Override
-    public boolean isUpgraded() {
-        return writing.isUpgraded();
+    public int level() {
+        return writing.level();
     }
 
     @Override
