@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.minidote.doors.redis.options.Admin;
 import io.minidote.doors.redis.options.NodeInfo;
 import io.minidote.doors.redis.options.RedisDoorOptions;
+import io.minidote.programs.Program;
 import io.minidote.programs.RedisServer;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -12,8 +13,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /// What Redis dumps can be restored here, and its libraries in both directions.
 class RedisPayloadTest {
@@ -36,10 +38,11 @@ class RedisPayloadTest {
         return words.toArray(String[]::new);
     }
 
-    @Test
-    void everyKindOfValueComesFromRedis(@TempDir Path folder) throws IOException {
+    @ParameterizedTest
+    @EnumSource(names = {"REDIS_SERVER", "REDIS_8", "VALKEY"})
+    void everyKindOfValueComesFromRedis(Program program, @TempDir Path folder) throws IOException {
         var replicas = Replicas.running("a");
-        try (var redis = new RedisServer(folder);
+        try (var redis = new RedisServer(program, folder);
                 var door =
                         RedisDoor.open(
                                 RedisDoorOptions.at(0),
@@ -95,10 +98,11 @@ class RedisPayloadTest {
         }
     }
 
-    @Test
-    void streamsComeWithTheirGroups(@TempDir Path folder) throws IOException {
+    @ParameterizedTest
+    @EnumSource(names = {"REDIS_SERVER", "REDIS_8", "VALKEY"})
+    void streamsComeWithTheirGroups(Program program, @TempDir Path folder) throws IOException {
         var replicas = Replicas.running("a");
-        try (var redis = new RedisServer(folder);
+        try (var redis = new RedisServer(program, folder);
                 var door =
                         RedisDoor.open(
                                 RedisDoorOptions.at(0),
@@ -141,10 +145,11 @@ class RedisPayloadTest {
         }
     }
 
-    @Test
-    void librariesGoThereAndComeBack(@TempDir Path folder) throws IOException {
+    @ParameterizedTest
+    @EnumSource(names = {"REDIS_SERVER", "REDIS_8", "VALKEY"})
+    void librariesGoThereAndComeBack(Program program, @TempDir Path folder) throws IOException {
         var replicas = Replicas.running("a");
-        try (var redis = new RedisServer(folder);
+        try (var redis = new RedisServer(program, folder);
                 var door =
                         RedisDoor.open(
                                 RedisDoorOptions.at(0),

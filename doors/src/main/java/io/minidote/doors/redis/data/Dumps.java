@@ -2,11 +2,8 @@ package io.minidote.doors.redis.data;
 
 import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
-import io.minidote.crdt.AddWinsSet;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.Key;
-import io.minidote.crdt.ScoredSet;
-import io.minidote.crdt.Sequence;
 import io.minidote.doors.heap.FreeHeap;
 import io.minidote.doors.heap.ObjectSize;
 import io.minidote.doors.redis.command.Command;
@@ -17,11 +14,12 @@ import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.protocol.Answer;
+import io.minidote.doors.redis.rdb.RedisPayload;
+import io.minidote.doors.redis.rdb.Slice;
 import io.minidote.replica.Writing;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
-import java.util.TreeMap;
 
 /// DUMP and RESTORE: a client reads the content of a key as bytes, and writes it to this or another
 /// server.
@@ -170,68 +168,19 @@ public final class Dumps {
 
     /// Restores a payload of Redis.
     private static Answer restore(
-            Writing writing, Request request, RedisPayload.Value value, Lifetimes.Life life) {
+            Writing writing, Request request, List<Slice> slices, Lifetimes.Life life) {
+        if (slices.getLast().kind() == Slice.Kind.SKIPPED) {
+            return Answer.error("Bad data format: " + slices.getLast().words().getFirst());
+        }
         var bucket = request.bucket();
         var key = request.word(1);
-        if (KeySpace.clear(writing, bucket, key) instanceof Answer.Failure failure) {
-            return failure;
+        for (var i = 0; i < slices.size(); i++) {
+            if (Slices.write(writing, bucket, key, slices.get(i), i > 0)
+                    instanceof Answer.Failure failure) {
+                return failure;
+            }
         }
-        FreeHeap.toWrite(
-                switch (value) {
-                    case RedisPayload.Value.Members(var members) -> members.size();
-                    case RedisPayload.Value.Scores(var members, _) -> 2L * members.size();
-                    default -> 0; // packed, or written in measured steps
-                });
-        var made =
-                switch (value) {
-                    case RedisPayload.Value.Text(var text) ->
-                            RedisHyperLogLog.read(text)
-                                    .map(registers ->
-                                            HyperLogLogs.merge(writing, request, registers))
-                                    .orElseGet(() ->
-                                            Strings.assign(
-                                                    writing, Strings.KIND.key(request, 1), text));
-                    case RedisPayload.Value.Elements(var elements) ->
-                            RedisType.update(
-                                    writing,
-                                    Lists.KIND.key(request, 1),
-                                    Sequence.Operation.Insert.elements(0, elements),
-                                    () -> Answer.OK);
-                    case RedisPayload.Value.Members(var members) ->
-                            RedisType.update(
-                                    writing,
-                                    Sets.KIND.key(request, 1),
-                                    new AddWinsSet.Operation.Add(members),
-                                    () -> Answer.OK);
-                    case RedisPayload.Value.Fields(var words) -> {
-                        var hash = Hashes.KIND.key(request, 1);
-                        var done = Answer.OK;
-                        for (var i = 0; i + 1 < words.size() && done == Answer.OK; i += 2) {
-                            done =
-                                    Hashes.assign(
-                                            writing,
-                                            hash,
-                                            words.get(i),
-                                            words.get(i + 1),
-                                            Answer.OK);
-                        }
-                        yield done;
-                    }
-                    case RedisPayload.Value.Entries(var operations) ->
-                            Streams.make(writing, request, operations);
-                    case RedisPayload.Value.Scores(var members, var scores) -> {
-                        var all = new TreeMap<Bytes, ScoredSet.Score>();
-                        for (var i = 0; i < members.size(); i++) {
-                            all.put(members.get(i), new ScoredSet.Score(scores.get(i)));
-                        }
-                        yield RedisType.update(
-                                writing,
-                                SortedSets.KIND.key(request, 1),
-                                new ScoredSet.Operation.Add(all),
-                                () -> Answer.OK);
-                    }
-                };
-        return made instanceof Answer.Failure ? made : Lifetimes.give(writing, bucket, key, life);
+        return Lifetimes.give(writing, bucket, key, life);
     }
 
     private static Answer restore(

@@ -94,7 +94,7 @@ public final class Streams {
                     "The ID specified in XADD is equal or smaller than the target stream top item");
     private static final Answer EXHAUSTED =
             Answer.error("The stream has exhausted the last possible ID, unable to add more items");
-    private static final Answer NOT_UPGRADED =
+    static final Answer NOT_UPGRADED =
             Answer.error(
                     "streams need every member of the cluster to run a release that knows them:"
                             + " see minidote status");
@@ -136,21 +136,6 @@ public final class Streams {
                         new StreamOperation.SetLast(StreamId.ZERO, OptionalLong.empty()),
                         () -> Answer.OK)
                 : NOT_UPGRADED;
-    }
-
-    /// Creates a stream by these operations, at the key in word 1. Returns OK or the reason for a
-    /// refusal.
-    static Answer make(Writing writing, Request request, List<StreamOperation> operations) {
-        if (!writing.isUpgraded()) {
-            return NOT_UPGRADED;
-        }
-        for (var operation : operations) {
-            if (writing.update(KIND.key(request, 1), operation)
-                    instanceof Prepared.Refused<StreamEffect>(var why)) {
-                return Answer.error(why);
-            }
-        }
-        return Answer.OK;
     }
 
     // --- XADD

@@ -1,9 +1,11 @@
-package io.minidote.doors.redis.data;
+package io.minidote.doors.redis.rdb;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
+import java.nio.ByteBuffer;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -11,10 +13,15 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// A value of Redis whose bytes contradict each other is refused, not shortened.
 class RedisEncodingsTest {
 
-    private static Optional<RedisPayload.Value> read(String hex) {
-        var footer = "00".repeat(10);
-        return RedisPayload.readValue(
-                Bytes.owning(HexFormat.of().parseHex(hex.replace(" ", "") + footer)));
+    private static Optional<List<Slice>> read(String hex) {
+        var bytes = HexFormat.of().parseHex(hex.replace(" ", "") + "0e00");
+        var sum = new Crc64();
+        sum.update(bytes);
+        var payload =
+                ByteBuffer.allocate(bytes.length + 8)
+                        .put(bytes)
+                        .putLong(Long.reverseBytes(sum.getValue()));
+        return RedisPayload.readValue(Bytes.owning(payload.array()));
     }
 
     @ParameterizedTest(name = "{0}")

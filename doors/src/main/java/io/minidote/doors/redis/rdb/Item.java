@@ -1,0 +1,55 @@
+package io.minidote.doors.redis.rdb;
+
+import io.minidote.base.Bytes;
+import java.util.List;
+import java.util.function.Consumer;
+
+/// A unit of the data of a Redis: a slice of a key, or a command that changes data.
+public sealed interface Item {
+
+    /// The value of `expires` for a key without an expiry.
+    long NEVER = -1;
+
+    long database();
+
+    List<Bytes> words();
+
+    /// Whether it belongs to the same key as the item before it.
+    default boolean continues() {
+        return false;
+    }
+
+    /// @param expires in milliseconds since 1970
+    record Data(long database, Bytes key, long expires, boolean continues, Slice slice)
+            implements Item {
+        @Override
+        public List<Bytes> words() {
+            return slice.words();
+        }
+    }
+
+    record Call(long database, List<Bytes> words) implements Item {}
+
+    static Item library(Bytes code) {
+        return new Call(
+                0, List.of(Bytes.of("FUNCTION"), Bytes.of("LOAD"), Bytes.of("REPLACE"), code));
+    }
+
+    /// Reports data that is not imported.
+    static Item skipped(long database, Bytes key, String why) {
+        return new Data(database, key, NEVER, false, Slice.skipped(why));
+    }
+
+    /// Turns the slices of one key into items.
+    static Consumer<Slice> ofKey(long database, Bytes key, long expires, Consumer<Item> items) {
+        return new Consumer<>() {
+            private boolean continues;
+
+            @Override
+            public void accept(Slice slice) {
+                items.accept(new Data(database, key, expires, continues, slice));
+                continues = true;
+            }
+        };
+    }
+}

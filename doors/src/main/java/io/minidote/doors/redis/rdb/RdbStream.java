@@ -1,0 +1,170 @@
+package io.minidote.doors.redis.rdb;
+
+import io.minidote.base.Bytes;
+import io.minidote.crdt.StreamId;
+import io.minidote.doors.heap.FreeHeap;
+import io.minidote.doors.redis.rdb.Slice.Kind;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.Map;
+import java.util.NoSuchElementException;
+
+/// Reads a stream with its groups.
+final class RdbStream {
+
+    /// The type numbers from which a stream has further data.
+    private static final int WITH_COUNTS = 19;
+
+    private static final int WITH_ACTIVE_TIME = 21;
+    private static final int WITH_PRODUCERS = 26;
+    private static final int WITH_RELEASED = 27;
+
+    /// Bits in the flags of an entry.
+    private static final long DELETED = 1;
+
+    private static final long SAME_FIELDS = 2;
+
+    private record Delivery(long millis, long count) {}
+
+    private final RdbInput in;
+    private final RdbValue value;
+    private final int type;
+    private StreamId previous = StreamId.ZERO;
+    private long entries;
+
+    RdbStream(RdbInput in, RdbValue value, int type) {
+        this.in = in;
+        this.value = value;
+        this.type = type;
+    }
+
+    void read() throws IOException {
+        for (var nodes = in.count(); nodes > 0; nodes--) {
+            try {
+                readNode(id(in.string(16)), value.unpack(Packing.LISTPACK).iterator());
+            } catch (NoSuchElementException _) {
+                throw in.bad("the entries of a stream are damaged");
+            }
+        }
+        in.require(in.number() == entries, "a stream has another length than it states");
+        var last = new StreamId(in.number(), in.number());
+        var added = entries;
+        if (type >= WITH_COUNTS) {
+            in.skipNumbers(4); // the first id and the greatest deleted one
+            added = in.number();
+        }
+        in.require(
+                last.compareTo(previous) >= 0 && added >= 0,
+                "the last id or the count of a stream is impossible");
+        value.add(Kind.LAST_ID, word(last), Bytes.of(added));
+        for (var groups = in.count(); groups > 0; groups--) {
+            readGroup(value.word());
+        }
+        if (type >= WITH_PRODUCERS) {
+            readProducers();
+        }
+    }
+
+    /// Reads entries that are encoded as differences from the first one.
+    private void readNode(StreamId first, Iterator<Bytes> words) {
+        var count = next(words) + next(words);
+        var fields = new ArrayList<Bytes>();
+        for (var left = next(words); left > 0; left--) {
+            fields.add(words.next());
+        }
+        next(words);
+        for (; count > 0; count--) {
+            var flags = next(words);
+            var id = new StreamId(first.millis() + next(words), first.sequence() + next(words));
+            var isSame = (flags & SAME_FIELDS) != 0;
+            var pairs = isSame ? fields.size() : next(words);
+            var entry = new ArrayList<Bytes>();
+            for (var i = 0; i < pairs; i++) {
+                entry.add(isSame ? fields.get(i) : words.next());
+                entry.add(words.next());
+            }
+            next(words);
+            if ((flags & DELETED) == 0) {
+                in.require(
+                        pairs > 0 && id.compareTo(previous) > 0,
+                        "an entry of a stream is empty or out of order");
+                previous = id;
+                entries++;
+                value.add(Kind.ENTRIES, word(id), Bytes.of(entry.size()));
+                entry.forEach(value::append);
+            }
+        }
+        in.require(!words.hasNext(), "a stream has more entries than it states");
+    }
+
+    private static long next(Iterator<Bytes> words) {
+        return words.next().integer().orElseThrow();
+    }
+
+    /// The deliveries precede their consumers, so those of one group are held in memory.
+    private void readGroup(Bytes group) throws IOException {
+        var last = new StreamId(in.number(), in.number());
+        value.add(Kind.GROUP, group, word(last), Bytes.of(type >= WITH_COUNTS ? in.number() : -1));
+        var deliveries = new HashMap<StreamId, Delivery>();
+        for (var left = in.count(); left > 0; left--) {
+            FreeHeap.toGrow(deliveries.size());
+            deliveries.put(rawId(), new Delivery(in.fixed(8), in.number()));
+        }
+        for (var consumers = in.count(); consumers > 0; consumers--) {
+            var consumer = value.word();
+            value.add(Kind.CONSUMER, group, consumer);
+            in.skip(type >= WITH_ACTIVE_TIME ? 16 : 8);
+            readPending(group, consumer, deliveries);
+        }
+        if (type >= WITH_RELEASED) {
+            readPending(group, Bytes.EMPTY, deliveries);
+        }
+        in.require(deliveries.isEmpty(), "a pending entry has no consumer");
+    }
+
+    private void readPending(Bytes group, Bytes consumer, Map<StreamId, Delivery> deliveries)
+            throws IOException {
+        for (var left = in.count(); left > 0; left--) {
+            var id = rawId();
+            var delivery = deliveries.remove(id);
+            if (delivery == null) {
+                throw in.bad("a consumer has an entry that is not pending");
+            }
+            value.add(
+                    Kind.PENDING,
+                    group,
+                    consumer,
+                    word(id),
+                    Bytes.of(delivery.millis()),
+                    Bytes.of(delivery.count()));
+        }
+    }
+
+    private void readProducers() throws IOException {
+        in.skipNumbers(2);
+        for (var producers = in.count(); producers > 0; producers--) {
+            in.skipString();
+            for (var left = in.count(); left > 0; left--) {
+                in.skipString();
+                in.skipNumbers(2);
+            }
+        }
+        in.skipNumbers(2); // statistics
+    }
+
+    private StreamId rawId() throws IOException {
+        return id(Bytes.owning(in.bytes(16)));
+    }
+
+    private StreamId id(Bytes bytes) {
+        in.require(bytes.length() == 16, "the id of an entry is too short");
+        var both = bytes.asBuffer();
+        return new StreamId(both.getLong(), both.getLong());
+    }
+
+    private static Bytes word(StreamId id) {
+        return Bytes.of(id.toString());
+    }
+}

@@ -1,0 +1,260 @@
+package io.minidote.doors.redis.rdb;
+
+import io.minidote.base.Bytes;
+import io.minidote.doors.redis.rdb.Slice.Kind;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Reads the value of one key, and passes it on in slices.
+public final class RdbValue {
+
+    /// @param word maximum bytes of a string or element; a value with a longer one is skipped
+    /// @param slice the weight at which a slice ends: the bytes of its words, and [#WORD_WEIGHT]
+    ///   for each
+    public record Sizes(int word, long slice) {
+
+        /// Maximum bytes of a name or a packed collection.
+        int structure() {
+            return Math.max(word, 64 << 20);
+        }
+    }
+
+    public static final int WORD_WEIGHT = 16;
+
+    private static final String MODULE_LETTERS =
+            "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
+
+    private final RdbInput in;
+    private final Sizes sizes;
+    private final Consumer<Slice> slices;
+
+    private Kind kind = Kind.STRING;
+    private List<Bytes> words = new ArrayList<>();
+    private long weight;
+
+    /// The reason why the value is skipped.
+    private @Nullable String unfit;
+
+    private RdbValue(RdbInput in, Sizes sizes, Consumer<Slice> slices) {
+        this.in = in;
+        this.sizes = sizes;
+        this.slices = slices;
+    }
+
+    /// An empty collection has no slices.
+    ///
+    /// @return false if the type is unknown; then nothing was read
+    static boolean read(RdbInput in, int type, Sizes sizes, Consumer<Slice> slices)
+            throws IOException {
+        var value = new RdbValue(in, sizes, slices);
+        var isKnown = value.read(type);
+        value.endSlice();
+        if (value.unfit != null) {
+            slices.accept(Slice.skipped(value.unfit));
+        }
+        return isKnown;
+    }
+
+    private boolean read(int type) throws IOException {
+        switch (type) {
+            case 0 -> add(Kind.STRING, word());
+            case 1, 2, 3, 4, 5, 22 -> elements(type, 0);
+            case 7 -> unfit = "Minidote lacks the module type " + skipModule(in);
+            case 10 -> addEach(Kind.LIST, unpack(Packing.ZIPLIST), 1);
+            case 11 -> addEach(Kind.SET, unpack(Packing.INTSET), 1);
+            case 12 -> scores(unpack(Packing.ZIPLIST));
+            case 13 -> addEach(Kind.HASH, unpack(Packing.ZIPLIST), 2);
+            case 14, 18 -> quicklist(type == 18);
+            case 15, 19, 21, 26, 27 -> new RdbStream(in, this, type).read();
+            case 16 -> addEach(Kind.HASH, unpack(Packing.LISTPACK), 2);
+            case 17 -> scores(unpack(Packing.LISTPACK));
+            case 20 -> addEach(Kind.SET, unpack(Packing.LISTPACK), 1);
+            case 24 -> elements(type, in.fixed(8));
+            case 25 -> packedExpiringHash();
+            case 28 -> skipArray();
+            default -> {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /// @param earliest the first expiry of a field, from which Redis counts the others
+    private void elements(int type, long earliest) throws IOException {
+        for (var left = in.count(); left > 0; left--) {
+            switch (type) {
+                case 1 -> add(Kind.LIST, word());
+                case 2 -> add(Kind.SET, word());
+                case 3 -> add(Kind.SORTED_SET, word(), score(spelledScore()));
+                case 4 -> add(Kind.HASH, word(), word());
+                case 5 -> add(Kind.SORTED_SET, word(), score(Double.longBitsToDouble(in.fixed(8))));
+                case 22 -> add(Kind.EXPIRING_HASH, word(), word(), expiry(in.fixed(8)));
+                default -> {
+                    var offset = in.number();
+                    add(
+                            Kind.EXPIRING_HASH,
+                            word(),
+                            word(),
+                            expiry(offset == 0 ? Item.NEVER : earliest + offset - 1));
+                }
+            }
+        }
+    }
+
+    private Bytes expiry(long millis) {
+        in.require(millis >= Item.NEVER, "the expiry of a field is negative");
+        return Bytes.of(millis == Item.NEVER ? 0 : Math.max(1, millis));
+    }
+
+    private void packedExpiringHash() throws IOException {
+        in.skip(Long.BYTES); // the earliest expiry
+        var all = unpack(Packing.LISTPACK);
+        for (var i = 2; i < all.size(); i += 3) {
+            in.require(all.get(i).integer().orElse(-1) >= 0, "the expiry of a field is no time");
+        }
+        addEach(Kind.EXPIRING_HASH, all, 3);
+    }
+
+    private void quicklist(boolean hasListpacks) throws IOException {
+        for (var nodes = in.count(); nodes > 0; nodes--) {
+            var container = hasListpacks ? in.number() : 2;
+            if (container == 1) {
+                add(Kind.LIST, word());
+            } else {
+                in.require(container == 2, "a node of a list has an unknown kind");
+                addEach(Kind.LIST, unpack(hasListpacks ? Packing.LISTPACK : Packing.ZIPLIST), 1);
+            }
+        }
+    }
+
+    private double spelledScore() throws IOException {
+        var length = in.octet();
+        return switch (length) {
+            case 253 -> Double.NaN;
+            case 254 -> Double.POSITIVE_INFINITY;
+            case 255 -> Double.NEGATIVE_INFINITY;
+            default -> Bytes.owning(in.bytes(length)).number().orElse(Double.NaN);
+        };
+    }
+
+    private void scores(List<Bytes> all) {
+        for (var i = 1; i < all.size(); i += 2) {
+            all.set(i, score(all.get(i).number().orElse(Double.NaN)));
+        }
+        addEach(Kind.SORTED_SET, all, 2);
+    }
+
+    private Bytes score(double score) {
+        in.require(!Double.isNaN(score), "a score is no number");
+        return Bytes.owning(ByteBuffer.allocate(Double.BYTES).putDouble(score).array());
+    }
+
+    // --- types that Minidote lacks
+
+    private void skipArray() throws IOException {
+        unfit = "Minidote lacks the type array";
+        var count = in.count();
+        in.skipNumbers(in.number() == 0 ? 0 : 1); // the index for ARINSERT
+        for (; count > 0; count--) {
+            in.number(); // the index
+            switch (in.octet()) {
+                case 0, 3 -> in.skipString();
+                case 1, 2 -> in.skip(Long.BYTES);
+                default -> throw in.bad("an element of an array has an unknown kind");
+            }
+        }
+    }
+
+    /// Skips the id of a module's type and its data. Returns the name of the type.
+    static String skipModule(RdbInput in) throws IOException {
+        var id = in.number();
+        var name = new StringBuilder();
+        for (var shift = 58; shift >= 10; shift -= 6) {
+            name.append(MODULE_LETTERS.charAt((int) (id >>> shift) & 63));
+        }
+        skipModuleData(in);
+        return name.toString();
+    }
+
+    static void skipModuleData(RdbInput in) throws IOException {
+        for (var code = in.octet(); code != 0; code = in.octet()) {
+            switch (code) {
+                case 1, 2 -> in.number();
+                case 3 -> in.skip(Float.BYTES);
+                case 4 -> in.skip(Double.BYTES);
+                case 5 -> in.skipString();
+                default -> throw in.bad("the data of a module is damaged");
+            }
+        }
+    }
+
+    // --- words and slices
+
+    Bytes word() throws IOException {
+        var word = in.stringUpTo(sizes.word());
+        if (word == null) {
+            unfit = tooLong(sizes.word());
+            return Bytes.EMPTY;
+        }
+        return word;
+    }
+
+    /// The reason for skipping data with a word of more than `longest` bytes.
+    public static String tooLong(int longest) {
+        return String.format(
+                Locale.ROOT, "a value is longer than %,d bytes; raise limit.value", longest);
+    }
+
+    List<Bytes> unpack(Packing packing) throws IOException {
+        return packing.unpack(in.string(sizes.structure()), in);
+    }
+
+    private void addEach(Kind next, List<Bytes> all, int width) {
+        in.require(all.size() % width == 0, "the last element of a collection is incomplete");
+        for (var i = 0; i < all.size(); i++) {
+            if (i % width == 0) {
+                beginElement(next);
+            }
+            append(all.get(i));
+        }
+    }
+
+    /// Adds words that must be in one slice.
+    void add(Kind next, Bytes... element) {
+        beginElement(next);
+        for (var word : element) {
+            append(word);
+        }
+    }
+
+    private void beginElement(Kind next) {
+        if (next != kind || weight >= sizes.slice()) {
+            endSlice();
+            kind = next;
+        }
+    }
+
+    /// Adds a word to the latest element.
+    void append(Bytes word) {
+        if (word.length() > sizes.word()) {
+            unfit = tooLong(sizes.word());
+        }
+        words.add(word);
+        weight += word.length() + WORD_WEIGHT;
+    }
+
+    private void endSlice() {
+        if (!words.isEmpty()) {
+            if (unfit == null) {
+                slices.accept(new Slice(kind, words));
+            }
+            words = new ArrayList<>();
+            weight = 0;
+        }
+    }
+}
