@@ -1,0 +1,194 @@
+package io.minidote.runtime;
+
+import io.minidote.link.Link;
+import io.minidote.replica.Input;
+import io.minidote.replica.Response;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The parts of a running node that outlive a turn: their creation, the change of incarnation, and
+/// their end by a stop or a failure.
+final class Lifecycle {
+
+    private static final Logger LOG = LoggerFactory.getLogger("io.minidote.node.Node");
+
+    static final String STOPPED = "the node has stopped";
+
+    final RuntimeOptions options;
+    final NodeStorage storage;
+    final Optional<Link> link;
+    final SteadyClock clock;
+    final Mailbox mailbox;
+    final ClientGateway gateway;
+    final Archive archive;
+    final LogWriter writer;
+    final TransferReader reader;
+    final FlightRecorder recorder = new FlightRecorder();
+    final CompletableFuture<Void> ended = new CompletableFuture<>();
+
+    private volatile Incarnation incarnation;
+    private volatile Optional<Throwable> failure = Optional.empty();
+    private volatile boolean closing;
+
+    /// Number of the latest incarnation that has ended.
+    private volatile int over;
+
+    Lifecycle(
+            RuntimeOptions options,
+            NodeStorage storage,
+            Optional<Link> link,
+            SteadyClock clock,
+            Mailbox mailbox,
+            Incarnation first) {
+        this.options = options;
+        this.storage = storage;
+        this.link = link;
+        this.clock = clock;
+        this.mailbox = mailbox;
+        this.incarnation = first;
+        gateway = new ClientGateway(new ByteBudget(options.queueBytes()));
+        archive = new Archive(options, clock, this::failUnlessOver);
+        writer =
+                new LogWriter(
+                        options, clock, archive, gateway, () -> incarnation, this::failUnlessOver);
+        reader = new TransferReader(options, mailbox, this::failUnlessOver);
+    }
+
+    // --- asked by any thread
+
+    Optional<Throwable> failure() {
+        return failure;
+    }
+
+    /// The node's current incarnation.
+    Incarnation incarnation() {
+        return incarnation;
+    }
+
+    /// True once an incarnation has ended: its files may be closed.
+    boolean isOver(Incarnation incarnation) {
+        return incarnation.number() <= over;
+    }
+
+    /// Begins to stop.
+    void close() {
+        closing = true;
+        mailbox.close();
+    }
+
+    /// Queues an input that no client waits for. It is dropped if the incarnation ends before.
+    void tell(Input input) {
+        mailbox.put(incarnation.number(), input);
+    }
+
+    boolean isClosing() {
+        return closing;
+    }
+
+    /// Stops the node, unless the failure is of an incarnation that has ended: its files are
+    /// closed.
+    void failUnlessOver(Incarnation incarnation, Throwable failed) {
+        if (!isOver(incarnation) && failure.isEmpty()) {
+            failure = Optional.of(failed);
+            mailbox.nudge();
+        }
+    }
+
+    // --- for the thread that takes a turn
+
+    void endIncarnation(String progress, Response answer) throws IOException {
+        gateway.shut(progress);
+        answerAll(answer);
+        over = incarnation.number();
+        archive.giveUp();
+        reader.endStates();
+        incarnation.log().close();
+    }
+
+    /// Reads the next incarnation from the disk.
+    void recover() throws IOException {
+        incarnation = Incarnation.recover(incarnation.number() + 1, storage, options, LOG::info);
+    }
+
+    /// Begins a clean stop: answers all waiting callers, and leaves the peers.
+    void disconnect() {
+        gateway.shut(STOPPED);
+        answerAll(new Response.Stopped(STOPPED));
+        link.ifPresent(Link::close);
+    }
+
+    /// Completes a clean stop.
+    void finish() throws IOException, InterruptedException {
+        over = incarnation.number();
+        endThreads();
+        writer.awaitEnd();
+        incarnation.log().close();
+        if (incarnation.log().failure().isPresent()) {
+            throw incarnation.log().failure().get();
+        }
+        storage.stoppedCleanly();
+        storage.close();
+        gateway.served().completeExceptionally(new CancellationException(STOPPED));
+        ended.complete(null);
+    }
+
+    /// Answers all waiting callers.
+    private void answerAll(Response response) {
+        for (var mail : mailbox.drain()) {
+            if (mail instanceof Mailbox.Mail.Request(var request, _, _)
+                    && request.id() instanceof PendingCall call) {
+                gateway.add(call);
+            }
+        }
+        gateway.answerAll(response);
+    }
+
+    void fail(Throwable broken) {
+        var cause = failure.orElse(broken);
+        failure = Optional.of(cause);
+        over = incarnation.number();
+        mailbox.close();
+        LOG.error("the node stops: {}", cause.getMessage(), cause);
+        if (!(cause instanceof IOException)) {
+            quietly(() -> {
+                if (storage.folder().isPresent()) {
+                    LOG.error("see {}", recorder.write(storage.folder().get(), cause));
+                }
+            });
+        }
+        var why = "the node has stopped: " + cause.getMessage();
+        gateway.shut(why);
+        answerAll(new Response.Stopped(why));
+        link.ifPresent(Link::close);
+        archive.giveUp();
+        endThreads();
+        quietly(incarnation.log()::close);
+        quietly(storage::close);
+        gateway.served().completeExceptionally(cause);
+        ended.completeExceptionally(cause);
+    }
+
+    /// Threads are never interrupted: an interrupted sync closes its file and leaves unknown what
+    /// is on disk.
+    private void endThreads() {
+        writer.close();
+        reader.close();
+        archive.close();
+    }
+
+    private interface Closing {
+        void run() throws IOException;
+    }
+
+    private static void quietly(Closing closing) {
+        try {
+            closing.run();
+        } catch (IOException | RuntimeException another) {
+            LOG.warn("on the way out: {}", another.getMessage());
+        }
+    }
+}

@@ -1,0 +1,337 @@
+package io.minidote.runtime;
+
+import io.minidote.broadcast.Frame;
+import io.minidote.replica.Action;
+import io.minidote.replica.Input;
+import io.minidote.replica.ReplicaAccess.Serving;
+import io.minidote.replica.Response;
+import io.minidote.replica.Status;
+import io.minidote.replica.WatchEvent;
+import io.minidote.state.View;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Steps the replica and carries out the actions that it returns.
+///
+/// ```
+/// mailbox ─► step ─► append, sync ─► step(persisted) ─► publish, reply, send
+/// ```
+///
+/// Each turn takes what has come, at most as much as the log has room for, and writes and syncs it
+/// once: under load, many requests share one sync. Other threads read the log ([TransferReader]),
+/// write snapshots ([Archive]), make room and sync by the second ([LogWriter]), and report back
+/// through the mailbox.
+///
+/// Only one thread at a time takes a turn; [Loop] chooses it.
+final class Turns {
+
+    private static final Logger LOG = LoggerFactory.getLogger("io.minidote.node.Node");
+    private static final int MOST_INPUTS = 512;
+
+    /// Time for which a replica that starts with data waits for the other members if it hears none.
+    /// They need as long to notice that an earlier process of this node is silent.
+    private static final Duration IDENTITY_CHECK = Duration.ofSeconds(3);
+
+    private final Lifecycle node;
+    private final Pacing pacing;
+
+    /// Is told that data has been set aside.
+    private final Runnable onSetAside;
+
+    final StatusReader statusReader;
+    final PeerCapacities capacities;
+    private final PeerSender sender;
+    private final MessageQuota quota = new MessageQuota();
+    private final LongTurns longTurns = new LongTurns(LOG::warn);
+
+    /// How far the cluster's time is ahead of this machine's clock.
+    private volatile Duration correction = Duration.ZERO;
+
+    /// The begin of the latest turn, by [System#nanoTime].
+    private volatile long turnBegan = System.nanoTime();
+
+    private Optional<String> renewing = Optional.empty();
+    private Optional<Action.StartOver> startingOver = Optional.empty();
+
+    /// The latest pause of [#pacing] that the replica has been told.
+    private long toldPause;
+
+    Turns(Lifecycle node, Pacing pacing, Runnable onSetAside) {
+        this.node = node;
+        this.pacing = pacing;
+        this.onSetAside = onSetAside;
+        statusReader = new StatusReader(node.clock, node.gateway, this::inspected);
+        capacities = new PeerCapacities(node.link);
+        sender = new PeerSender(node.link, node.clock);
+    }
+
+    /// For any thread.
+    Duration correction() {
+        return correction;
+    }
+
+    /// For any thread.
+    long latestBegin() {
+        return turnBegan;
+    }
+
+    /// The first step of an incarnation. Room comes first: a lone replica founds at once.
+    void begin() throws IOException {
+        node.archive.begin(node.incarnation(), node.writer.appendedBytes());
+        toldPause = 0;
+        var inputs = new ArrayList<Input>();
+        inputs.add(new Input.Room(node.incarnation().log().room()));
+        inputs.add(new Input.Tick(node.clock.now(), Instant.now()));
+        inputs.add(new Input.Notify(node.gateway.isNoticing()));
+        if (node.link.isPresent()) {
+            inputs.add(new Input.CheckIdentity(IDENTITY_CHECK));
+        }
+        perform(step(inputs));
+        if (node.options.founds()) {
+            node.tell(new Input.FoundCluster());
+        }
+    }
+
+    /// Takes a turn with the inputs that wait.
+    void turn() throws IOException {
+        if (node.failure().isPresent()) {
+            throw new IOException("a part of the node failed", node.failure().get());
+        }
+        var room = node.writer.room();
+        turn(room, node.mailbox.take(MOST_INPUTS, Math.min(room / 4, quota.bytes())));
+    }
+
+    void turn(long room, List<Mailbox.Mail> mails) throws IOException {
+        var began = System.nanoTime();
+        turnBegan = began;
+        var now = node.clock.now();
+        var inputs = new ArrayList<Input>(mails.size() + 4);
+        inputs.add(new Input.Tick(now, Instant.now()));
+        inputs.add(node.writer.roomInput(room));
+        if (pacing.pauseNanos() != toldPause) {
+            toldPause = pacing.pauseNanos();
+            inputs.add(new Input.Pace(Duration.ofNanos(toldPause)));
+        }
+        if (node.link.isPresent() && !node.incarnation().replica().serves()) {
+            inputs.add(new Input.NameInUse(node.link.get().isNameInUse()));
+        }
+        for (var mail : mails) {
+            switch (mail) {
+                case Mailbox.Mail.Request(var request, _, _) -> inputs.add(admit(request));
+                case Mailbox.Mail.Message message -> inputs.add(message.now());
+                case Mailbox.Mail.Event(var number, var input) -> {
+                    // the request that is given up may have reached a later incarnation
+                    if (number == node.incarnation().number() || input instanceof Input.GiveUp) {
+                        inputs.add(input);
+                    }
+                }
+            }
+        }
+        statusReader.inspect(now, inputs);
+        if (node.archive.due(node.writer.appendedBytes(), now)) {
+            inputs.add(new Input.Capture());
+        }
+        var actions = step(inputs);
+        var stepped = System.nanoTime();
+        quota.stepped(mails, stepped - began);
+        perform(actions);
+        node.gateway.endTurn();
+        var finished = System.nanoTime();
+        pacing.count(began, finished, mails);
+        longTurns.count(began, stepped, finished, actions);
+        if (renewing.isPresent()) {
+            renew();
+        } else if (startingOver.isPresent()) {
+            startOver();
+        }
+    }
+
+    private List<Action> step(List<Input> inputs) {
+        node.recorder.record(inputs);
+        var actions = node.incarnation().replica().step(inputs);
+        correction = node.incarnation().replica().correction();
+        return actions;
+    }
+
+    private Input admit(Input.Request request) {
+        if (request.id() instanceof PendingCall call) {
+            node.gateway.add(call);
+        }
+        return request;
+    }
+
+    private void inspected(Status seen) {
+        node.writer.noteMemory(seen.memory().used());
+        capacities.tell(
+                node.clock.now(),
+                node.storage.replica(),
+                node.gateway.view(),
+                () -> node.archive.capacity(node.incarnation().log(), seen.memory().max()));
+        if (node.gateway.serving() instanceof Serving.NotYet
+                || !node.incarnation().replica().isReadable()) {
+            showServing(seen.progress());
+        }
+    }
+
+    /// Carries out actions. If they appended anything, steps the replica again, which then releases
+    /// replies and messages.
+    private void perform(List<Action> wanted) throws IOException {
+        var actions = wanted;
+        while (!actions.isEmpty()) {
+            var frames = new ArrayList<Frame>();
+            var adopted = false;
+            node.gateway.beginAnswers(actions);
+            for (var action : actions) {
+                if (action instanceof Action.Adopt(var saved)) {
+                    node.writer.append(frames);
+                    frames.clear();
+                    if (!node.archive.adopt(
+                            node.incarnation(), saved, node.writer.appendedBytes())) {
+                        startAgain();
+                        return;
+                    }
+                    adopted = true;
+                } else {
+                    perform(action, frames);
+                }
+            }
+            if (frames.isEmpty() && !adopted) {
+                return;
+            }
+            node.writer.append(frames);
+            var persisted = new Input.Persisted(node.incarnation().log().persisted());
+            actions = step(List.of(persisted, node.writer.roomInput(node.writer.room())));
+        }
+    }
+
+    private void perform(Action action, List<Frame> frames) {
+        switch (action) {
+            case Action.Append(var frame) -> frames.add(frame);
+            case Action.Publish(var newest) -> publish(newest);
+            case Action.Send(var peer, var envelope) -> sender.send(peer, envelope);
+            case Action.Reply(PendingCall to, var response) -> node.gateway.answer(to, response);
+            case Action.Reply(var to, var response) ->
+                    throw new IllegalStateException(to + " asked for nothing: " + response);
+            case Action.Tell(var watch, var event) -> tell(watch, event);
+            case Action.Announce(var announcements) ->
+                    announcements.forEach(node.gateway::announce);
+            case Action.Notify(var notices) -> notices.forEach(node.gateway::noticed);
+            case Action.Fetch(var fetch) -> node.reader.fetch(node.incarnation(), fetch);
+            case Action.ReadState read -> node.reader.readState(node.incarnation(), read);
+            case Action.EndState(var transfer) -> node.reader.endState(transfer);
+            case Action.Save(var saved) ->
+                    node.archive.save(node.incarnation(), saved, node.writer.appendedBytes());
+            case Action.Note(var text) -> LOG.info(text);
+            case Action.Renew(var why) -> renewing = Optional.of(why);
+            case Action.Adopt adopt ->
+                    throw new IllegalStateException(adopt + " must not overtake what is appended");
+            case Action.StartOver startOver -> startingOver = Optional.of(startOver);
+        }
+    }
+
+    private void tell(long watch, WatchEvent event) {
+        if (!node.gateway.tell(watch, event)) {
+            node.tell(new Input.Unwatch(watch));
+        }
+    }
+
+    private void publish(View newest) {
+        if (newest.membership().isForgotten(node.storage.replica())) {
+            // Its clock may have an event that no member will get. Readers take no lock, so
+            // shutting them out is not enough.
+            node.gateway.shut("leaving the cluster");
+            return;
+        }
+        node.gateway.show(newest);
+        if (node.gateway.serving() instanceof Serving.NotYet(var progress)) {
+            showServing(progress);
+        }
+    }
+
+    private void showServing(String progress) {
+        var complete =
+                node.gateway.view().membership().remains(node.storage.replica())
+                        && renewing.isEmpty();
+        if (complete && node.incarnation().replica().isReadable() && !node.isClosing()) {
+            node.gateway.open();
+        } else {
+            node.gateway.shut(progress);
+        }
+    }
+
+    // --- a new incarnation
+
+    /// Goes on as a new replica on the same data, inside the same node: doors stay open.
+    private void renew() throws IOException {
+        LOG.warn("{}: going on as a new replica", renewing.orElse(""));
+        var progress = "starting again as a new replica";
+        node.endIncarnation(progress, new Response.Loading(progress));
+        node.storage.renew(Incarnation.nonZero());
+        beginIncarnation();
+    }
+
+    /// Sets the data aside and goes on as a new replica that has nothing yet.
+    private void startOver() throws IOException {
+        var ending = startingOver.orElseThrow();
+        var ended = node.storage.replica();
+        LOG.warn("{}: its data is set aside, and it starts over", ending.why());
+        var progress = "starting over as a new replica";
+        node.endIncarnation(progress, new Response.Loading(progress));
+        node.storage.setAside(Incarnation.nonZero());
+        if (ending.common().isPresent()) {
+            Divergence.write(node.storage.notesOn(ended), ending.common().getAsLong());
+        }
+        onSetAside.run();
+        beginIncarnation();
+    }
+
+    /// Continues from what is on disk: a merged state for which there was no room has not happened.
+    /// Callers of updates that came with it got no answer, and the updates may have happened.
+    private void startAgain() throws IOException {
+        var why = "starting again: the disk has no room for the state of another node";
+        LOG.warn(why);
+        sender.postponeStates();
+        node.endIncarnation(why, new Response.Stopped(why));
+        beginIncarnation();
+    }
+
+    private void beginIncarnation() throws IOException {
+        node.recover();
+        renewing = Optional.empty();
+        startingOver = Optional.empty();
+        begin();
+        node.link.ifPresent(here ->
+                here.status()
+                        .peers()
+                        .forEach((peer, hint) -> {
+                            if (hint.connected()) {
+                                node.tell(new Input.Connected(peer));
+                            }
+                        }));
+    }
+
+    // --- the end
+
+    /// Carries out the queued requests, writes a last snapshot, and stops the node.
+    void finish() throws IOException, InterruptedException {
+        var until = node.clock.now().plus(node.options.shutdownTimeout());
+        while (node.mailbox.requests() > 0 && node.clock.now().isBefore(until)) {
+            turn();
+        }
+        perform(step(List.of(new Input.Pace(Duration.ZERO))));
+        // A turn answers all that it takes; the remaining requests wait for their clocks.
+        node.disconnect();
+        node.archive.await(Duration.between(node.clock.now(), until));
+        if (node.storage.folder().isPresent() && node.archive.lacks(node.writer.appendedBytes())) {
+            perform(step(List.of(new Input.Capture())));
+            node.archive.await(Duration.between(node.clock.now(), until));
+        }
+        node.finish();
+    }
+}
