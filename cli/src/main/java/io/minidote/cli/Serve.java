@@ -98,7 +98,7 @@ record Serve(Optional<Path> file, Map<String, String> flags, boolean stopWithPar
                 server.replica()
                         .ifPresent(replica -> out.println(ready(configuration, server, replica)));
                 out.flush();
-                IdleHeap.start();
+                HeapRoom.start();
                 server.awaitEnd();
             } finally {
                 remove(stop);

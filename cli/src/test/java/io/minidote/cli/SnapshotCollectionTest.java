@@ -27,11 +27,15 @@ class SnapshotCollectionTest {
     void aSnapshotIsFollowedByAConcurrentCollection(@TempDir Path folder) throws Exception {
         var ports = FreePorts.find(2);
         var collections = folder.resolve("gc.log");
+        // A heap that could shrink would be collected for that reason, too.
         var node =
                 NodeProcess.start(
                         LocalCluster.place(folder, "n1", ports.get(0), ports.get(1)),
                         new Surroundings(
-                                List.of("env", "JAVA_TOOL_OPTIONS=-Xlog:gc:file=" + collections)),
+                                List.of(
+                                        "env",
+                                        "JAVA_TOOL_OPTIONS=-XX:MinHeapSize=128m -Xlog:gc:file="
+                                                + collections)),
                         1,
                         List.of("--snapshot-log-bytes", "1 MiB"));
         try {

@@ -1,0 +1,103 @@
+package io.minidote.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class HeapRoomTest {
+
+    private static final long MIB = 1 << 20;
+    private static final long YOUNG = 128 * MIB;
+    private static final long BUSY = 100 * MIB;
+    private static final long CALM = MIB / 10;
+
+    /// Resizes itself as G1 does.
+    private static final class ModelHeap implements HeapRoom.Heap {
+        long size = 64 * MIB;
+        long live = 20 * MIB;
+        long garbage;
+        boolean isFixed;
+        int least;
+        int most;
+        int markings;
+
+        @Override
+        public long size() {
+            return size;
+        }
+
+        @Override
+        public long content() {
+            return live + garbage;
+        }
+
+        @Override
+        public void keepFree(int least, int most) {
+            this.least = least;
+            this.most = most;
+        }
+
+        @Override
+        public void mark() {
+            markings++;
+            if (!isFixed) {
+                size =
+                        Math.clamp(
+                                size,
+                                content() * 100 / (100 - least),
+                                content() * 100 / (100 - most));
+            }
+        }
+
+        @Override
+        public void compact() {
+            garbage = 0;
+        }
+    }
+
+    private final ModelHeap heap = new ModelHeap();
+    private HeapRoom room = new HeapRoom(heap, YOUNG, 0);
+    private long total;
+
+    private void look(int times, long allocated) {
+        for (var i = 0; i < times; i++) {
+            total += allocated;
+            room.look(total);
+        }
+    }
+
+    @Test
+    void busyNodeWithLittleDataGetsAYoungGenerationAndKeepsItInAPause() {
+        look(100, 2 * BUSY);
+        look(HeapRoom.LOOKS - 1, 0);
+
+        assertThat(heap.size - heap.live).isBetween(YOUNG, 2 * YOUNG);
+        assertThat(heap.markings).isOne();
+    }
+
+    @Test
+    void calmNodeReturnsRoomAndGarbageOnce() {
+        heap.live = 200 * MIB;
+        heap.garbage = 100 * MIB;
+        heap.size = 500 * MIB;
+        look(100, BUSY);
+        look(HeapRoom.LOOKS, CALM);
+        var markings = heap.markings;
+        look(1_000, CALM);
+
+        assertThat(heap.size).isLessThan(220 * MIB);
+        assertThat(heap.markings).isEqualTo(markings);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {BUSY, CALM})
+    void heapOfAFixedSizeIsNotMarkedAgainAndAgain(long allocated) {
+        heap.isFixed = true;
+        room = new HeapRoom(heap, YOUNG, heap.size);
+        look(1_000, allocated);
+
+        assertThat(heap.markings).isLessThan(2);
+    }
+}
