@@ -10,5 +10,7 @@ module io.minidote.benchmark {
     requires tools.jackson.core;
 
     exports io.minidote.benchmark;
+    exports io.minidote.benchmark.report;
     exports io.minidote.benchmark.texts;
+    exports io.minidote.benchmark.workload;
 }

@@ -2,12 +2,18 @@ package io.minidote.cli;
 
 import io.minidote.benchmark.Bench;
 import io.minidote.benchmark.BenchOptions;
+import io.minidote.benchmark.report.Scale;
 import io.minidote.benchmark.texts.Trace;
+import io.minidote.benchmark.workload.Choice;
+import io.minidote.benchmark.workload.DataSet;
+import io.minidote.benchmark.workload.Workload;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -28,17 +34,22 @@ import picocli.CommandLine.Spec;
                     + " Systems that are not installed are left out, with a hint what to install."
                     + " Exits with 1 if a requested measurement was not possible.",
             "",
-            "What is measured:",
+            "By default, in about ten minutes:",
+            "  everyday    caches, sessions, rate limits, queues, leaderboards, timelines, streams",
+            "",
+            "With --only:",
+            "  replicas    the same at three replicas, beside a primary with two replicas",
+            "  features    the same with eviction, a blocked and a tracking client, and the console",
+            "  memory      resident memory of a node in use, with millions of entries",
+            "  latency     sessions and a queue at half of the rate of the fastest peer",
+            "  bullmq      BullMQ adds jobs and works them off (needs node and npm)",
+            "  sweep       processor time of every data command at three sizes, worst first",
             "  throughput  SET, GET, INCR, SADD by redis-benchmark, 50 clients, -P 1, 16, 64",
-            "  latency     SET, GET at 10 %% to 90 %% of the most that Redis takes",
-            "  closed-loop SET, GET, INCR by a client that takes less of the processors",
             "  http        GET and INCR at the HTTP port, beside the Redis port of the same node",
             "  security    GET and INCR by a user with rules, and by TLS",
-            "  replicas    INCR at three replicas at once, beside a Redis with two replicas",
             "  lag         until an update is visible elsewhere, idle and under load",
             "  healing     two replicas that have each missed a million updates",
             "  counters    increments at three replicas, beside Pekko and Hazelcast",
-            "  memory      a million strings, counters, members of a set; no keys",
             "  start       with a million keys on disk",
             "  metadata    bytes of an update for its dependencies, simulated",
             "  parts       reads of the view, codec, data types, log, by themselves",
@@ -58,7 +69,8 @@ import picocli.CommandLine.Spec;
             "",
             "Examples:",
             "  minidote bench",
-            "  minidote bench --only throughput,latency --pairs 3",
+            "  minidote bench --short --workloads session,queue --depths 16",
+            "  minidote bench --only sweep --workloads hash,zadd --beside ./valkey-server",
             "  minidote bench --quick                  only shows that everything runs",
             "  minidote bench --folder ./results",
             "  minidote bench --markdown docs/performance/results.md",
@@ -67,7 +79,8 @@ import picocli.CommandLine.Spec;
         })
 final class BenchCommand implements Callable<Integer> {
 
-    private static final int MOST_PAIRS = 1_000;
+    private static final int LARGEST_COUNT = 1_000;
+    private static final String USUAL = "everyday";
 
     /// The names of all measurements, for the help text.
     static final class Names implements Iterable<String> {
@@ -83,16 +96,14 @@ final class BenchCommand implements Callable<Integer> {
 
     @Spec private CommandSpec spec;
 
-    @Option(
-            names = "--curves",
-            description = "Measure the second list instead of the first: whether cost grows.")
+    @Option(names = "--curves", description = "Measure whether cost grows.")
     private boolean curves;
 
     @Option(
             names = "--texts",
             paramLabel = "PATH",
             description =
-                    "In place of the first list type texts: a trace of josephg/editing-traces,"
+                    "Type texts: a trace of josephg/editing-traces,"
                             + " ….json.gz, or a folder of them.")
     private @Nullable Path texts;
 
@@ -102,7 +113,7 @@ final class BenchCommand implements Callable<Integer> {
             split = ",",
             completionCandidates = Names.class,
             description =
-                    "What is measured, with commas between (default: all of a list). There are:"
+                    "What is measured, with commas between (default: everyday). There are:"
                             + " ${COMPLETION-CANDIDATES}.")
     private List<String> only = List.of();
 
@@ -110,7 +121,7 @@ final class BenchCommand implements Callable<Integer> {
             names = "--pairs",
             paramLabel = "N",
             description =
-                    "Number of rounds of each system (default: 5; quick: 1). Rows whose rounds differ"
+                    "Number of rounds of each system (default: 5; short: 3; quick: 1). Rows whose rounds differ"
                             + " most get at least 6 or 12, unless the run is quick.")
     private @Nullable Integer pairs;
 
@@ -118,6 +129,37 @@ final class BenchCommand implements Callable<Integer> {
             names = "--quick",
             description = "Measure very little, only to show that everything runs.")
     private boolean quick;
+
+    @Option(names = "--short", description = "Measure the same data with fewer and shorter rounds.")
+    private boolean isShort;
+
+    @Option(
+            names = "--warm-up",
+            paramLabel = "SECONDS",
+            description = "The unit of the times that don't count (default: 5; short: 3).")
+    private @Nullable Integer warmUp;
+
+    @Option(
+            names = "--workloads",
+            paramLabel = "NAME",
+            split = ",",
+            description =
+                    "Only these workloads, data sets of memory, or groups and commands of the sweep.")
+    private List<String> workloads = List.of();
+
+    @Option(
+            names = "--depths",
+            paramLabel = "N",
+            split = ",",
+            description = "Steps of a workload that a client sends at once (default: 16,1).")
+    private List<Integer> depths = List.of(16, 1);
+
+    @Option(
+            names = "--beside",
+            paramLabel = "PROGRAM",
+            split = ",",
+            description = "The peers (default: valkey-server and redis-server on the PATH).")
+    private List<String> peers = List.of();
 
     @Option(
             names = "--folder",
@@ -139,13 +181,11 @@ final class BenchCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        var rounds = pairs != null ? pairs : quick ? 1 : 5;
-        if (rounds < 1 || rounds > MOST_PAIRS) {
-            throw new ParameterException(
-                    spec.commandLine(),
-                    "--pairs is %d, but must be 1 to %d".formatted(rounds, MOST_PAIRS));
-        }
-        for (var name : only) {
+        var rounds = pairs != null ? pairs : quick ? 1 : isShort ? 3 : 5;
+        checkCount("--pairs", rounds);
+        // Earlier releases have a part of the everyday workloads under this name.
+        var names = only.stream().map(name -> name.equals("closed-loop") ? USUAL : name).toList();
+        for (var name : names) {
             if (!everything().contains(name)) {
                 throw new ParameterException(
                         spec.commandLine(),
@@ -154,13 +194,15 @@ final class BenchCommand implements Callable<Integer> {
             }
         }
         var traces = traces();
-        var usual = curves ? Bench.curves() : traces.isEmpty() ? Bench.names() : List.<String>of();
+        var usual = curves ? Bench.curves() : traces.isEmpty() ? List.of(USUAL) : List.<String>of();
         for (var page : pages) {
             if (Files.notExists(page)) {
                 throw new ParameterException(
                         spec.commandLine(), "--markdown: there is no file %s".formatted(page));
             }
         }
+        var scale = scale();
+        var choice = choice();
         var results =
                 folder != null
                         ? folder.toAbsolutePath()
@@ -168,8 +210,9 @@ final class BenchCommand implements Callable<Integer> {
         var options =
                 new BenchOptions(
                         rounds,
-                        quick,
-                        only.isEmpty() ? usual : only,
+                        scale,
+                        choice,
+                        names.isEmpty() ? usual : names,
                         results,
                         pages,
                         curves ? "curves" : traces.isEmpty() ? "bench" : "texts",
@@ -181,6 +224,43 @@ final class BenchCommand implements Callable<Integer> {
         } catch (InterruptedException stopped) {
             throw new CommandFailed(ExitCode.FAILED, "stopped before the end", stopped);
         }
+    }
+
+    private void checkCount(String option, int count) {
+        if (count < 1 || count > LARGEST_COUNT) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "%s is %d, but must be 1 to %d".formatted(option, count, LARGEST_COUNT));
+        }
+    }
+
+    private Scale scale() {
+        var scale = quick ? Scale.QUICK : isShort ? Scale.SHORT : Scale.FULL;
+        if (warmUp == null) {
+            return scale;
+        }
+        checkCount("--warm-up", warmUp);
+        return scale.timed(scale.load(), scale.iteration(), Duration.ofSeconds(warmUp));
+    }
+
+    private Choice choice() {
+        depths.forEach(depth -> checkCount("--depths", depth));
+        var choice =
+                new Choice(
+                        workloads.stream().map(name -> name.toLowerCase(Locale.ROOT)).toList(),
+                        depths,
+                        peers);
+        var unknown = choice.unknown();
+        if (!unknown.isEmpty()) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "--workloads: there is no '%s'; there are %s, for memory %s, and the data commands"
+                            .formatted(
+                                    unknown.getFirst(),
+                                    List.of(Workload.values()),
+                                    List.of(DataSet.values())));
+        }
+        return choice;
     }
 
     private List<Path> traces() throws IOException {

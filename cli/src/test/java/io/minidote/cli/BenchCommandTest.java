@@ -3,11 +3,11 @@ package io.minidote.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.benchmark.Bench;
-import io.minidote.programs.Program;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 class BenchCommandTest {
@@ -26,13 +26,44 @@ class BenchCommandTest {
         var said = Said.by("bench", "--only", "speed");
         assertThat(said.exitCode()).isEqualTo(2);
         assertThat(said.err())
-                .contains("--only: there is no 'speed'; there are: throughput, latency, ");
+                .contains("--only: there is no 'speed'; there are: everyday, replicas, ");
+    }
+
+    @Test
+    void unknownWorkloadIsRefused() {
+        assertThat(Said.by("bench", "--workloads", "queue,ZADD,cash").err())
+                .contains("there is no 'cash'; there are [set, get, set-ex, ");
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "minidote.long", matches = ".*")
+    void noStepOfAWorkloadOrOfTheSweepGetsAnError() {
+        var said =
+                Said.by(
+                        "bench",
+                        "--quick",
+                        "--only",
+                        "everyday,features,memory,latency,sweep",
+                        "--depths",
+                        "2",
+                        "--folder",
+                        folder.toString());
+
+        assertThat(said.exitCode()).as(said.toString()).isZero();
+        assertThat(said.out())
+                .contains(
+                        "timeline, depth 2",
+                        "without the features",
+                        "stream, resident",
+                        "steps/s, p99",
+                        "`HLEN $k`, n = 8, expires")
+                .doesNotContain("left out: sweep");
     }
 
     /// Redis takes part where it is installed, and is left out with the reason where it is not.
     @Test
     void quickRunLeavesATableTheNumbersAndAPage() throws Exception {
-        Program.REDIS_BENCHMARK.require();
+
         var page = folder.resolve("page.md");
         Files.writeString(page, "# Before\n<!-- bench -->\nold\n<!-- /bench -->\nafter\n");
         var results = folder.resolve("results");
@@ -41,7 +72,11 @@ class BenchCommandTest {
                         "bench",
                         "--quick",
                         "--only",
-                        "replicas,healing,metadata",
+                        "replicas,healing,metadata,sweep",
+                        "--workloads",
+                        "stream",
+                        "--depths",
+                        "2",
                         "--folder",
                         results.toString(),
                         "--markdown",
@@ -49,14 +84,17 @@ class BenchCommandTest {
         assertThat(said.exitCode()).as(said.toString()).isEqualTo(0);
         assertThat(said.out())
                 .contains(
-                        "INCR -P 64, accepted", "5,000 missed increments", "3 replicas, all write")
-                .containsAnyOf("Redis always", "apt install redis-server");
+                        "stream, depth 2",
+                        "`XLEN $k`, n = 8, expires",
+                        "5,000 missed increments",
+                        "3 replicas, all write")
+                .containsAnyOf("replicas, Redis ", "replicas, Valkey ", "apt install redis-server");
         assertThat(results.resolve("bench.csv")).content().contains(",Minidote,1,");
         assertThat(results.resolve("data")).doesNotExist();
         assertThat(page)
                 .content()
                 .startsWith("# Before\n<!-- bench -->\n- machine: ")
-                .contains("| INCR -P 64, accepted |")
+                .contains("| stream, depth 2 |")
                 .doesNotContain("old")
                 .endsWith("<!-- /bench -->\nafter\n");
     }

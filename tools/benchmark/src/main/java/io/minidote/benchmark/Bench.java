@@ -1,9 +1,11 @@
 package io.minidote.benchmark;
 
 import io.minidote.benchmark.measurement.Aging;
-import io.minidote.benchmark.measurement.ClosedLoopThroughput;
+import io.minidote.benchmark.measurement.BullMq;
 import io.minidote.benchmark.measurement.Connections;
 import io.minidote.benchmark.measurement.Counters;
+import io.minidote.benchmark.measurement.Everyday;
+import io.minidote.benchmark.measurement.Features;
 import io.minidote.benchmark.measurement.Healing;
 import io.minidote.benchmark.measurement.HttpPort;
 import io.minidote.benchmark.measurement.Keys;
@@ -16,8 +18,8 @@ import io.minidote.benchmark.measurement.Parts;
 import io.minidote.benchmark.measurement.Security;
 import io.minidote.benchmark.measurement.Sets;
 import io.minidote.benchmark.measurement.StartUp;
+import io.minidote.benchmark.measurement.Sweep;
 import io.minidote.benchmark.measurement.Texts;
-import io.minidote.benchmark.measurement.ThreeReplicas;
 import io.minidote.benchmark.measurement.Throughput;
 import io.minidote.benchmark.measurement.Upkeep;
 import io.minidote.benchmark.measurement.Workbench;
@@ -25,7 +27,6 @@ import io.minidote.benchmark.report.Chart;
 import io.minidote.benchmark.report.Page;
 import io.minidote.benchmark.report.Report;
 import io.minidote.benchmark.report.Row;
-import io.minidote.benchmark.report.Scale;
 import io.minidote.benchmark.system.Guaranteeing;
 import io.minidote.benchmark.system.Host;
 import io.minidote.benchmark.system.Minidote;
@@ -47,16 +48,19 @@ public final class Bench {
 
     private static final List<Measurement> ALL =
             List.of(
-                    new Throughput(),
+                    Everyday.ONE_NODE,
+                    Everyday.THREE_REPLICAS,
+                    new Features(),
+                    new Memory(),
                     new PacedLatency(),
-                    new ClosedLoopThroughput(),
+                    new BullMq(),
+                    new Sweep(),
+                    new Throughput(),
                     new HttpPort(),
                     new Security(),
-                    new ThreeReplicas(),
                     new Lag(),
                     new Healing(),
                     new Counters(),
-                    new Memory(),
                     new StartUp(),
                     new Metadata(),
                     new Parts());
@@ -82,8 +86,7 @@ public final class Bench {
         this.out = out;
     }
 
-    /// The names of what is measured unless something else is asked for, in the order in which it
-    /// is made.
+    /// The names of the measurements without the curves, in the order of a run.
     public static List<String> names() {
         return ALL.stream().map(Measurement::name).toList();
     }
@@ -99,17 +102,18 @@ public final class Bench {
         var host = new ArrayList<>(Host.lines(options.folder(), options.build()));
         host.forEach(out::println);
         out.flush();
-        var scale = options.quick() ? Scale.QUICK : Scale.FULL;
+
         var data = options.folder().resolve("data");
         var measured = true;
-        try (var bench = new Workbench(options.pairs(), scale, data, out)) {
+        try (var bench =
+                new Workbench(options.pairs(), options.scale(), options.choice(), data, out)) {
             for (var measurement : measurements()) {
                 measured &= measure(measurement, bench);
                 bench.tidy();
                 write(host, bench);
             }
             host.add("at the end, " + Host.load());
-            if (options.quick()) {
+            if (options.scale().isQuick()) {
                 host.add("quick: this only shows that everything runs; the figures say nothing");
             }
             var report = write(host, bench);
@@ -143,6 +147,10 @@ public final class Bench {
         }
         try {
             var measured = measurement.measure(bench);
+            if (measured.isEmpty()) {
+                bench.leaveOut(measurement.name(), "it has none of the chosen workloads");
+                return false;
+            }
             rows.addAll(measured);
             measurement.chart(measured).ifPresent(chart -> charts.put(measurement.name(), chart));
             return true;
@@ -155,7 +163,7 @@ public final class Bench {
 
     private Report write(List<String> host, Workbench bench) throws IOException {
         var guarantees = new LinkedHashMap<String, String>();
-        for (var system : SYSTEMS) {
+        for (var system : Stream.concat(SYSTEMS.stream(), bench.peers().stream()).toList()) {
             if (rows.stream().anyMatch(row -> row.has(system.name()))) {
                 guarantees.put(system.name(), system.guarantee());
             }

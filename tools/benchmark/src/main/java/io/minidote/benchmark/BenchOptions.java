@@ -1,12 +1,14 @@
 package io.minidote.benchmark;
 
+import io.minidote.benchmark.report.Scale;
+import io.minidote.benchmark.workload.Choice;
 import java.nio.file.Path;
 import java.util.List;
 
 /// The options of a run.
 ///
 /// @param pairs how often each system does each piece of work
-/// @param quick whether it is only to be seen that everything runs
+/// @param scale the amount of work
 /// @param only the names of the measurements to be made
 /// @param folder gets the results, and has the systems' data meanwhile
 /// @param pages get the results as well, between two marks
@@ -15,7 +17,8 @@ import java.util.List;
 /// @param texts the traces of texts that are typed again
 public record BenchOptions(
         int pairs,
-        boolean quick,
+        Scale scale,
+        Choice choice,
         List<String> only,
         Path folder,
         List<Path> pages,

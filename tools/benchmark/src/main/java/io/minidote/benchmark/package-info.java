@@ -7,8 +7,8 @@
 /// of the medians.
 ///
 /// All systems are asked from outside, through loopback sockets, by clients that share the machine
-/// with them: by redis-benchmark where it can, and by [io.minidote.benchmark.system.OpenLoop] where
-/// requests have to come at a given rate.
+/// with them: by [io.minidote.benchmark.system.ClosedLoop] or redis-benchmark, and by
+/// [io.minidote.benchmark.system.OpenLoop] where requests have to come at a given rate.
 ///
 /// Start reading at [io.minidote.benchmark.Bench]: a new measurement is a class and its name in the
 /// list there.

@@ -66,9 +66,9 @@ public record Counters() implements Measurement {
 
     @Override
     public List<Row> measure(Workbench bench) throws IOException, InterruptedException {
-        try (var group = Group.start(bench, List.of(new Minidote()), ThreeReplicas.SERVERS)) {
+        try (var group = Group.start(bench, List.of(new Minidote()), Increments.SERVERS)) {
             var minidote = group.systems().getFirst();
-            ThreeReplicas.warmUp(bench, minidote);
+            Increments.warmUp(bench, minidote);
             return bench.takeTurns(
                     this,
                     List.of(
@@ -89,8 +89,7 @@ public record Counters() implements Measurement {
                     system ->
                             system instanceof Library library
                                     ? increment(bench, library)
-                                    : ThreeReplicas.increment(
-                                            minidote, 1, bench.scale().requests(1)));
+                                    : Increments.increment(minidote, 1, bench.scale().requests(1)));
         }
     }
 
@@ -100,12 +99,12 @@ public record Counters() implements Measurement {
         bench.say("%s starts", library.name());
         var folder = bench.freshFolder();
         var ports =
-                FreePorts.find(ThreeReplicas.SERVERS).stream()
+                FreePorts.find(Increments.SERVERS).stream()
                         .map(port -> Integer.toString(port))
                         .collect(Collectors.joining(","));
         var members = new ArrayList<Program>();
         try {
-            for (var i = 0; i < ThreeReplicas.SERVERS; i++) {
+            for (var i = 0; i < Increments.SERVERS; i++) {
                 members.add(
                         Programs.start(
                                 MEMBER,
@@ -120,8 +119,7 @@ public record Counters() implements Measurement {
                 member.answer("serves");
             }
             var before =
-                    increment(
-                            members, bench.scale().warmUp().multipliedBy(ThreeReplicas.SERVERS), 0);
+                    increment(members, bench.scale().warmUp().multipliedBy(Increments.SERVERS), 0);
             return increment(members, bench.scale().load(), before.total()).perSecond();
         } finally {
             members.forEach(Program::close);

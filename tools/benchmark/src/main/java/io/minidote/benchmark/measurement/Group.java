@@ -29,8 +29,20 @@ record Group(List<Started> systems) implements AutoCloseable {
         }
     }
 
+    /// The first port of each system.
+    List<Integer> ports() {
+        return systems.stream().map(Started::port).toList();
+    }
+
+    /// The data is not needed again, so no server gets the time to save it.
     @Override
     public void close() {
-        systems.forEach(Started::close);
+        try {
+            for (var system : systems) {
+                system.kill();
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
     }
 }

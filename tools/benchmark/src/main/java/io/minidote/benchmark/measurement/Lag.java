@@ -8,12 +8,12 @@ import io.minidote.benchmark.report.Target;
 import io.minidote.benchmark.system.Latencies;
 import io.minidote.benchmark.system.Minidote;
 import io.minidote.benchmark.system.OpenLoop;
-import io.minidote.benchmark.system.Question;
 import io.minidote.benchmark.system.Redis;
 import io.minidote.benchmark.system.RedisBenchmark;
 import io.minidote.benchmark.system.RedisBenchmark.Command;
 import io.minidote.benchmark.system.RedisBenchmark.Load;
 import io.minidote.benchmark.system.Started;
+import io.minidote.benchmark.workload.Workload;
 import io.minidote.local.Reply;
 import io.minidote.local.RespConnection;
 import java.io.IOException;
@@ -47,8 +47,8 @@ public record Lag() implements Measurement {
     @Override
     public List<Row> measure(Workbench bench) throws IOException, InterruptedException {
         var contenders = bench.present(new Minidote(), Redis.ALWAYS);
-        try (var group = Group.start(bench, contenders, ThreeReplicas.SERVERS)) {
-            ThreeReplicas.warmUp(bench, group.systems().getFirst());
+        try (var group = Group.start(bench, contenders, Increments.SERVERS)) {
+            Increments.warmUp(bench, group.systems().getFirst());
             var rate = half(group.systems().getLast(), bench);
             var rows =
                     new ArrayList<>(
@@ -94,9 +94,8 @@ public record Lag() implements Measurement {
 
     private static Latencies probeUnderLoad(Started system, double rate, Scale scale)
             throws IOException, InterruptedException {
-        var question = Question.of(Command.SET, scale.keys());
-        var load =
-                new FutureTask<>(() -> OpenLoop.run(system.port(), question, rate, scale.load()));
+        var steps = Workload.SET.steps(scale.keys());
+        var load = new FutureTask<>(() -> OpenLoop.run(system.port(), steps, rate, scale.load()));
         Thread.startVirtualThread(load);
         var latencies = probe(system, () -> !load.isDone());
         try {
@@ -115,7 +114,7 @@ public record Lag() implements Measurement {
     private static Latencies probe(Started system, BooleanSupplier again) throws IOException {
         var readers = new ArrayList<RespConnection>();
         try (var writer = system.connect(0)) {
-            for (var i = 1; i < ThreeReplicas.SERVERS; i++) {
+            for (var i = 1; i < Increments.SERVERS; i++) {
                 readers.add(system.connect(i));
             }
             var nanos = new ArrayList<Long>();

@@ -5,9 +5,13 @@ import io.minidote.benchmark.report.Numbers;
 import io.minidote.benchmark.report.Quantity;
 import io.minidote.benchmark.report.Row;
 import io.minidote.benchmark.report.Scale;
+import io.minidote.benchmark.report.Target;
 import io.minidote.benchmark.system.Contender;
+import io.minidote.benchmark.system.Minidote;
 import io.minidote.benchmark.system.Named;
+import io.minidote.benchmark.system.Redis;
 import io.minidote.benchmark.system.Started;
+import io.minidote.benchmark.workload.Choice;
 import io.minidote.local.Folders;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -21,6 +25,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// The tools of measurements: systems that are started for them, and turns for these to take.
 ///
@@ -35,6 +41,8 @@ public final class Workbench implements AutoCloseable {
 
     private final int rounds;
     private final Scale scale;
+    private final Choice choice;
+    private final List<Contender> peers;
     private final Path folder;
     private final PrintWriter out;
     private final Instant began = Instant.now();
@@ -45,7 +53,10 @@ public final class Workbench implements AutoCloseable {
 
     /// @param rounds how often each system does each piece of work
     /// @param folder where the systems have their data
-    public Workbench(int rounds, Scale scale, Path folder, PrintWriter out) {
+    public Workbench(int rounds, Scale scale, Choice choice, Path folder, PrintWriter out)
+            throws IOException, InterruptedException {
+        this.choice = choice;
+        peers = Redis.find(choice.programs());
         this.rounds = rounds;
         this.scale = scale;
         this.folder = folder;
@@ -60,11 +71,35 @@ public final class Workbench implements AutoCloseable {
     /// The number of rounds for work at which two rounds of one system differ more than the
     /// systems. A quick run has no minimum.
     int roundsAtLeast(int least) {
-        return scale.equals(Scale.QUICK) ? rounds : Math.max(rounds, least);
+        return scale.isQuick() ? rounds : Math.max(rounds, least);
     }
 
     Scale scale() {
         return scale;
+    }
+
+    Choice choice() {
+        return choice;
+    }
+
+    /// The servers of Valkey and Redis that were named or found.
+    public List<Contender> peers() {
+        return peers;
+    }
+
+    /// Ours first, then the peers.
+    List<Contender> besidePeers(Minidote ours) {
+        if (peers.isEmpty()) {
+            leaveOut(
+                    "Valkey and Redis",
+                    "none is on the PATH (apt install redis-server), or named by --beside");
+        }
+        return Stream.concat(Stream.of(ours), peers.stream()).toList();
+    }
+
+    /// The same target beside each peer.
+    Map<String, Target> targets(Target target) {
+        return peers.stream().collect(Collectors.toMap(Contender::name, _ -> target));
     }
 
     /// Those of the systems that can be run here; the others are left out.

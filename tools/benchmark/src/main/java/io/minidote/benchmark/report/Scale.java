@@ -8,7 +8,7 @@ import java.util.List;
 /// @param requests of one run of redis-benchmark without a pipeline
 /// @param keys how many keys there are, and members of a set, where it matters
 /// @param load how long a load lasts whose rate is given
-/// @param iteration how long JMH measures something at a time
+/// @param iteration the time of a round of a workload, and of an iteration of JMH
 /// @param minute how long one lasts where it is looked at minute after minute
 /// @param sizes of what grows: numbers of keys, and of members of a set
 /// @param probes how often the time is taken until an update is visible
@@ -39,6 +39,10 @@ public record Scale(
                     2_000,
                     Duration.ofSeconds(5));
 
+    /// The full data, with shorter rounds.
+    public static final Scale SHORT =
+            FULL.timed(Duration.ofSeconds(2), Duration.ofMillis(500), Duration.ofSeconds(3));
+
     /// Only shows that everything runs.
     public static final Scale QUICK =
             new Scale(
@@ -50,6 +54,14 @@ public record Scale(
                     List.of(500, 5_000),
                     50,
                     Duration.ofMillis(1));
+
+    public Scale timed(Duration load, Duration iteration, Duration warmUp) {
+        return new Scale(requests, keys, load, iteration, minute, sizes, probes, warmUp);
+    }
+
+    public boolean isQuick() {
+        return keys == QUICK.keys;
+    }
 
     /// How many requests one run has: the more go on their way at once, the more there are, so that
     /// each takes some seconds.

@@ -1,5 +1,6 @@
 package io.minidote.benchmark.system;
 
+import io.minidote.benchmark.workload.Steps;
 import io.minidote.local.NodePlace;
 import java.io.EOFException;
 import java.io.IOException;
@@ -35,15 +36,14 @@ public final class OpenLoop {
     private static final Duration PATIENCE = Duration.ofSeconds(10);
 
     private final List<SocketChannel> channels;
-    private final Question question;
+    private final Steps steps;
     private final double nanosBetween;
     private final int questions;
     private final long began;
 
-    private OpenLoop(
-            List<SocketChannel> channels, Question question, double perSecond, Duration time) {
+    private OpenLoop(List<SocketChannel> channels, Steps steps, double perSecond, Duration time) {
         this.channels = channels;
-        this.question = question;
+        this.steps = steps;
         nanosBetween = 1e9 / perSecond;
         questions = Math.max(1, (int) (time.toNanos() / nanosBetween));
         began = System.nanoTime();
@@ -51,9 +51,10 @@ public final class OpenLoop {
 
     /// Asks the server at this port.
     ///
+    /// @param steps the questions; all have the same number of requests
     /// @param perSecond how many questions
     /// @return how long each took
-    public static Latencies run(int port, Question question, double perSecond, Duration time)
+    public static Latencies run(int port, Steps steps, double perSecond, Duration time)
             throws IOException, InterruptedException {
         var channels = new ArrayList<SocketChannel>();
         try {
@@ -63,7 +64,7 @@ public final class OpenLoop {
                 channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
                 channel.configureBlocking(false);
             }
-            return new OpenLoop(channels, question, perSecond, time).run();
+            return new OpenLoop(channels, steps, perSecond, time).run();
         } finally {
             for (var channel : channels) {
                 channel.close();
@@ -96,15 +97,14 @@ public final class OpenLoop {
     }
 
     private void ask() throws IOException {
-        var buffer = ByteBuffer.allocateDirect(question.length());
+
         for (var asked = 0; asked < questions && !Thread.interrupted(); asked++) {
             var wait = due(asked) - System.nanoTime();
             if (wait > 0) {
                 LockSupport.parkNanos(wait);
             }
-            buffer.clear();
-            question.ask(buffer);
-            buffer.flip();
+            var step = asked % steps.count();
+            var buffer = steps.bytes(step, step + 1);
             while (buffer.hasRemaining()) {
                 channels.get(asked % channels.size()).write(buffer);
             }
@@ -145,6 +145,9 @@ public final class OpenLoop {
         /// The number of the question that is answered next.
         private int next;
 
+        /// The replies to that question so far.
+        private int unassigned;
+
         Answers(int connection) {
             next = connection;
         }
@@ -156,7 +159,9 @@ public final class OpenLoop {
             }
             var now = System.nanoTime();
             buffer.flip();
-            var count = replies.count(buffer);
+            unassigned += replies.count(buffer);
+            var count = unassigned / steps.requests(0, 1);
+            unassigned %= steps.requests(0, 1);
             for (var i = 0; i < count; i++) {
                 latencies[next] = now - due(next);
                 next += channels.size();

@@ -12,15 +12,20 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
-/// Redis with its append-only file: a primary, and replicas of it where more than one server is
-/// asked for.
+/// Redis or Valkey with its append-only file: a primary, and replicas of it where more than one
+/// server is asked for.
 ///
-/// It neither rewrites its file by itself nor writes snapshots, so that nothing disturbs it.
-public record Redis(Fsync fsync) implements Contender {
+/// It writes no snapshots.
+///
+/// @param rewrites whether it rewrites its file when that has grown, as it does by default
+public record Redis(String name, String program, Fsync fsync, boolean rewrites)
+        implements Contender {
 
     static final String PROGRAM = "redis-server";
 
@@ -38,12 +43,25 @@ public record Redis(Fsync fsync) implements Contender {
         }
     }
 
-    public static final Redis ALWAYS = new Redis(Fsync.ALWAYS);
-    public static final Redis EVERYSEC = new Redis(Fsync.EVERYSEC);
+    public static final Redis ALWAYS = new Redis("Redis always", PROGRAM, Fsync.ALWAYS, false);
+    public static final Redis EVERYSEC =
+            new Redis("Redis everysec", PROGRAM, Fsync.EVERYSEC, false);
 
-    @Override
-    public String name() {
-        return "Redis " + fsync.word;
+    /// Servers that sync every write, named by their versions.
+    ///
+    /// @param programs if empty, Valkey and Redis as far as they are on the PATH
+    public static List<Contender> find(List<String> programs)
+            throws IOException, InterruptedException {
+        var found = new LinkedHashMap<String, Contender>();
+        var usual = Stream.of("valkey-server", PROGRAM).filter(Shell::has).toList();
+        for (var program : programs.isEmpty() ? usual : programs) {
+            var name =
+                    Shell.run(program, "--version")
+                            .strip()
+                            .replaceFirst("(?s) server v=(\\S+).*", " $1");
+            found.putIfAbsent(name, new Redis(name, program, Fsync.ALWAYS, true));
+        }
+        return List.copyOf(found.values());
     }
 
     @Override
@@ -55,11 +73,11 @@ public record Redis(Fsync fsync) implements Contender {
 
     @Override
     public Optional<String> missing() {
-        return Shell.has(PROGRAM)
+        return Shell.has(program) || Files.isExecutable(Path.of(program))
                 ? Optional.empty()
                 : Optional.of(
                         "there is no %s on the PATH (Debian and Ubuntu: apt install %1$s)"
-                                .formatted(PROGRAM));
+                                .formatted(program));
     }
 
     @Override
@@ -67,7 +85,7 @@ public record Redis(Fsync fsync) implements Contender {
         var started = new Servers(name(), FreePorts.find(servers));
         try {
             for (var i = 0; i < servers; i++) {
-                started.add(folder, i, fsync);
+                started.add(folder, i, this);
             }
         } catch (IOException | RuntimeException failed) {
             started.close();
@@ -94,13 +112,13 @@ public record Redis(Fsync fsync) implements Contender {
         }
 
         /// Starts the server with this number; all but the first follow the first.
-        void add(Path folder, int index, Fsync fsync) throws IOException {
+        void add(Path folder, int index, Redis redis) throws IOException {
             var data = Files.createDirectories(folder.resolve("r" + (index + 1)));
             var log = folder.resolve("r%d.log".formatted(index + 1));
             var command =
                     new ArrayList<>(
                             List.of(
-                                    PROGRAM,
+                                    redis.program,
                                     "--port",
                                     Integer.toString(ports.get(index)),
                                     "--bind",
@@ -114,9 +132,11 @@ public record Redis(Fsync fsync) implements Contender {
                                     "--appendonly",
                                     "yes",
                                     "--appendfsync",
-                                    fsync.word,
+                                    redis.fsync.word,
+                                    "--repl-diskless-sync-delay",
+                                    "0",
                                     "--auto-aof-rewrite-percentage",
-                                    "0"));
+                                    redis.rewrites ? "100" : "0"));
             if (index > 0) {
                 command.addAll(
                         List.of("--replicaof", NodePlace.HOST, Integer.toString(ports.getFirst())));
@@ -193,6 +213,13 @@ public record Redis(Fsync fsync) implements Contender {
         public void prepareNextStart() throws IOException, InterruptedException {
             try (var connection = connect(0)) {
                 connection.call("BGREWRITEAOF");
+            }
+            awaitQuiet();
+        }
+
+        @Override
+        public void awaitQuiet() throws IOException, InterruptedException {
+            try (var connection = connect(0)) {
                 while (!Info.of(connection, "persistence", "aof_rewrite_in_progress").equals("0")
                         || !Info.of(connection, "persistence", "aof_rewrite_scheduled")
                                 .equals("0")) {
@@ -201,7 +228,6 @@ public record Redis(Fsync fsync) implements Contender {
             }
         }
 
-        /// A value that it says of itself.
         @Override
         public void kill() throws InterruptedException {
             processes.forEach(Process::destroyForcibly);

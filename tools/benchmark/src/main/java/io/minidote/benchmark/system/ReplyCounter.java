@@ -2,64 +2,79 @@ package io.minidote.benchmark.system;
 
 import java.io.StreamCorruptedException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 
-/// Counts replies as their bytes come in, in pieces of any size. It knows lines and bulks, no
-/// lists.
+/// Counts RESP2 replies as their bytes come in, in pieces of any size.
 final class ReplyCounter {
 
     private static final int LINE_START = -1;
 
-    /// How many bytes of a bulk, and of the end of its line, are still to come.
+    /// The bytes of a bulk, and of the end of its line, that are still to come.
     private int bulk;
 
-    /// What kind of line one is in; [#LINE_START] before it.
+    /// The values of the present reply that are still to come, those of nested arrays included.
+    private int values = 1;
+
+    /// The first byte of the present line.
     private int kind = LINE_START;
 
     private int length;
-    private boolean nothing;
+    private boolean isNil;
 
-    /// Takes in all there is in the buffer.
+    /// Takes all bytes of the buffer.
     ///
-    /// @return how many replies ended in it
+    /// @return the number of replies that ended in it
+    /// @throws StreamCorruptedException at an error, also inside an array
     int count(ByteBuffer buffer) throws StreamCorruptedException {
         var replies = 0;
-        while (buffer.hasRemaining()) {
+        var end = buffer.limit();
+        var at = buffer.position();
+        while (at < end) {
             if (bulk > 0) {
-                var taken = Math.min(bulk, buffer.remaining());
-                buffer.position(buffer.position() + taken);
+                var taken = Math.min(bulk, end - at);
+                at += taken;
                 bulk -= taken;
-                replies += bulk == 0 ? 1 : 0;
+                replies += bulk == 0 ? endValue() : 0;
                 continue;
             }
-            var next = buffer.get();
+            var next = buffer.get(at++);
             if (kind == LINE_START) {
-                begin(next);
-            } else if (next == '\n') {
-                if (kind == '$' && !nothing) {
-                    bulk = length + 2;
-                } else {
-                    replies++;
+                if (next != '+' && next != ':' && next != '$' && next != '*') {
+                    var text = StandardCharsets.UTF_8.decode(buffer.position(at - 1)).toString();
+                    throw new StreamCorruptedException(
+                            "the server answered " + text.lines().findFirst().orElse(""));
                 }
-                kind = LINE_START;
-            } else if (kind == '$') {
-                nothing |= next == '-';
-                length = next >= '0' && next <= '9' ? 10 * length + next - '0' : length;
+                kind = next;
+                length = 0;
+                isNil = false;
+            } else if (next >= '0') {
+                length = 10 * length + next - '0';
+            } else if (next == '\n') {
+                replies += endLine();
+            } else {
+                isNil |= next == '-';
             }
         }
+        buffer.position(end);
         return replies;
     }
 
-    private void begin(byte first) throws StreamCorruptedException {
-        switch (first) {
-            case '+', ':', '$' -> {
-                kind = first;
-                length = 0;
-                nothing = false;
-            }
-            case '-' -> throw new StreamCorruptedException("the server answered with an error");
-            default ->
-                    throw new StreamCorruptedException(
-                            "no reply to this begins with '%c'".formatted((char) first));
+    private int endLine() {
+        var ended = kind;
+        kind = LINE_START;
+        if (ended == '$' && !isNil) {
+            bulk = length + 2;
+            return 0;
         }
+        values += ended == '*' && !isNil ? length : 0;
+        return endValue();
+    }
+
+    private int endValue() {
+        if (--values > 0) {
+            return 0;
+        }
+        values = 1;
+        return 1;
     }
 }

@@ -2,8 +2,7 @@ package io.minidote.benchmark.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.minidote.benchmark.system.RedisBenchmark.Command;
-import io.minidote.benchmark.system.RedisBenchmark.Load;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 class ClosedLoopTest {
@@ -11,9 +10,9 @@ class ClosedLoopTest {
     /// The server answers nothing before every connection has sent all that it may.
     @Test
     void eachConnectionKeepsItsPipelineFull() throws Exception {
-        var load = new Load(Command.GET, 3, 5, 60, 10);
-        try (var server = OpenLoopTest.Hesitant.start(load.clients() * load.pipeline())) {
-            assertThat(ClosedLoop.run(server.socket().getLocalPort(), load)).isPositive();
+        try (var server = OpenLoopTest.Hesitant.start(3 * 5);
+                var loop = new ClosedLoop(server.socket().getLocalPort(), 3)) {
+            assertThat(loop.run(OpenLoopTest.GET, 5, Duration.ZERO)).isEqualTo(3 * 5 * 2);
             assertThat(server.asked().getCount()).isZero();
         }
     }

@@ -3,7 +3,7 @@ package io.minidote.benchmark.system;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.minidote.benchmark.system.RedisBenchmark.Command;
+import io.minidote.benchmark.workload.Steps;
 import io.minidote.local.NodePlace;
 import java.io.DataInputStream;
 import java.io.EOFException;
@@ -22,7 +22,7 @@ class OpenLoopTest {
 
     private static final int QUESTIONS = 100;
     private static final Duration TIME = Duration.ofMillis(200);
-    private static final Question GET = Question.of(Command.GET, 10);
+    static final Steps GET = Steps.of(10, _ -> "GET a; GET b");
 
     /// Takes questions from all clients, and answers none before it has so many.
     record Hesitant(ServerSocket socket, CountDownLatch asked) implements AutoCloseable {
@@ -51,7 +51,7 @@ class OpenLoopTest {
             try (client) {
                 var in = new DataInputStream(client.getInputStream());
                 while (true) {
-                    in.readFully(new byte[GET.length()]);
+                    in.readFully(new byte[GET.bytes(0, 1).remaining()]);
                     asked.countDown();
                     Thread.startVirtualThread(() -> answer(client));
                 }
@@ -65,7 +65,8 @@ class OpenLoopTest {
         private void answer(Socket client) {
             try {
                 asked.await();
-                client.getOutputStream().write("+OK\r\n".getBytes(StandardCharsets.US_ASCII));
+                client.getOutputStream()
+                        .write("+OK\r\n+OK\r\n".getBytes(StandardCharsets.US_ASCII));
             } catch (IOException | InterruptedException failed) {
                 throw new IllegalStateException(failed);
             }
@@ -92,13 +93,13 @@ class OpenLoopTest {
     @Test
     void repliesAreCountedWhereverTheirBytesAreCut() throws Exception {
         var bytes =
-                "+OK\r\n:12\r\n$3\r\na\r\n\r\n$-1\r\n$0\r\n\r\n"
+                "+OK\r\n:12\r\n$3\r\na\r\n\r\n$-1\r\n$0\r\n\r\n*0\r\n*-1\r\n*2\r\n*1\r\n:-1\r\n$1\r\n-\r\n"
                         .getBytes(StandardCharsets.US_ASCII);
         for (var cut = 0; cut <= bytes.length; cut++) {
             var counter = new ReplyCounter();
             var first = counter.count(ByteBuffer.wrap(bytes, 0, cut));
             var rest = counter.count(ByteBuffer.wrap(bytes, cut, bytes.length - cut));
-            assertThat(first + rest).as("cut at %d", cut).isEqualTo(5);
+            assertThat(first + rest).as("cut at %d", cut).isEqualTo(8);
         }
     }
 

@@ -1,11 +1,6 @@
 package io.minidote.benchmark.measurement;
 
-import io.minidote.benchmark.report.Quantity;
-import io.minidote.benchmark.report.Row;
-import io.minidote.benchmark.report.Target;
 import io.minidote.benchmark.system.Fill;
-import io.minidote.benchmark.system.Minidote;
-import io.minidote.benchmark.system.Redis;
 import io.minidote.benchmark.system.RedisBenchmark;
 import io.minidote.benchmark.system.RedisBenchmark.Command;
 import io.minidote.benchmark.system.RedisBenchmark.Load;
@@ -16,15 +11,13 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 
 /// Increments per second of three servers with the same data, at each of those that accept writes
 /// at once, until every one of them is visible at all three.
 ///
 /// In the end all counters are read at each server: together they must have counted exactly what
 /// was accepted.
-public record ThreeReplicas() implements Measurement {
+final class Increments {
 
     static final int SERVERS = 3;
 
@@ -32,47 +25,11 @@ public record ThreeReplicas() implements Measurement {
     private static final int CLIENTS = 48;
 
     private static final int COUNTERS = 1_000;
-    private static final int LEAST_ROUNDS = 12;
+
     private static final List<Integer> PIPELINES = List.of(1, 16, 64);
     private static final Duration PATIENCE = Duration.ofMinutes(2);
 
-    @Override
-    public String name() {
-        return "replicas";
-    }
-
-    @Override
-    public Optional<String> missing() {
-        return RedisBenchmark.missing();
-    }
-
-    @Override
-    public List<Row> measure(Workbench bench) throws IOException, InterruptedException {
-        var rows = new ArrayList<Row>();
-        var contenders = bench.present(new Minidote(), Redis.ALWAYS);
-        try (var group = Group.start(bench, contenders, SERVERS)) {
-            warmUp(bench, group.systems().getFirst());
-            warmUpWithoutPipeline(bench, group.systems().getFirst());
-            for (var pipeline : PIPELINES) {
-                var work = pipeline == 1 ? "INCR, no pipeline" : "INCR -P " + pipeline;
-                rows.addAll(
-                        bench.takeTurns(
-                                this,
-                                List.of(
-                                        quantity(work + ", accepted"),
-                                        quantity(work + ", until visible at all three")),
-                                bench.scale().warmUp(),
-                                bench.roundsAtLeast(LEAST_ROUNDS),
-                                group.systems(),
-                                system ->
-                                        increment(
-                                                system,
-                                                pipeline,
-                                                bench.scale().requests(pipeline))));
-            }
-        }
-        return rows;
-    }
+    private Increments() {}
 
     /// Lets clients press a system whose three processes are compiled while they run, which takes
     /// them long where they share few processors.
@@ -84,21 +41,6 @@ public record ThreeReplicas() implements Measurement {
                 var _ = increment(system, pipeline, bench.scale().requests(pipeline) / 2);
             }
         }
-    }
-
-    /// Without a pipeline, much code runs once for each sync or message, a few hundred times a
-    /// second. The JVM compiles it for about a million requests.
-    private static void warmUpWithoutPipeline(Workbench bench, Started system)
-            throws IOException, InterruptedException {
-        var time = bench.scale().warmUp().multipliedBy(6 * SERVERS);
-        for (var until = Instant.now().plus(time); Instant.now().isBefore(until); ) {
-            var _ = increment(system, 1, bench.scale().requests(1));
-        }
-    }
-
-    private static Quantity quantity(String work) {
-        return new Quantity(
-                work, "thousand/s", Map.of(Redis.ALWAYS.name(), new Target.AtLeast(1.0)));
     }
 
     /// @param atLeast how many increments; a few more where they cannot be shared out evenly

@@ -1,0 +1,206 @@
+package io.minidote.benchmark.measurement;
+
+import io.minidote.benchmark.report.Figure;
+import io.minidote.benchmark.report.Numbers;
+import io.minidote.benchmark.report.Quantity;
+import io.minidote.benchmark.report.Row;
+import io.minidote.benchmark.report.Target;
+import io.minidote.benchmark.system.ClosedLoop;
+import io.minidote.benchmark.system.Minidote;
+import io.minidote.benchmark.system.ProcessorTime;
+import io.minidote.benchmark.system.Started;
+import io.minidote.benchmark.workload.Steps;
+import io.minidote.benchmark.workload.SweepGroup;
+import io.minidote.benchmark.workload.SweepGroup.Size;
+import io.minidote.local.Reply;
+import io.minidote.local.RespConnection;
+import java.io.IOException;
+import java.io.StreamCorruptedException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
+
+/// The processor time of every data command beside that of a peer, worst first: on values of three
+/// sizes, with and without a time to live.
+public record Sweep() implements Measurement {
+
+    private static final Target TARGET = new Target.AtMost(3.0);
+    private static final int OTHER_KEYS = 1_000;
+    private static final Duration SHORT_BATCH = Duration.ofMillis(3);
+    private static final Duration FALLING_ASLEEP = Duration.ofNanos(200_000);
+
+    /// A snapshot would count for the rows that happen to run beside it.
+    private static final Minidote WITHOUT_SNAPSHOTS =
+            new Minidote("Minidote", List.of("--snapshot-log-bytes", "4 GiB"));
+
+    @Override
+    public String name() {
+        return "sweep";
+    }
+
+    @Override
+    public List<Row> measure(Workbench bench) throws IOException, InterruptedException {
+        var rows = new ArrayList<Row>();
+        var sizes = bench.scale().isQuick() ? Size.ALL.subList(0, 1) : Size.ALL;
+        try (var group = Group.start(bench, bench.besidePeers(WITHOUT_SNAPSHOTS), 1)) {
+            for (var commands : SweepGroup.all()) {
+                var chosen =
+                        commands.rows().stream()
+                                .filter(row ->
+                                        bench.choice().has(commands.name())
+                                                || bench.choice().has(SweepGroup.command(row)))
+                                .toList();
+                if (!chosen.isEmpty()) {
+                    fill(group, commands, sizes);
+                }
+                for (var row : chosen) {
+                    try {
+                        rows.addAll(measure(bench, group, row, sizes));
+                    } catch (StreamCorruptedException refused) {
+                        bench.leaveOut("sweep, " + row, String.valueOf(refused.getMessage()));
+                    }
+                }
+            }
+        }
+        rows.sort(Comparator.comparingDouble(row -> -row.ratios().sum()));
+        rows.addAll(Row.summary(rows, new Target.None(), TARGET));
+        return rows;
+    }
+
+    @Override
+    public Optional<String> missing() {
+        return ProcessorTime.missing();
+    }
+
+    private static void fill(Group group, SweepGroup commands, List<Size> sizes)
+            throws IOException {
+        var data = new ArrayList<Steps>();
+        data.add(Steps.of(1, _ -> "FLUSHALL"));
+        data.add(Steps.of(OTHER_KEYS, i -> "SET other:" + i + " x"));
+        sizes.forEach(size -> data.addAll(commands.data(size)));
+        for (var port : group.ports()) {
+            for (var steps : data) {
+                ClosedLoop.fill(port, steps);
+            }
+        }
+    }
+
+    private List<Row> measure(Workbench bench, Group group, String row, List<Size> sizes)
+            throws IOException {
+        var rows = new ArrayList<Row>();
+        var round = bench.scale().iteration().dividedBy(80);
+        var peer = peerFor(group, row);
+        try (var ours = new Probe(group.systems().getFirst());
+                var theirs = peer.isPresent() ? new Probe(peer.get()) : null) {
+            for (var size : sizes) {
+                for (var expires : List.of(false, true)) {
+                    ours.prepare(row, size, expires);
+                    var depth =
+                            ours.warmUp(
+                                    bench.scale().warmUp().dividedBy(rows.isEmpty() ? 20 : 150));
+                    var figures =
+                            new ArrayList<>(List.of(ours.micros(depth, bench.rounds(), round)));
+                    if (theirs != null) {
+                        theirs.prepare(row, size, expires);
+                        figures.add(theirs.micros(depth, bench.rounds(), round.dividedBy(2)));
+                    }
+                    var work =
+                            "`%s`, n = %s%s"
+                                    .formatted(row, size.elements(), expires ? ", expires" : "");
+                    rows.add(
+                            new Row(
+                                    name(),
+                                    new Quantity(
+                                            work, "µs", size.elements(), bench.targets(TARGET)),
+                                    figures));
+                }
+            }
+        }
+        bench.say(
+                "sweep, %s: ratios %s",
+                row, rows.stream().flatMapToDouble(Row::ratios).mapToObj(Numbers::of).toList());
+        return rows;
+    }
+
+    /// The first peer that has the command of a row.
+    private static Optional<Started> peerFor(Group group, String row) throws IOException {
+        for (var peer : group.systems().subList(1, group.systems().size())) {
+            try (var connection = peer.connect(0)) {
+                if (connection.call("COMMAND", "INFO", SweepGroup.command(row)).many().getFirst()
+                        instanceof Reply.Many) {
+                    return Optional.of(peer);
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    /// One client that repeats the steps of a row at one server.
+    private static final class Probe implements AutoCloseable {
+        private final String system;
+        private final RespConnection control;
+        private final ClosedLoop loop;
+        private final ProcessorTime time;
+        private Steps steps = Steps.of(0, _ -> "");
+
+        Probe(Started server) throws IOException {
+            system = server.name();
+            control = server.connect(0).inBytes();
+            loop = new ClosedLoop(server.port(), 1);
+            time = new ProcessorTime(server.pids().getFirst());
+        }
+
+        void prepare(String row, Size size, boolean expires) throws IOException {
+            for (var i = 0; i < size.keys(); i++) {
+                control.send(
+                        expires
+                                ? List.of("EXPIRE", size.key(i), "3600")
+                                : List.of("PERSIST", size.key(i)));
+            }
+            control.flush();
+            for (var i = 0; i < size.keys(); i++) {
+                control.receive().number();
+            }
+            steps =
+                    SweepGroup.steps(
+                            row,
+                            size,
+                            row.contains("$dump") ? control.call("DUMP", size.key(0)).text() : "");
+        }
+
+        /// @return the depth of the pipeline: slow steps get a smaller one
+        int warmUp(Duration duration) throws IOException {
+            var depth = 1;
+            var end = System.nanoTime() + duration.toNanos();
+            for (var began = System.nanoTime(); began - end < 0; began = System.nanoTime()) {
+                loop.run(steps, depth, Duration.ZERO);
+                if (System.nanoTime() - began < SHORT_BATCH.toNanos()) {
+                    depth = Math.min(4 * depth, SweepGroup.STEPS);
+                }
+            }
+            return depth;
+        }
+
+        /// The processor time of a step.
+        Figure micros(int depth, int rounds, Duration round) throws IOException {
+            var micros = new ArrayList<Double>();
+            time.lap();
+            for (var i = 0; i < rounds; i++) {
+                var count = loop.run(steps, depth, round) / steps.requests(0, 1);
+                // The kernel adds up the time of a running thread only now and then.
+                LockSupport.parkNanos(FALLING_ASLEEP.toNanos());
+                micros.add(Math.max(1, time.lap()) / 1e3 / count);
+            }
+            return new Figure(system, micros);
+        }
+
+        @Override
+        public void close() throws IOException {
+            control.close();
+            loop.close();
+        }
+    }
+}

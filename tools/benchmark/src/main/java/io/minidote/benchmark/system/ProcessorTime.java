@@ -1,0 +1,55 @@
+package io.minidote.benchmark.system;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+
+/// The processor time of a process on Linux, without the compilers of a JVM.
+public final class ProcessorTime {
+
+    private final Path tasks;
+    private final Map<Path, Long> latest = new HashMap<>();
+    private final Set<Path> compilers = new HashSet<>();
+
+    public ProcessorTime(long pid) {
+        tasks = Path.of("/proc", Long.toString(pid), "task");
+    }
+
+    public static Optional<String> missing() {
+        return Files.exists(Path.of("/proc/self/schedstat"))
+                ? Optional.empty()
+                : Optional.of("it reads the times of threads from /proc, as Linux has it");
+    }
+
+    /// The nanoseconds since the last call.
+    public long lap() throws IOException {
+        var sum = 0L;
+        try (var threads = Files.newDirectoryStream(tasks)) {
+            for (var thread : threads) {
+                sum += compilers.contains(thread) ? 0 : lap(thread);
+            }
+        }
+        return sum;
+    }
+
+    private long lap(Path thread) {
+        try {
+            if (!latest.containsKey(thread)
+                    && Files.readString(thread.resolve("comm")).contains("Compiler")) {
+                compilers.add(thread);
+                return 0;
+            }
+            var line = Files.readString(thread.resolve("schedstat"));
+            var nanos = Long.parseLong(line, 0, line.indexOf(' '), 10);
+            return nanos - Objects.requireNonNullElse(latest.put(thread, nanos), 0L);
+        } catch (IOException _) { // the thread has ended
+            return 0;
+        }
+    }
+}

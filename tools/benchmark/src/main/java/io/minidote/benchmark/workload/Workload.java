@@ -1,0 +1,103 @@
+package io.minidote.benchmark.workload;
+
+import java.util.Locale;
+import java.util.SplittableRandom;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/// Work that applications give a server. Each client repeats one step.
+///
+/// Numbers of keys are fractions of a size, which is a million in a full run.
+public enum Workload {
+    SET,
+    GET,
+    SET_EX,
+    SET_BESIDE_BLPOP,
+    CACHE,
+    SESSION,
+    LIMIT_MULTI,
+    LIMIT_SCRIPT,
+    QUEUE,
+    LEADERBOARD,
+    TIMELINE,
+    STREAM;
+
+    static final String SHORT = "v".repeat(64);
+    private static final String LONG = "v".repeat(300);
+
+    /// Tabs keep the script one word of its request.
+    private static final String LIMIT =
+            """
+            local n = redis.call('INCR', KEYS[1])
+            if n == 1 then redis.call('PEXPIRE', KEYS[1], ARGV[1]) end
+            return {n, redis.call('PTTL', KEYS[1])}\
+            """
+                    .replace(' ', '\t');
+
+    private static final String POSTS =
+            IntStream.range(0, 200).mapToObj(i -> " post:" + i).collect(Collectors.joining());
+
+    @Override
+    public String toString() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    /// Fills an empty server.
+    public Steps data(int size) {
+        var random = new SplittableRandom(1);
+        return switch (this) {
+            case GET -> Steps.of(size / 5, i -> "SET k:" + i + " " + SHORT);
+            case CACHE -> Steps.of(size / 10, Workload::cache);
+            case QUEUE -> Steps.of(size / 100, _ -> "LPUSH q " + LONG);
+            case LEADERBOARD ->
+                    Steps.of(size / 5, i -> "ZADD top " + random.nextInt(size) + " p:" + i);
+            case TIMELINE -> Steps.of(size / 500, i -> "LPUSH t:" + i + POSTS);
+            case STREAM -> Steps.of(1, _ -> "XGROUP CREATE e g $ MKSTREAM");
+            case SET, SET_EX, SET_BESIDE_BLPOP, SESSION, LIMIT_MULTI, LIMIT_SCRIPT ->
+                    Steps.of(0, _ -> "");
+        };
+    }
+
+    /// Whether one more client waits in `BLPOP` meanwhile.
+    public boolean hasBlockedClient() {
+        return this == SET_BESIDE_BLPOP;
+    }
+
+    public Steps steps(int size) {
+        var random = new SplittableRandom(2);
+        return Steps.of(size / 5, i -> step(i, size, random));
+    }
+
+    private String step(int i, int size, SplittableRandom random) {
+        var key = random.nextInt(size);
+        return switch (this) {
+            case SET, SET_BESIDE_BLPOP -> "SET k:" + key + " " + SHORT;
+            case GET -> "GET k:" + key / 5;
+            case SET_EX -> "SET k:" + key + " " + SHORT + " EX 3600";
+            case CACHE -> random.nextInt(10) == 0 ? cache(key / 10) : "GET c:" + key / 10;
+            case SESSION -> "HGETALL s:" + key / 10 + ";" + session(key / 10, i);
+            case LIMIT_MULTI -> "MULTI; INCR l:%s; EXPIRE l:%<s 60; EXEC".formatted(key / 10);
+            case LIMIT_SCRIPT -> "EVAL " + LIMIT + " 1 l:" + key / 10 + " 60000";
+            case QUEUE -> "LPUSH q " + i + LONG + "; RPOP q";
+            case LEADERBOARD ->
+                    "ZINCRBY top %s p:%s; ZREVRANK top p:%<s; ZREVRANGE top 0 9 WITHSCORES"
+                            .formatted(random.nextInt(50), key / 5);
+            case TIMELINE ->
+                    "LPUSH t:%1$s post:%2$s; LTRIM t:%1$s 0 199; LRANGE t:%3$s 0 19"
+                            .formatted(key / 500, i, random.nextInt(size / 500));
+            case STREAM ->
+                    "XADD e MAXLEN ~ 10000 * kind click data "
+                            + SHORT
+                            + "; XREADGROUP GROUP g c COUNT 1 NOACK STREAMS e >";
+        };
+    }
+
+    private static String cache(int key) {
+        return "SET c:" + key + " " + LONG + " EX 3600";
+    }
+
+    static String session(int key, int seen) {
+        var fields = " seen " + seen + " user " + key + " data " + SHORT;
+        return "HSET s:" + key + fields + "; EXPIRE s:" + key + " 1800";
+    }
+}
