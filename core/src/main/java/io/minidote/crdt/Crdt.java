@@ -32,6 +32,13 @@ public interface Crdt<S extends Crdt<S, O, E>, O, E> extends Weighed {
     /// @param self the replica that received the operation
     Prepared<E> prepare(O operation, ReplicaId self);
 
+    /// The same for a type that has cheaper effects at a higher format level.
+    ///
+    /// @param level the highest one that every member accepts
+    default Prepared<E> prepare(O operation, ReplicaId self, int level) {
+        return prepare(operation, self);
+    }
+
     /// Checks the effect again when the transaction commits. This state is the newest one here,
     /// with the transaction's earlier changes; an interactive transaction was prepared on an older
     /// one. The result may be another effect of the same kind, which [#undoes] must treat alike.
