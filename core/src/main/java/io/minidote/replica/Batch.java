@@ -12,6 +12,11 @@ public interface Batch {
 
     int size();
 
+    /// Whether all updates are [brief][Intent#isBrief].
+    default boolean isBrief() {
+        return true;
+    }
+
     /// The memory that it holds until it is answered, in bytes.
     default long bytes() {
         return 0;

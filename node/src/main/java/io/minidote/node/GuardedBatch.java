@@ -15,6 +15,11 @@ record GuardedBatch(Batch batch) implements Batch {
     }
 
     @Override
+    public boolean isBrief() {
+        return batch.isBrief();
+    }
+
+    @Override
     public long bytes() {
         return batch.bytes();
     }

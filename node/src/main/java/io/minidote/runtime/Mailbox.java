@@ -141,7 +141,7 @@ public final class Mailbox {
     }
 
     private static boolean isBrief(Input.Request request) {
-        return request instanceof Input.Updates
+        return request instanceof Input.Updates updates && updates.batch().isBrief()
                 || request instanceof Input.Update update && update.intent().isBrief();
     }
 

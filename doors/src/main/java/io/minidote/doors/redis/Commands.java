@@ -4,7 +4,6 @@ import io.minidote.doors.redis.backup.Imports;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.CommandTable;
 import io.minidote.doors.redis.command.Databases;
-import io.minidote.doors.redis.connection.Exports;
 import io.minidote.doors.redis.control.AclCommands;
 import io.minidote.doors.redis.control.ClientCommands;
 import io.minidote.doors.redis.control.CommandInfo;
@@ -97,7 +96,7 @@ public final class Commands {
                             Topology.COMMANDS,
                             UnsupportedCommands.COMMANDS,
                             AnyTypeCommands.COMMANDS,
-                            List.of(Exports.COMMAND),
+                            List.of(ControlCommands.EXPORT),
                             Imports.COMMANDS)
                     .flatMap(Collection::stream)
                     .toList();

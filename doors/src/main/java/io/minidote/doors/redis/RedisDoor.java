@@ -1,6 +1,7 @@
 package io.minidote.doors.redis;
 
 import io.minidote.doors.redis.backpressure.Wakeup;
+import io.minidote.doors.redis.connection.Connected;
 import io.minidote.doors.redis.connection.Connection;
 import io.minidote.doors.redis.connection.DoorContext;
 import io.minidote.doors.redis.control.Tunable;
@@ -132,14 +133,14 @@ public final class RedisDoor implements AutoCloseable {
 
     /// The connected clients, the oldest first.
     public List<ClientInfo> clients() {
-        return context.connections().stream().map(Connection::clientInfo).toList();
+        return context.connections().stream().map(Connected::clientInfo).toList();
     }
 
     /// Closes the connection of a client. Returns false if no client has this id.
     public boolean disconnect(long id) {
         var found =
                 context.connections().stream().filter(each -> each.clientInfo().id == id).findAny();
-        found.ifPresent(Connection::close);
+        found.ifPresent(Connected::close);
         return found.isPresent();
     }
 

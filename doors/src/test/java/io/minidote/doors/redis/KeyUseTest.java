@@ -33,7 +33,10 @@ class KeyUseTest {
         for (var line : new String[] {"MGET a b", "TTL c"}) {
             var words = words(line);
             var request = new Request(BUCKET, words, 0, door, Optional.empty());
-            uses.note(Commands.TABLE.asked(words).orElseThrow(), request, at(130));
+            var command = Commands.TABLE.asked(words).orElseThrow();
+            if (KeyUse.isUse(command)) {
+                uses.note(command.keys(), request, at(130));
+            }
         }
         assertThat(uses.idle(BUCKET, Bytes.of("a"), at(137))).isEqualTo(7);
         assertThat(uses.idle(BUCKET, Bytes.of("b"), at(137))).isEqualTo(7);

@@ -14,14 +14,13 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// GETs that are sent together are answered as a batch: nobody notices.
+/// Reads that are sent together share their view and their checks.
 @Timeout(60)
 class PipelinedReadsTest {
 
     private static final Pattern COUNTED =
             Pattern.compile("cmdstat_get:calls=\\d+|failed_calls=[1-9]\\d*|keyspace_[a-z]+:\\d+");
 
-    /// The second client tracks what it reads, so its requests are carried out one by one.
     @Test
     void readsAreAnsweredAndCountedAsOneByOne() throws Exception {
         try (var door =
@@ -37,9 +36,7 @@ class PipelinedReadsTest {
             me.ask("SET", "expires", "soon", "EX", "1000");
             me.ask("SET", "expired", "v", "PX", "1");
             me.ask("RPUSH", "list", "a");
-            other.ask("HELLO", "3");
-            other.ask("CLIENT", "TRACKING", "ON");
-            other.ask("HELLO", "2");
+
             var names =
                     List.of("text", "empty", "long", "number", "expires", "expired", "list", "no");
             var sent = new ByteArrayOutputStream();
@@ -52,10 +49,15 @@ class PipelinedReadsTest {
             var answers = new ArrayList<List<String>>();
             for (var client : List.of(me, other)) {
                 me.ask("CONFIG", "RESETSTAT");
-                client.raw(sent.toByteArray());
+                if (client == me) {
+                    client.raw(sent.toByteArray());
+                }
                 var said = new ArrayList<String>();
                 for (var i = 0; i < 100; i++) {
-                    said.add(client.answer());
+                    said.add(
+                            client == me
+                                    ? client.answer()
+                                    : client.ask("GET", names.get(i % names.size())));
                 }
                 answers.add(said);
                 counted.add(

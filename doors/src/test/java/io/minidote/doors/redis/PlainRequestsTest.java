@@ -142,7 +142,7 @@ class PlainRequestsTest extends OneDoor {
     }
 
     @Test
-    void aUserTakesTheShortPathOnlyWithinTheirRights() throws IOException {
+    void eachRequestOfAPipelineNeedsItsRight() throws IOException {
         try (var door = open(node);
                 var me = client(door)) {
             fillTable(me);
@@ -158,7 +158,6 @@ class PlainRequestsTest extends OneDoor {
             assertThat(me.answer()).startsWith("-NOPERM");
             assertThat(me.answer()).isEqualTo(":2");
             assertThat(me.answer()).startsWith("-NOPERM");
-            assertThat(node.plainUpdates()).isEqualTo(2);
         }
     }
 

@@ -184,6 +184,7 @@ public final class Replicas {
     /// One replica as a door sees it.
     final class Node implements ReplicaAccess {
 
+        private final AtomicInteger batches = new AtomicInteger();
         private final AtomicInteger plainUpdates = new AtomicInteger();
 
         private final Replica replica;
@@ -340,6 +341,7 @@ public final class Replicas {
                     return;
                 }
                 updates += batch.size();
+                batches.incrementAndGet();
                 asked.add(
                         new Input.Updates(
                                 new Asked(answer),
@@ -347,6 +349,11 @@ public final class Replicas {
                                 deadline.plus(passed),
                                 new Counted(batch, plainUpdates)));
             }
+        }
+
+        /// The number of batches that doors have sent.
+        int batches() {
+            return batches.get();
         }
 
         /// The number of updates that were applied in their plain form.

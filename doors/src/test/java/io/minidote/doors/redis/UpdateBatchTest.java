@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,7 +27,7 @@ class UpdateBatchTest {
     private static List<String> any(Random random) {
         var key = "k" + random.nextInt(8);
         var n = Integer.toString(random.nextInt(3));
-        return switch (random.nextInt(20)) {
+        return switch (random.nextInt(24)) {
             case 0, 1 -> List.of("SET", key, n);
             case 2 -> List.of("SET", key, "text");
             case 3, 4, 5 -> List.of("INCR", key);
@@ -42,6 +43,9 @@ class UpdateBatchTest {
             case 16 -> List.of("INCR");
             case 17 -> List.of("PING");
             case 18 -> List.of("MULTI");
+            case 19 -> List.of("EVAL", "return redis.call('DEL', KEYS[1])", "1", key);
+            case 20 -> List.of("LRANGE", key, "0", "-1");
+            case 21 -> List.of("SELECT", n);
             default -> List.of("EXEC");
         };
     }
@@ -93,6 +97,81 @@ class UpdateBatchTest {
                     .containsExactly(":1", ":2", "+OK");
             var clock = me.answer();
             assertThat(clock).isEqualTo(me.ask("MINIDOTE.CLOCK")).contains("a");
+        }
+    }
+
+    private static List<List<String>> lines(String... lines) {
+        return Stream.of(lines).map(line -> List.of(line.split(" "))).toList();
+    }
+
+    private static String answers(RespClient client, int count) throws IOException {
+        var answers = new ArrayList<String>();
+        while (answers.size() < count) {
+            answers.add(client.answer().replace("\"", ""));
+        }
+        return String.join(" ", answers);
+    }
+
+    @Test
+    void allKindsOfRequestsTravelInOneBatch() throws IOException {
+        try (var door = open(node);
+                var me = new RespClient(door.address())) {
+            me.say(
+                    lines(
+                            "MSET a 1 b 2",
+                            "GET a",
+                            "PING",
+                            "MULTI",
+                            "INCR a",
+                            "EXEC",
+                            "EVAL return(7) 0",
+                            "RPUSH l x y",
+                            "BLPOP l 0",
+                            "BLPOP l 0",
+                            "DEL a b"));
+            assertThat(answers(me, 11))
+                    .isEqualTo("+OK 1 +PONG +OK +QUEUED [:2] :7 :2 [l, x] [l, y] :2");
+            assertThat(node.batches()).isEqualTo(1);
+            assertThat(node.updates()).isEqualTo(8);
+        }
+    }
+
+    @Test
+    void aCommandThatBlocksHoldsBackOnlyLaterOnes() throws IOException {
+        try (var door = open(node);
+                var me = new RespClient(door.address());
+                var other = new RespClient(door.address())) {
+            me.say(
+                    lines(
+                            "INCR n",
+                            "BLPOP l 0",
+                            "INCR n",
+                            "GET n",
+                            "BLPOP l 0",
+                            "INCR n",
+                            "SELECT 1",
+                            "GET n"));
+            assertThat(me.answer()).isEqualTo(":1");
+            assertThat(other.ask("INCRBY", "n", "10")).isEqualTo(":11");
+            assertThat(other.ask("CLIENT", "LIST")).containsPattern("flags=b db=0 .*cmd=blpop");
+            other.ask("RPUSH", "l", "x");
+            assertThat(answers(me, 3)).isEqualTo("[l, x] :12 12");
+            assertThat(other.ask("GET", "n")).isEqualTo("\"12\"");
+            other.ask("RPUSH", "l", "y");
+            assertThat(answers(me, 4)).isEqualTo("[l, y] :13 +OK nil");
+            assertThat(other.ask("INFO", "commandstats"))
+                    .contains("blpop:calls=2,", "incr:calls=3,");
+        }
+    }
+
+    @Test
+    void aUserThatDeletesItselfLosesTheRestOfItsBatch() throws IOException {
+        try (var door = open(node);
+                var me = new RespClient(door.address())) {
+            me.ask("ACL", "SETUSER", "u", "on", "nopass", "~*", "&*", "+@all");
+            me.ask("AUTH", "u", "any");
+            me.say(lines("INCR n", "ACL DELUSER u", "INCR n", "GET n"));
+            assertThat(answers(me, 4)).matches(":1 :1 -NOAUTH.* -NOAUTH.*");
         }
     }
 }

@@ -101,12 +101,9 @@ public final class Login implements Permissions {
                 && identity.in(UserData.of(view)).filter(User::mayEverything).isPresent();
     }
 
-    /// Whether the user in `data` has at least the rights of `earlier`, as far as a cheap check can
-    /// tell.
-    @SuppressWarnings("ReferenceEquality") // another version of a user is another object
-    public boolean isStill(User earlier, UserData data) {
-        var user = identity.in(data);
-        return user.isPresent() && (user.get() == earlier || user.get().mayEverything());
+    /// The user as some data has it; nothing if it has been deleted.
+    public Optional<User> in(UserData data) {
+        return identity.in(data);
     }
 
     /// Whether it is certain who it is: while the disk is being read, users may have passwords that
@@ -119,7 +116,12 @@ public final class Login implements Permissions {
     @Override
     public Optional<Answer> refuses(
             Command command, Request request, UserData data, Context context) {
-        var user = identity.in(data);
+        return refuses(command, request, identity.in(data), context);
+    }
+
+    /// The same for a user that was [looked up][#in] before.
+    public Optional<Answer> refuses(
+            Command command, Request request, Optional<User> user, Context context) {
         if (user.isEmpty()) {
             return Optional.of(Errors.NO_AUTH);
         }

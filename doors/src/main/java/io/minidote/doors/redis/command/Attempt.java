@@ -18,17 +18,25 @@ import io.minidote.replica.Writing;
 import io.minidote.state.Bucket;
 import io.minidote.transaction.Announcement;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Runs commands inside a transaction. If a command fails after it has made some of its changes,
 /// the whole transaction fails, because no part of a command may remain. So it does if the heap has
 /// no room for a command.
-public final class Attempt implements Writing {
+public final class Attempt implements Writing, ReadContext {
 
     /// The heap for a key in the index of blocked commands.
     private static final long PER_AWAITED = 500;
 
+    /// The number of reads and updates between two checks of the heap.
+    private static final int STEPS = 16;
+
     private final Writing writing;
-    private final HeapMeter meter = new HeapMeter();
+
+    /// Made only for a command with many steps.
+    private @Nullable HeapMeter meter;
+
+    private int steps;
     private int changes;
 
     /// The reason why the transaction fails, or empty.
@@ -41,7 +49,11 @@ public final class Attempt implements Writing {
     /// Runs a command as a transaction of its own. A blocking command may wait for an element.
     public static Intent.Outcome run(Writing writing, Command.Changing changing, Request request) {
         var attempt = new Attempt(writing);
-        var answer = attempt.answer(changing, request);
+        return attempt.outcome(attempt.answer(changing, request), request);
+    }
+
+    /// The outcome of a transaction with one command, which may wait for an element.
+    public Intent.Outcome outcome(Answer answer, Request request) {
         return answer instanceof Answer.Later(var objects, var atMost, _, var again, var meanwhile)
                 ? new Intent.Outcome.Expects(
                         objects,
@@ -49,7 +61,7 @@ public final class Attempt implements Writing {
                         Answer.NO_ARRAY,
                         later -> run(later, (then, _) -> again.apply(then), request),
                         meanwhile)
-                : attempt.outcome(answer);
+                : outcome(answer);
     }
 
     public Answer answer(Command.Changing changing, Request request) {
@@ -94,7 +106,7 @@ public final class Attempt implements Writing {
 
     @Override
     public <S extends Crdt<S, O, E>, O, E> S read(Key<S, O, E> key) {
-        meter.step();
+        step();
         return writing.read(key);
     }
 
@@ -141,11 +153,25 @@ public final class Attempt implements Writing {
 
     @Override
     public <S extends Crdt<S, O, E>, O, E> Prepared<E> update(Key<S, O, E> key, O operation) {
-        meter.step();
+        step();
         var prepared = writing.update(key, operation);
         if (prepared instanceof Prepared.Effect<E>) {
             changes++;
         }
         return prepared;
+    }
+
+    @Override
+    public long now() {
+        return writing.time().millis();
+    }
+
+    private void step() {
+        if (++steps % STEPS == 0) {
+            if (meter == null) {
+                meter = new HeapMeter();
+            }
+            meter.check();
+        }
     }
 }

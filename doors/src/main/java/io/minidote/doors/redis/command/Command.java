@@ -158,6 +158,23 @@ public record Command(
 
         /// Its change to data inside a transaction, if it has one.
         Optional<Changing> changing();
+
+        /// Its reply inside a transaction, if it can be queued.
+        Optional<Talking> talking();
+
+        /// Whether it also runs between MULTI and EXEC, where other steps are refused.
+        boolean isAnywhere();
+
+        /// Whether CLIENT PAUSE WRITE and a busy script hold it back.
+        boolean writes(Caller caller);
+
+        /// Runs it, and replies at once or later.
+        void run(Caller caller, Request request);
+
+        boolean takesRequestId();
+
+        /// Runs it under a request id.
+        void runOnce(Caller caller, Request request, StoredReply reply);
     }
 
     /// The connection that a request came in by.
@@ -201,7 +218,10 @@ public record Command(
 
     /// The position of the word that gives the number of keys behind it, or 0.
     public int countAt() {
-        var place = List.of(usage.split(" ")).indexOf(NUMBER_OF_KEYS);
+        var place =
+                usage.contains(NUMBER_OF_KEYS)
+                        ? List.of(usage.split(" ")).indexOf(NUMBER_OF_KEYS)
+                        : -1;
         return place < 0 ? 0 : place + (isSubcommand() ? 2 : 1);
     }
 
@@ -242,6 +262,17 @@ public record Command(
         };
     }
 
+    /// Its action inside a transaction, if that uses only its connection.
+    public Optional<Talking> talking() {
+        return switch (action) {
+            case Action.Talk(var talking) -> Optional.of(talking);
+            case Action.Contain(var alone) -> Optional.of(alone);
+            case Action.Flow(var step) -> step.talking();
+            case Action.Read _, Action.ReadAll _, Action.Write _, Action.Refuse _ ->
+                    Optional.empty();
+        };
+    }
+
     /// All flags that COMMAND INFO shows.
     public List<String> flags() {
         if (keys != Keys.COUNTED && keys != Keys.ONE_AND_COUNTED && keys != Keys.STREAMS) {
@@ -272,12 +303,25 @@ public record Command(
         return manner.adds || runsScripts();
     }
 
-    /// Whether the writer usually runs it in microseconds. A thread that has read such requests may
-    /// run them itself.
+    /// Whether it needs little time and memory, whatever the data.
+    public boolean isSmall() {
+        return manner.flags().contains("fast") && (manner == Manner.PUBLISHES || keys == Keys.ONE)
+                || manner == Manner.ADDS && group.equals("string");
+    }
+
+    /// Whether the writer usually runs it in microseconds: it runs no script, and neither copies
+    /// nor combines whole objects. A thread that has read such requests may run them itself.
     public boolean isBrief() {
-        return manner == Manner.ADDS_AT_ONCE
-                || manner == Manner.TAKES_AT_ONCE && keys != Keys.NONE
-                || manner == Manner.ADDS && keys == Keys.ONE && group.equals("string");
+        return isSmall()
+                || switch (group) {
+                    case "string", "hash", "list", "stream" -> !name.equals("lcs");
+                    case "generic" -> keys == Keys.ALL;
+                    case "scripting", "server", "minidote" -> false;
+                    default ->
+                            keys == Keys.ONE
+                                    || waits()
+                                    || hasKeys() && manner.flags().contains("fast");
+                };
     }
 
     /// Whether a replica that is still loading refuses it, because it needs the data or because

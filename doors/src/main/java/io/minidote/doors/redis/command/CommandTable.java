@@ -1,6 +1,7 @@
 package io.minidote.doors.redis.command;
 
 import io.minidote.base.Bytes;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,8 +18,14 @@ public final class CommandTable {
     private final List<Command> all;
     private final Map<String, List<Command>> subcommands;
 
-    /// Twice as long as the table at least, and a power of two.
-    private final Command[] byName;
+    /// A hash table of indexes into [#all], with -1 in free places. Its length is a power of two.
+    private final int[] byName;
+
+    /// The name of each command. Comparing bytes is faster than comparing a string with bytes.
+    private final byte[][] names;
+
+    /// Whether a command has subcommands or is one.
+    private final boolean[] isNested;
 
     public CommandTable(List<Command> all) {
         this.all = List.copyOf(all);
@@ -29,6 +36,13 @@ public final class CommandTable {
                                 Collectors.groupingBy(each ->
                                         each.name().substring(0, each.name().indexOf('|'))));
         byName = index(all);
+        names = all.stream().map(each -> Bytes.of(each.name()).toArray()).toArray(byte[][]::new);
+        isNested = new boolean[all.size()];
+        for (var i = 0; i < isNested.length; i++) {
+            isNested[i] =
+                    all.get(i).isSubcommand()
+                            || all.get(i).action() instanceof Command.Action.Contain;
+        }
     }
 
     public List<Command> all() {
@@ -53,39 +67,54 @@ public final class CommandTable {
     /// The command that the words of a request ask for: of one that contains others the one that
     /// its second word names, or the container itself where that names none.
     public Optional<Command> asked(Bytes[] words) {
-        var command = named(words[0]);
-        if (command.isEmpty() || command.get().isSubcommand()) {
-            return Optional.empty();
+        return at(indexOf(words));
+    }
+
+    /// The index of that command in [#all], or -1.
+    public int indexOf(Bytes[] words) {
+        var index = indexOf(words[0]);
+        return index >= 0 && isNested[index] ? indexInside(index, words) : index;
+    }
+
+    private int indexInside(int outer, Bytes[] words) {
+        var command = all.get(outer);
+        if (command.isSubcommand()) {
+            return -1;
         }
-        if (words.length > 1 && command.get().action() instanceof Command.Action.Contain) {
-            for (var each : subcommands(command.get().name())) {
-                if (same(each.name().substring(command.get().name().length() + 1), words[1])) {
-                    return Optional.of(each);
-                }
-            }
-        }
-        return command;
+        var inner =
+                words.length > 1
+                        ? indexOf(Bytes.of(command.name() + "|" + Request.upper(words[1])))
+                        : -1;
+        return inner < 0 ? outer : inner;
+    }
+
+    private Optional<Command> at(int index) {
+        return index < 0 ? Optional.empty() : Optional.of(all.get(index));
     }
 
     /// The command of this name, in letters of any size; a subcommand's is `client|list`.
     public Optional<Command> named(Bytes name) {
-        var mask = byName.length - 1;
-        for (var at = hash(name) & mask; byName[at] != null; at = at + 1 & mask) {
-            if (same(byName[at].name(), name)) {
-                return Optional.of(byName[at]);
-            }
-        }
-        return Optional.empty();
+        return at(indexOf(name));
     }
 
-    private static Command[] index(List<Command> all) {
-        var index = new Command[Integer.highestOneBit(all.size()) * 4];
-        for (var command : all) {
-            var at = hash(Bytes.of(command.name())) & index.length - 1;
-            while (index[at] != null) {
+    private int indexOf(Bytes name) {
+        var mask = byName.length - 1;
+        var at = hash(name) & mask;
+        while (byName[at] >= 0 && !same(names[byName[at]], name)) {
+            at = at + 1 & mask;
+        }
+        return byName[at];
+    }
+
+    private static int[] index(List<Command> all) {
+        var index = new int[Integer.highestOneBit(all.size()) * 8];
+        Arrays.fill(index, -1);
+        for (var i = 0; i < all.size(); i++) {
+            var at = hash(Bytes.of(all.get(i).name())) & index.length - 1;
+            while (index[at] >= 0) {
                 at = at + 1 & index.length - 1;
             }
-            index[at] = command;
+            index[at] = i;
         }
         return index;
     }
@@ -98,12 +127,12 @@ public final class CommandTable {
         return hash ^ hash >>> 16;
     }
 
-    private static boolean same(String lower, Bytes name) {
-        if (lower.length() != name.length()) {
+    private static boolean same(byte[] lower, Bytes name) {
+        if (lower.length != name.length()) {
             return false;
         }
         for (var i = 0; i < name.length(); i++) {
-            if (lower.charAt(i) != lower(name.at(i))) {
+            if (lower[i] != lower(name.at(i))) {
                 return false;
             }
         }

@@ -91,6 +91,9 @@ public interface ReadContext extends UserData {
     }
 
     static ReadContext of(Writing writing) {
+        if (writing instanceof Attempt attempt) {
+            return attempt;
+        }
         return new ReadContext() {
             @Override
             public <S extends Crdt<S, O, E>, O, E> S read(Key<S, O, E> key) {

@@ -6,7 +6,6 @@ import io.minidote.doors.users.User;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
@@ -72,6 +71,11 @@ public final class Request {
     public // another version of a user is another object
     boolean isPermitted(User user) {
         return permitted == user;
+    }
+
+    /// Whether the latest check of its rights found a user without any restrictions.
+    public boolean mayEverything() {
+        return permitted != null && permitted.mayEverything();
     }
 
     public void permit(User user) {
@@ -160,7 +164,7 @@ public final class Request {
     }
 
     public static String upper(Bytes word) {
-        return word.length() > 64 ? "" : word.text().toUpperCase(Locale.ROOT);
+        return Keywords.upper(word);
     }
 
     /// The request that its words from `from` on are.

@@ -28,12 +28,16 @@ public final class Authentication {
         private volatile Optional<T> come = Optional.empty();
     }
 
-    private final Connection connection;
+    private final Client client;
+    private final ReplyQueue replyQueue;
+    private final Updates updates;
     private final Login login;
 
-    Authentication(Connection connection) {
-        this.connection = connection;
-        login = connection.login();
+    Authentication(Client client, ReplyQueue replyQueue, Updates updates) {
+        this.client = client;
+        this.replyQueue = replyQueue;
+        this.updates = updates;
+        login = client.login();
     }
 
     private Users users() {
@@ -41,11 +45,11 @@ public final class Authentication {
     }
 
     public void auth(Request request) {
-        var data = UserData.of(connection.client().view());
+        var data = UserData.of(client.replica().view());
         if (request.size() > 3) {
-            connection.replyQueue().reply(Errors.SYNTAX);
+            replyQueue.reply(Errors.SYNTAX);
         } else if (request.size() == 2 && users().areOpen(data)) {
-            connection.replyQueue().reply(Errors.NO_PASSWORD);
+            replyQueue.reply(Errors.NO_PASSWORD);
         } else {
             login(
                     request.size() == 2 ? Users.DEFAULT : request.word(1),
@@ -55,18 +59,14 @@ public final class Authentication {
     }
 
     public void hello(Request request) {
-        switch (Greeting.of(connection.clientInfo(), request)) {
-            case Greeting.Wrong(var why) -> connection.replyQueue().reply(why);
+        switch (Greeting.of(client.clientInfo(), request)) {
+            case Greeting.Wrong(var why) -> replyQueue.reply(why);
             case Greeting.Right right -> {
                 if (right.user().isPresent()) {
-                    login(right.user().get(), right.password(), () -> right.accept(connection));
+                    login(right.user().get(), right.password(), () -> right.accept(client));
                 } else {
-                    connection
-                            .replyQueue()
-                            .reply(
-                                    login.hasEntered()
-                                            ? right.accept(connection)
-                                            : Errors.HELLO_WITHOUT_AUTH);
+                    replyQueue.reply(
+                            login.hasEntered() ? right.accept(client) : Errors.HELLO_WITHOUT_AUTH);
                 }
             }
         }
@@ -74,31 +74,23 @@ public final class Authentication {
 
     /// Begins when all earlier requests are answered, because they belong to the previous user.
     private void login(Bytes name, Bytes password, Supplier<Answer> then) {
-        connection
-                .replyQueue()
-                .whenAlone(() -> {
-                    var checked = new Awaited<Boolean>();
-                    users().login(
-                                    UserData.of(connection.client().view()),
-                                    name,
-                                    password,
-                                    connection.clientInfo().remoteHost(),
-                                    isRight -> {
-                                        checked.come = Optional.of(isRight);
-                                        connection.wake();
-                                    });
-                    connection
-                            .replyQueue()
-                            .hold(
-                                    () -> checked.come.isPresent(),
-                                    () ->
-                                            connection
-                                                    .replyQueue()
-                                                    .reply(
-                                                            checked.come.orElseThrow()
-                                                                    ? enter(name, then)
-                                                                    : refuse(name)));
-                });
+        replyQueue.whenAlone(() -> {
+            var checked = new Awaited<Boolean>();
+            users().login(
+                            UserData.of(client.replica().view()),
+                            name,
+                            password,
+                            client.clientInfo().remoteHost(),
+                            isRight -> {
+                                checked.come = Optional.of(isRight);
+                                client.wake();
+                            });
+            replyQueue.hold(
+                    () -> checked.come.isPresent(),
+                    () ->
+                            replyQueue.reply(
+                                    checked.come.orElseThrow() ? enter(name, then) : refuse(name)));
+        });
     }
 
     private Answer enter(Bytes name, Supplier<Answer> then) {
@@ -108,7 +100,12 @@ public final class Authentication {
 
     private Answer refuse(Bytes name) {
         users().denials()
-                .add("auth", "toplevel", "AUTH", Errors.shortened(name), connection.describe());
+                .add(
+                        "auth",
+                        "toplevel",
+                        "AUTH",
+                        Errors.shortened(name),
+                        client.connected().describe());
         return Errors.WRONG_PASSWORD;
     }
 
@@ -116,13 +113,11 @@ public final class Authentication {
 
     public void setUser(Request request) {
         var name = request.word(2);
-        var view = connection.client().view();
+        var view = client.replica().view();
         if (!view.isUpgraded()) {
-            connection.replyQueue().reply(NOT_UPGRADED);
+            replyQueue.reply(NOT_UPGRADED);
         } else if (name.length() == 0 || name.text().matches("(?s).*[ \0].*")) {
-            connection
-                    .replyQueue()
-                    .reply(Answer.error("Usernames can't contain spaces or null characters"));
+            replyQueue.reply(Answer.error("Usernames can't contain spaces or null characters"));
         } else {
             setUser(request, name, view);
         }
@@ -137,22 +132,18 @@ public final class Authentication {
                             request.from(3),
                             rules -> {
                                 prepared.come = Optional.of(rules);
-                                connection.wake();
+                                client.wake();
                             });
         } catch (WrongRule wrong) {
-            connection.replyQueue().reply(Answer.error(wrong.why()));
+            replyQueue.reply(Answer.error(wrong.why()));
             return;
         }
-        connection
-                .replyQueue()
-                .hold(
-                        () -> prepared.come.isPresent(),
-                        () ->
-                                connection
-                                        .session()
-                                        .update(
-                                                change(request, name, prepared.come.orElseThrow())
-                                                        .holding(request.weight())));
+        replyQueue.hold(
+                () -> prepared.come.isPresent(),
+                () ->
+                        updates.update(
+                                change(request, name, prepared.come.orElseThrow())
+                                        .holding(request.weight())));
     }
 
     private Intent change(Request request, Bytes name, Users.Rules rules) {
@@ -170,6 +161,17 @@ public final class Authentication {
             } catch (WrongRule wrong) {
                 return new Intent.Outcome.Done(Answer.error(wrong.why()));
             }
+        };
+    }
+
+    /// HELLO in a transaction, which can't wait for a password to be checked.
+    public Answer helloInTransaction(Request request) {
+        return switch (Greeting.of(client.clientInfo(), request)) {
+            case Greeting.Wrong(var why) -> why;
+            case Greeting.Right right ->
+                    right.user().isPresent()
+                            ? Errors.notInTransaction("HELLO AUTH")
+                            : right.accept(client);
         };
     }
 }

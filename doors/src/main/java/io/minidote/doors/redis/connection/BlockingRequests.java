@@ -19,7 +19,7 @@ import java.util.function.UnaryOperator;
 /// Requests that wait for something other than the writer, and that all later requests of their
 /// client wait for: WAIT, MINIDOTE.AFTER, MINIDOTE.AT, MINIDOTE.ADMIN, DEBUG SLEEP and others.
 ///
-/// Commands that wait for an element, such as BLPOP, are updates: see [Session#updateOrBlock]. Runs
+/// Commands that wait for an element, such as BLPOP, are updates: see [Updates#updateOrBlock]. Runs
 /// on the connection's event loop.
 public final class BlockingRequests {
 
@@ -41,7 +41,10 @@ public final class BlockingRequests {
         }
     }
 
-    private final Connection connection;
+    private final Client client;
+    private final ReplyQueue replyQueue;
+    private final Session session;
+    private final Exports exports;
 
     /// The request at hand, if CLIENT UNBLOCK can end it.
     private Optional<Awaited> awaiting = Optional.empty();
@@ -49,13 +52,16 @@ public final class BlockingRequests {
     /// The latest answer to [#count].
     private volatile Optional<Response> counted = Optional.empty();
 
-    BlockingRequests(Connection connection) {
-        this.connection = connection;
+    BlockingRequests(Client client, ReplyQueue replyQueue, Session session, Exports exports) {
+        this.client = client;
+        this.replyQueue = replyQueue;
+        this.session = session;
+        this.exports = exports;
     }
 
     /// WAIT
     public void copies(Request request) {
-        connection.replyQueue().whenAlone(() -> copies(request, 1, Answer::number));
+        replyQueue.whenAlone(() -> copies(request, 1, Answer::number));
     }
 
     /// MINIDOTE.ADMIN
@@ -71,7 +77,7 @@ public final class BlockingRequests {
     /// SAVE and its like.
     public void save(Request request) {
         if (request.size() > 2 || request.size() == 2 && !request.keyword(1).equals("SCHEDULE")) {
-            connection.replyQueue().reply(Errors.SYNTAX);
+            replyQueue.reply(Errors.SYNTAX);
             return;
         }
         administer(
@@ -92,11 +98,6 @@ public final class BlockingRequests {
         return awaiting.isPresent();
     }
 
-    /// The request at hand has its reply.
-    void unblocked() {
-        awaiting = Optional.empty();
-    }
-
     /// Answers the request at hand because the door closes.
     void stop() {
         awaiting.filter(Awaited::isOpen)
@@ -110,25 +111,23 @@ public final class BlockingRequests {
     /// Reads the clock in word 1 and the milliseconds in word 2, which may be missing. Replies with
     /// an error and returns nothing if one is malformed.
     private Optional<Until> until(Request request) {
-        var patience = connection.door().options().sessionTimeout();
+        var patience = client.door().options().sessionTimeout();
         if (request.size() == 3) {
             var millis = request.word(2).integer();
             if (millis.isEmpty()
                     || millis.getAsLong() < 0
                     || millis.getAsLong() > LONGEST.toMillis()) {
-                connection
-                        .replyQueue()
-                        .reply(
-                                Answer.error(
-                                        "timeout is not an integer from 0 to %d milliseconds"
-                                                .formatted(LONGEST.toMillis())));
+                replyQueue.reply(
+                        Answer.error(
+                                "timeout is not an integer from 0 to %d milliseconds"
+                                        .formatted(LONGEST.toMillis())));
                 return Optional.empty();
             }
             patience = Duration.ofMillis(millis.getAsLong());
         }
         return switch (ClockText.parse(request.word(1).text())) {
             case Decoded.Malformed<VectorClock> malformed -> {
-                connection.replyQueue().reply(Answer.error("this is no clock: " + malformed));
+                replyQueue.reply(Answer.error("this is no clock: " + malformed));
                 yield Optional.empty();
             }
             case Decoded.Value<VectorClock>(var clock) -> Optional.of(new Until(clock, patience));
@@ -138,87 +137,74 @@ public final class BlockingRequests {
     /// MINIDOTE.AFTER
     public void after(Request request) {
         if (request.size() > 3) {
-            connection.replyQueue().reply(Errors.wrongArity("minidote.after"));
+            replyQueue.reply(Errors.wrongArity("minidote.after"));
             return;
         }
         until(request)
                 .ifPresent(until -> {
-                    var client = connection.client();
+                    var replica = client.replica();
                     var clock = until.clock();
                     var waiting =
                             waiting((Response response) -> {
                                 if (response instanceof Response.Covered) {
-                                    connection.session().saw(clock);
-                                    connection.clientInfo().bringsClock = true;
+                                    session.saw(clock);
+                                    client.clientInfo().bringsClock = true;
                                 }
                                 return answer(response);
                             });
-                    await(waiting, () -> client.await(clock, Instant.EPOCH, waiting));
-                    client.await(clock, Instant.now().plus(until.patience()), waiting);
+                    await(waiting, () -> replica.await(clock, Instant.EPOCH, waiting));
+                    replica.await(clock, Instant.now().plus(until.patience()), waiting);
                 });
     }
 
     /// MINIDOTE.BEGIN. The view of the transaction covers the clock of the session and the given
     /// one.
-    public void open(Request request) {
-        if (connection.transaction().interactive().isPresent()) {
-            connection
-                    .replyQueue()
-                    .reply(Errors.inside("MINIDOTE.BEGIN", "transactions are not nested"));
-        } else if (request.size() > 3) {
-            connection.replyQueue().reply(Errors.wrongArity("minidote.begin"));
+    void open(Request request, Function<Response.Opened, Answer> begin) {
+        if (request.size() > 3) {
+            replyQueue.reply(Errors.wrongArity("minidote.begin"));
         } else if (request.size() == 1) {
-            open(new Until(VectorClock.EMPTY, connection.door().options().sessionTimeout()));
+            open(new Until(VectorClock.EMPTY, client.door().options().sessionTimeout()), begin);
         } else {
-            until(request).ifPresent(this::open);
+            until(request).ifPresent(until -> open(until, begin));
         }
     }
 
-    private void open(Until until) {
-        connection
-                .replyQueue()
-                .whenAlone(() -> {
-                    var client = connection.client();
-                    var waiting =
-                            waiting((Response response) ->
-                                    response instanceof Response.Opened opened
-                                            ? connection.transaction().opened(opened)
-                                            : answer(response));
-                    connection.replyQueue().addBarrier(waiting);
-                    client.open(
-                            until.clock().join(connection.session().seen()),
-                            Instant.now().plus(until.patience()),
-                            response -> {
-                                if (response instanceof Response.Opened opened
-                                        && connection.hasLeft()) {
-                                    connection
-                                            .door()
-                                            .replica()
-                                            .abort(opened.transaction(), _ -> {});
-                                }
-                                waiting.accept(response);
-                            });
-                });
+    private void open(Until until, Function<Response.Opened, Answer> begin) {
+        replyQueue.whenAlone(() -> {
+            var replica = client.replica();
+            var waiting =
+                    waiting((Response response) ->
+                            response instanceof Response.Opened opened
+                                    ? begin.apply(opened)
+                                    : answer(response));
+            replyQueue.addBarrier(waiting);
+            replica.open(
+                    until.clock().join(session.seen()),
+                    Instant.now().plus(until.patience()),
+                    response -> {
+                        if (response instanceof Response.Opened opened && client.hasLeft()) {
+                            client.door().replica().abort(opened.transaction(), _ -> {});
+                        }
+                        waiting.accept(response);
+                    });
+        });
     }
 
     /// Counts the members that have the latest update of this client, then runs `then`.
     void count(Runnable then) {
-        connection
-                .replyQueue()
-                .whenAlone(() -> {
-                    counted = Optional.empty();
-                    connection
-                            .client()
-                            .acknowledged(
-                                    connection.session().wrote(),
-                                    Integer.MAX_VALUE,
-                                    Instant.EPOCH,
-                                    response -> {
-                                        counted = Optional.of(response);
-                                        connection.wake();
-                                    });
-                    connection.replyQueue().hold(() -> counted.isPresent(), then);
-                });
+        replyQueue.whenAlone(() -> {
+            counted = Optional.empty();
+            client.replica()
+                    .acknowledged(
+                            session.wrote(),
+                            Integer.MAX_VALUE,
+                            Instant.EPOCH,
+                            response -> {
+                                counted = Optional.of(response);
+                                client.wake();
+                            });
+            replyQueue.hold(() -> counted.isPresent(), then);
+        });
     }
 
     /// The reply to WAIT in a transaction, where it does not wait: the result of [#count].
@@ -234,20 +220,20 @@ public final class BlockingRequests {
 
     /// MINIDOTE.AT
     public void at(Request request) {
-        switch (PointInTimeRead.of(request, connection)) {
-            case PointInTimeRead.Wrong(var why) -> connection.replyQueue().reply(why);
+        switch (PointInTimeRead.of(request, exports)) {
+            case PointInTimeRead.Wrong(var why) -> replyQueue.reply(why);
             case PointInTimeRead.Question(var then, var scope, var meaning) -> {
                 var waiting =
                         waiting((Response response) -> {
                             if (response instanceof Response.Covered(var view)) {
-                                connection.session().saw(view.clock());
-                                return connection.replyQueue().metered(() -> meaning.apply(view));
+                                session.saw(view.clock());
+                                return replyQueue.metered(() -> meaning.apply(view));
                             }
                             return answer(response);
                         });
-                connection.replyQueue().addBarrier(waiting);
-                var deadline = Instant.now().plus(connection.door().options().sessionTimeout());
-                connection.client().earlier(then, scope, deadline, waiting);
+                replyQueue.addBarrier(waiting);
+                var deadline = Instant.now().plus(client.door().options().sessionTimeout());
+                client.replica().earlier(then, scope, deadline, waiting);
             }
         }
     }
@@ -257,23 +243,23 @@ public final class BlockingRequests {
     private void copies(Request request, int at, LongFunction<Answer> answer) {
         var wrong = wrong(request, at);
         if (wrong.isPresent()) {
-            connection.replyQueue().reply(wrong.get());
+            replyQueue.reply(wrong.get());
             return;
         }
         var most = (int) Math.min(request.word(at).integer().orElse(0), Integer.MAX_VALUE);
         var millis = request.word(at + 1).integer().orElse(0);
         var wait = millis == 0 ? FOREVER : Duration.ofMillis(millis);
-        var clock = connection.session().wrote();
-        var client = connection.client();
+        var clock = session.wrote();
+        var replica = client.replica();
         var waiting =
                 waiting((Response response) ->
                         switch (response) {
                             case Response.Acknowledged(var have) -> answer.apply(have);
-                            case Response.Stopped _ -> connection.endWithoutReply();
+                            case Response.Stopped _ -> client.endWithoutReply();
                             default -> answer(response);
                         });
-        await(waiting, () -> client.acknowledged(clock, most, Instant.EPOCH, waiting));
-        client.acknowledged(clock, most, Instant.now().plus(wait), waiting);
+        await(waiting, () -> replica.acknowledged(clock, most, Instant.EPOCH, waiting));
+        replica.acknowledged(clock, most, Instant.now().plus(wait), waiting);
     }
 
     /// The error in the number of members or the time limit, if there is one.
@@ -293,84 +279,72 @@ public final class BlockingRequests {
     public void copiesOnDisk(Request request) {
         var wanted = request.word(1).integer();
         if (wanted.isEmpty() || wanted.getAsLong() < 0 || wanted.getAsLong() > 1) {
-            connection
-                    .replyQueue()
-                    .reply(Answer.error("value is out of range, must be between 0 and 1"));
+            replyQueue.reply(Answer.error("value is out of range, must be between 0 and 1"));
             return;
         }
-        var sync = connection.door().nodeInfo().settings().getOrDefault("log.sync", "always");
+        var sync = client.door().nodeInfo().settings().getOrDefault("log.sync", "always");
         var here = sync.equals("always") ? 1 : 0;
         if (wanted.getAsLong() > here) {
-            connection
-                    .replyQueue()
-                    .reply(
-                            Answer.error(
-                                    "with log.sync %s it is not known when it is on this replica's disk"
-                                            .formatted(sync)));
+            replyQueue.reply(
+                    Answer.error(
+                            "with log.sync %s it is not known when it is on this replica's disk"
+                                    .formatted(sync)));
             return;
         }
-        connection
-                .replyQueue()
-                .whenAlone(() ->
-                        copies(
-                                request,
-                                2,
-                                have ->
-                                        new Answer.Many(
-                                                List.of(
-                                                        Answer.number(here),
-                                                        Answer.number(have)))));
+        replyQueue.whenAlone(() ->
+                copies(
+                        request,
+                        2,
+                        have ->
+                                new Answer.Many(
+                                        List.of(Answer.number(here), Answer.number(have)))));
     }
 
     /// DEBUG SLEEP
     public void sleep(Request request) {
         var seconds = request.word(2).number();
         if (seconds.isEmpty() || !(seconds.getAsDouble() <= LONGEST.toSeconds())) {
-            connection.replyQueue().reply(Errors.NOT_A_FLOAT);
+            replyQueue.reply(Errors.NOT_A_FLOAT);
             return;
         }
         var waiting = waiting((Answer answer) -> answer);
-        connection.replyQueue().addBarrier(waiting);
+        replyQueue.addBarrier(waiting);
         var _ =
-                connection.later(
+                client.later(
                         Duration.ofMillis((long) (seconds.getAsDouble() * 1_000)),
                         () -> waiting.accept(Answer.OK));
     }
 
     /// CLIENT UNBLOCK
     public void unblock(Request request) {
-        var client = request.word(2).integer();
+        var id = request.word(2).integer();
         var reason = request.size() == 4 ? request.keyword(3) : "TIMEOUT";
-        if (client.isEmpty()) {
-            connection.replyQueue().reply(Errors.NOT_AN_INTEGER);
+        if (id.isEmpty()) {
+            replyQueue.reply(Errors.NOT_AN_INTEGER);
             return;
         }
         if (request.size() > 4 || !reason.equals("TIMEOUT") && !reason.equals("ERROR")) {
-            connection
-                    .replyQueue()
-                    .reply(Answer.error("CLIENT UNBLOCK reason should be TIMEOUT or ERROR"));
+            replyQueue.reply(Answer.error("CLIENT UNBLOCK reason should be TIMEOUT or ERROR"));
             return;
         }
         var waiting = waiting((Answer answer) -> answer);
-        connection.replyQueue().addBarrier(waiting);
-        connection.door().connections().stream()
-                .filter(each -> each.clientInfo().id == client.getAsLong())
+        replyQueue.addBarrier(waiting);
+        client.door().connections().stream()
+                .filter(each -> each.clientInfo().id == id.getAsLong())
                 .findAny()
                 .ifPresentOrElse(
                         other ->
-                                other.later(
-                                        Duration.ZERO,
-                                        () ->
+                                other.thread()
+                                        .execute(() ->
                                                 waiting.accept(
-                                                        other.blockingRequests().unblock(reason)
+                                                        other.unblock(reason.equals("ERROR"))
                                                                 ? Answer.ONE
                                                                 : Answer.ZERO)),
                         () -> waiting.accept(Answer.ZERO));
     }
 
     /// @return whether a request was blocked
-    private boolean unblock(String reason) {
-        var byError = reason.equals("ERROR");
+    boolean unblock(boolean byError) {
         var open = awaiting.filter(Awaited::isOpen);
         open.ifPresent(each -> {
             if (byError) {
@@ -379,45 +353,44 @@ public final class BlockingRequests {
                 each.timeOut().run();
             }
         });
-        return open.isPresent()
-                || connection.session().unblock(byError ? Errors.UNBLOCKED : Answer.NO_ARRAY);
+        return open.isPresent();
     }
 
     /// SHUTDOWN. If it succeeds, the connection closes without a reply.
     public void shutDown(Request request) {
         var options = request.from(1).stream().map(Request::upper).distinct().toList();
         if (options.equals(List.of("ABORT"))) {
-            connection.replyQueue().reply(Answer.error("No shutdown in progress."));
+            replyQueue.reply(Answer.error("No shutdown in progress."));
             return;
         }
         if (!List.of("NOSAVE", "SAVE", "NOW", "FORCE").containsAll(options)
                 || options.containsAll(List.of("NOSAVE", "SAVE"))) {
-            connection.replyQueue().reply(Errors.SYNTAX);
+            replyQueue.reply(Errors.SYNTAX);
             return;
         }
         administer(
                 List.of(Bytes.of("shutdown")),
-                answer -> answer instanceof Answer.Failure ? answer : connection.endWithoutReply());
+                answer -> answer instanceof Answer.Failure ? answer : client.endWithoutReply());
     }
 
     private void administer(List<Bytes> words, UnaryOperator<Answer> meaning) {
         var waiting = waiting(meaning);
-        connection.replyQueue().addBarrier(waiting);
-        connection.door().admin().run(words, waiting);
+        replyQueue.addBarrier(waiting);
+        client.door().admin().run(words, waiting);
     }
 
     /// @param timeOut answers it as if its time limit had passed
     private void await(Pending.Waiting<Response> waiting, Runnable timeOut) {
-        connection.replyQueue().addBarrier(waiting);
+        replyQueue.addBlocked(waiting, () -> awaiting = Optional.empty());
         awaiting = Optional.of(new Awaited(waiting, timeOut));
     }
 
     /// A request that is answered by [Pending.Waiting#accept], which lets the later ones begin.
     private <T> Pending.Waiting<T> waiting(Function<T, Answer> meaning) {
         return new Pending.Waiting<>(
-                connection.replyMode().protocol(),
-                come -> connection.replyQueue().liftBarrier(meaning.apply(come)),
-                connection::wake);
+                client.replyMode().protocol(),
+                come -> replyQueue.liftBarrier(meaning.apply(come)),
+                client::wake);
     }
 
     /// The reply to a wait that was in vain.

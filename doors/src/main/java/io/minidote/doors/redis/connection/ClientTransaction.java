@@ -9,7 +9,6 @@ import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.statistics.ClientInfo;
 import io.minidote.doors.users.User;
 import io.minidote.execution.InteractiveTransaction;
-import io.minidote.replica.Intent;
 import io.minidote.replica.ReadMark;
 import io.minidote.replica.Response;
 import java.util.List;
@@ -26,7 +25,13 @@ public final class ClientTransaction {
                     "NOPERM nothing has happened: the rights of this user have changed since"
                             + " MINIDOTE.BEGIN");
 
-    private final Connection connection;
+    private final Client client;
+    private final ReplyQueue replyQueue;
+    private final Session session;
+    private final Updates updates;
+    private final Tracking tracking;
+    private final BlockingRequests blockingRequests;
+    private final CommandRunner.Each runners;
     private final ClientInfo clientInfo;
 
     /// The commands queued since MULTI.
@@ -44,10 +49,23 @@ public final class ClientTransaction {
     /// Keys that must not change before EXEC.
     private final WatchedKeys watched;
 
-    ClientTransaction(Connection connection) {
-        this.connection = connection;
-        clientInfo = connection.clientInfo();
-        watched = new WatchedKeys(connection.door().options().limits());
+    ClientTransaction(
+            Client client,
+            ReplyQueue replyQueue,
+            Session session,
+            Updates updates,
+            Tracking tracking,
+            BlockingRequests blockingRequests,
+            CommandRunner.Each runners) {
+        this.client = client;
+        this.replyQueue = replyQueue;
+        this.session = session;
+        this.updates = updates;
+        this.tracking = tracking;
+        this.blockingRequests = blockingRequests;
+        this.runners = runners;
+        clientInfo = client.clientInfo();
+        watched = new WatchedKeys(client.door().options().limits());
     }
 
     /// Whether the connection is between MULTI and EXEC.
@@ -66,7 +84,7 @@ public final class ClientTransaction {
 
     /// The approximate memory of queued commands, the interactive transaction and watched keys.
     long weight() {
-        return multi.map(Multi::weight).orElse(0L)
+        return (multi.isPresent() ? multi.get().bytes() : 0)
                 + interactive.map(OpenTransaction::weight).orElse(0L)
                 + watched.weight();
     }
@@ -96,15 +114,15 @@ public final class ClientTransaction {
         if (interactive.isPresent()) {
             return Errors.inside("MULTI", "what follows is one transaction already");
         }
-        multi = Optional.of(new Multi(connection, clientInfo.database));
+        multi = Optional.of(new Multi(client, tracking, runners, clientInfo.database));
         clientInfo.queued = 0;
         return Answer.OK;
     }
 
     /// Queues a command.
-    Answer add(Command command, Request request) {
+    Answer add(Route route, Request request) {
         var queue = multi.orElseThrow();
-        var answer = queue.add(command, request);
+        var answer = queue.add(route, request);
         clientInfo.queued = queue.size();
         return answer;
     }
@@ -131,24 +149,19 @@ public final class ClientTransaction {
 
     public void watch(Request request) {
         if (multi.isPresent()) {
-            connection.replyQueue().reply(Errors.WATCH_INSIDE_MULTI);
+            replyQueue.reply(Errors.WATCH_INSIDE_MULTI);
             return;
         }
         if (interactive.isPresent()) {
-            connection
-                    .replyQueue()
-                    .reply(
-                            Errors.inside(
-                                    "WATCH", "MINIDOTE.COMMIT UNCHANGED looks at all it has read"));
+            replyQueue.reply(
+                    Errors.inside("WATCH", "MINIDOTE.COMMIT UNCHANGED looks at all it has read"));
             return;
         }
-        connection
-                .replyQueue()
-                .replyAlone(() -> {
-                    var answer = watched.add(connection.session().newestView(), request);
-                    clientInfo.watching = watched.size();
-                    return answer;
-                });
+        replyQueue.replyAlone(() -> {
+            var answer = watched.add(session.newestView(), request);
+            clientInfo.watching = watched.size();
+            return answer;
+        });
     }
 
     /// Drops the watched keys, so that EXEC ignores their changes.
@@ -163,87 +176,98 @@ public final class ClientTransaction {
     ///
     /// @param kept the request id, if the client has given one
     public void execute(Request exec, Optional<StoredReply> kept) {
-        Runnable showExec =
-                () ->
-                        exec.door()
-                                .commands()
-                                .asked(exec)
-                                .ifPresent(command -> connection.show(command, exec));
+        Runnable showExec = () -> show(exec);
         if (multi.isEmpty() || multi.get().spoilt()) {
             showExec.run();
         }
         if (multi.isEmpty()) {
-            connection.replyQueue().reply(Errors.EXEC_WITHOUT_MULTI);
+            replyQueue.reply(Errors.EXEC_WITHOUT_MULTI);
             return;
         }
         var said = multi.get();
         var looks = end();
         if (said.spoilt()) {
-            connection.replyQueue().reply(Errors.TRANSACTION_ABORTED);
+            replyQueue.reply(Errors.TRANSACTION_ABORTED);
         } else if (kept.isPresent() && said.talks()) {
-            connection.replyQueue().reply(Errors.ONLY_DATA_IS_KEPT);
+            replyQueue.reply(Errors.ONLY_DATA_IS_KEPT);
         } else {
             kept.ifPresent(reply -> said.requests().forEach(reply::include));
-            said.endsWith(showExec);
+            said.endsWith(showExec, looks);
             said.beginTracking();
-            connection
-                    .replyQueue()
-                    .hold(connection.tracking()::isSettled, () -> begin(said, looks, kept));
+            replyQueue.hold(tracking::isSettled, () -> begin(said, kept));
         }
     }
 
-    private void begin(Multi said, List<ReadMark> looks, Optional<StoredReply> kept) {
+    private void show(Request exec) {
+        if (!client.door().monitors().isEmpty()) {
+            exec.door().commands().asked(exec).ifPresent(command -> client.show(command, exec));
+        }
+    }
+
+    private void begin(Multi said, Optional<StoredReply> kept) {
         if (said.asksForCopies()) {
-            connection.blockingRequests().count(() -> execute(said, looks, kept));
+            blockingRequests.count(() -> execute(said, kept));
         } else {
-            execute(said, looks, kept);
+            execute(said, kept);
         }
     }
 
     /// Runs all commands as one intent, or on one view if none changes data. Commands about the
     /// connection follow after the intent, before any later request begins.
-    private void execute(Multi said, List<ReadMark> looks, Optional<StoredReply> kept) {
-        var session = connection.session();
+    private void execute(Multi said, Optional<StoredReply> kept) {
         said.remember();
-        if (!said.changes() && looks.isEmpty() && kept.isEmpty()) {
-            if (said.talks()) {
-                connection
-                        .replyQueue()
-                        .replyAlone(() -> said.talk(said.read(session.readContext())));
-            } else {
-                session.readInTurn(said);
-            }
+        if (said.onlyLooks() && kept.isEmpty()) {
+            read(said);
             return;
         }
-        Intent doing =
-                writing ->
-                        !looks.isEmpty() && writing.touched(looks)
-                                ? said.abort()
-                                : said.write(writing);
         var intent =
-                said.adds()
-                        ? connection.door().eviction().makingRoom(true, said.last(), doing)
-                        : doing;
+                said.adds() ? client.door().eviction().makingRoom(true, said.last(), said) : said;
         if (said.talks()) {
-            session.updateAlone(said.weight(), intent, said::talk);
+            updates.updateAlone(said.bytes(), intent, said::talk);
+        } else if (kept.isPresent()) {
+            updates.update(said.bytes(), intent, kept);
         } else {
-            session.update(said.weight(), intent, kept);
+            updates.add(said, intent);
+        }
+    }
+
+    private void read(Multi said) {
+        if (said.talks()) {
+            replyQueue.replyAlone(
+                    () -> said.talk(said.read(runners.here(), session.readContext())));
+        } else if (!said.isSmall() && said.isLong(session.readContext())) {
+            replyQueue.whenAlone(() -> {
+                var context = session.readContext();
+                replyQueue.replyInBackground(() -> said.read(runners.apart(), context));
+            });
+        } else if (replyQueue.isEmpty()) {
+            replyQueue.reply(said.read(runners.here(), session.readContext()));
+        } else {
+            updates.add(said, said);
         }
     }
 
     // --- MINIDOTE.BEGIN
 
+    public void open(Request request) {
+        if (interactive.isPresent()) {
+            replyQueue.reply(Errors.inside("MINIDOTE.BEGIN", "transactions are not nested"));
+        } else {
+            blockingRequests.open(request, this::opened);
+        }
+    }
+
     /// Begins a transaction on the view that the replica keeps for it.
-    Answer opened(Response.Opened opened) {
-        var door = connection.door();
+    private Answer opened(Response.Opened opened) {
+        var door = client.door();
         var time = HybridTime.at(door.replica().now());
         var sketch = new InteractiveTransaction(opened.at(), opened.view(), time);
         var begun = new OpenTransaction(opened.transaction(), sketch, door.options().limits());
         interactive = Optional.of(begun);
-        beganBy = connection.login().now();
-        connection.session().saw(opened.view().clock());
+        beganBy = client.login().now();
+        session.saw(opened.view().clock());
         endless =
-                connection.later(
+                client.later(
                         opened.atMost(),
                         () ->
                                 begun.end(
@@ -264,7 +288,7 @@ public final class ClientTransaction {
     public boolean leave() {
         var left = interactive;
         close();
-        left.ifPresent(each -> connection.door().replica().abort(each.number(), _ -> {}));
+        left.ifPresent(each -> client.door().replica().abort(each.number(), _ -> {}));
         return left.isPresent();
     }
 
@@ -272,33 +296,33 @@ public final class ClientTransaction {
     /// every change of a user makes a new object.
     @SuppressWarnings("ReferenceEquality")
     private boolean isStill(Optional<User> user) {
-        var now = connection.login().now();
+        var now = client.login().now();
         return now.isPresent() && user.isPresent() && now.get() == user.get();
     }
 
     public void commit(Request request, Optional<StoredReply> kept) {
         if (interactive.isEmpty()) {
-            connection.replyQueue().reply(Errors.NOT_BEGUN);
+            replyQueue.reply(Errors.NOT_BEGUN);
             return;
         }
         var unchanged = request.size() == 2 && request.keyword(1).equals("UNCHANGED");
         if (request.size() > 1 && !unchanged) {
-            connection.replyQueue().reply(Errors.SYNTAX);
+            replyQueue.reply(Errors.SYNTAX);
             return;
         }
         var done = interactive.get();
         if (done.state() instanceof Answer.Failure over) {
             leave();
-            connection.replyQueue().reply(over);
+            replyQueue.reply(over);
             return;
         }
         if (!isStill(beganBy)) {
             leave();
-            connection.replyQueue().reply(CHANGED_USER);
+            replyQueue.reply(CHANGED_USER);
             return;
         }
         close();
         kept.ifPresent(reply -> done.first().ifPresent(reply::include));
-        connection.session().commit(done, unchanged, kept);
+        updates.commit(done, unchanged, kept);
     }
 }

@@ -2,11 +2,7 @@ package io.minidote.doors.redis.connection;
 
 import io.minidote.doors.redis.access.Login;
 import io.minidote.doors.redis.backpressure.OutputBudget;
-import io.minidote.doors.redis.backpressure.PatientClient;
-import io.minidote.doors.redis.backpressure.Wakeup;
-import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Errors;
-import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.protocol.RequestDecoder;
 import io.minidote.doors.redis.protocol.RespWriter;
@@ -14,24 +10,22 @@ import io.minidote.doors.redis.pubsub.ClientSubscriptions;
 import io.minidote.doors.redis.pubsub.Subscriptions;
 import io.minidote.doors.redis.statistics.ClientInfo;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The connection of one client: reads its requests, and closes when they have ended.
 ///
-/// Its parts do the rest. [GetBatch] answers several GET at once, and [CommandDispatcher] begins
-/// all other requests. [Session] passes reads and updates to the replica. [ReplyQueue] keeps the
-/// order of the replies, and [Outgoing] writes them. [ClientTransaction] handles MULTI,
-/// [BlockingRequests] handles WAIT and its like.
+/// Its parts do the rest, and none of them knows the connection. [Incoming] holds the requests, and
+/// [CommandDispatcher] begins them. [Updates] passes them to the writer, with the clock of
+/// [Session]. [ReplyQueue] keeps the order of the replies, and [Outgoing] writes them.
+/// [ClientTransaction] handles MULTI, [BlockingRequests] handles WAIT and its like.
 ///
 /// All of them run on the connection's event loop. Another thread may only hand over a reply and
 /// wake the connection.
@@ -39,24 +33,22 @@ import org.slf4j.LoggerFactory;
 /// No further request is read while too many are unanswered, while the client has not taken too
 /// many bytes of replies, or behind a request that all later ones wait for. In the last case a few
 /// bytes are read nevertheless, to notice that the client has disconnected.
-public final class Connection extends ChannelInboundHandlerAdapter implements Command.Caller {
+public final class Connection extends ChannelInboundHandlerAdapter implements Connected {
 
     private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
 
     /// The number of bytes that are read behind a request that all later ones wait for.
     private static final int READ_AHEAD = 64 << 10;
 
-    /// A larger input buffer is replaced when little is left in it.
-    private static final int SMALL_IN = 4096;
-
     private final DoorContext door;
     private final Channel channel;
     private final ClientInfo clientInfo;
     private final RequestDecoder decoder;
-    private final Runnable wake;
 
-    private final PatientClient client;
-    private final ReplyMode replyMode;
+    private final Client client;
+    private final Incoming incoming;
+    private final Updates updates;
+    private final Exports exports;
     private final Outgoing outgoing;
     private final ReplyQueue replyQueue;
     private final Session session;
@@ -66,30 +58,12 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Co
     private final ObjectWatch objectWatch;
     private final Tracking tracking;
     private final CommandDispatcher dispatcher;
-    private final GetBatch gets;
     private final Login login;
     private final Authentication authentication;
-
-    /// Received bytes that are not decoded yet.
-    private ByteBuf in = Unpooled.EMPTY_BUFFER;
 
     /// The memory that this client holds at the door: half a request, commands behind MULTI,
     /// watched keys, a blocked request, subscriptions.
     private final OutputBudget.Share unfinished;
-
-    /// The begin of the latest round that could begin requests, by [System#nanoTime].
-    private long roundBegan = System.nanoTime();
-
-    /// Whether the client has ended its input.
-    private boolean ended;
-
-    private volatile boolean left;
-
-    /// Whether no further request begins. Once all are answered, the connection closes.
-    private boolean closing;
-
-    /// Whether the client may still be sending when the connection closes.
-    private boolean clientSends;
 
     /// Whether the connection closes once its output is written.
     private boolean closed;
@@ -100,24 +74,38 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Co
         this.door = door;
         this.channel = channel;
         var limits = door.options().limits();
-        clientInfo = new ClientInfo(channel, id);
+        client = new Client(door, channel, id, this, this::drain);
+        clientInfo = client.clientInfo();
+        login = client.login();
         decoder = new RequestDecoder(limits, door::largestValue);
-        wake = new Wakeup(channel.eventLoop(), this::drain);
-        client = new PatientClient(door.replica(), door.line(), channel.eventLoop(), this::drain);
-        login = new Login(clientInfo, door.users(), door.replica(), this::describe);
-        replyMode = new ReplyMode(clientInfo);
-        outgoing = new Outgoing(this, channel);
-        replyQueue = new ReplyQueue(this);
-        session = new Session(this, flushUpdates);
-        blockingRequests = new BlockingRequests(this);
-        transaction = new ClientTransaction(this);
+        incoming = new Incoming(decoder);
+        replyQueue = new ReplyQueue(client, channel);
+        outgoing = replyQueue.outgoing();
+        session = new Session(door.replica());
+        updates = new Updates(client, incoming, replyQueue, session, flushUpdates);
+        tracking = new Tracking(client, replyQueue);
+        exports = new Exports(client);
+        blockingRequests = new BlockingRequests(client, replyQueue, session, exports);
+        var runners = CommandRunner.Each.of(client);
+        transaction =
+                new ClientTransaction(
+                        client, replyQueue, session, updates, tracking, blockingRequests, runners);
         subscriptions =
                 new ClientSubscriptions(door.subscriptions(), this::hear, clientInfo, limits);
-        objectWatch = new ObjectWatch(this);
-        authentication = new Authentication(this);
-        tracking = new Tracking(this);
-        dispatcher = new CommandDispatcher(this);
-        gets = new GetBatch(this);
+        objectWatch = new ObjectWatch(client, replyQueue, session);
+        authentication = new Authentication(client, replyQueue, updates);
+        var admission = new Admission(client, session, transaction, this::isSubscriber);
+        var reads = new Reads(client, incoming, replyQueue, session, updates, runners);
+        dispatcher =
+                new CommandDispatcher(
+                        client,
+                        replyQueue,
+                        admission,
+                        reads,
+                        updates,
+                        transaction,
+                        tracking,
+                        runners);
         unfinished = door.input().share(this::closeForInput);
     }
 
@@ -125,18 +113,9 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Co
         return door;
     }
 
+    @Override
     public ClientInfo clientInfo() {
         return clientInfo;
-    }
-
-    /// The replica, for requests that its queue may have no room for.
-    PatientClient client() {
-        return client;
-    }
-
-    /// The same for requests that continue after this connection has closed.
-    PatientClient lastingClient() {
-        return new PatientClient(door.replica(), door.line(), channel.eventLoop(), () -> {});
     }
 
     public Login login() {
@@ -148,7 +127,7 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Co
     }
 
     public ReplyMode replyMode() {
-        return replyMode;
+        return client.replyMode();
     }
 
     public Outgoing outgoing() {
@@ -157,6 +136,14 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Co
 
     public ReplyQueue replyQueue() {
         return replyQueue;
+    }
+
+    public Updates updates() {
+        return updates;
+    }
+
+    public Exports exports() {
+        return exports;
     }
 
     public Session session() {
@@ -187,12 +174,7 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Co
         return tracking;
     }
 
-    /// Whether a request is blocked for an unknown time, and all later ones with it.
-    boolean waitsForOthers() {
-        return blockingRequests.areOpen() || session.isBlocked();
-    }
-
-    /// A line of CLIENT LIST. From any thread.
+    @Override
     public String describe() {
         return clientInfo.describe(outgoing.untaken(), tracking.target());
     }
@@ -203,70 +185,51 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Co
                 && (subscriptions.size() > 0 || objectWatch.isOpen());
     }
 
-    /// Whether no further request begins.
-    boolean isClosing() {
-        return closing;
+    @Override
+    public boolean hasLeft() {
+        return client.hasLeft();
     }
 
-    /// About the time at which the current request began, by [System#nanoTime].
-    long roundBegan() {
-        return roundBegan;
+    @Override
+    public boolean listens() {
+        return clientInfo.hears() || objectWatch.isOpen() || door.monitors().has(clientInfo);
     }
 
-    /// Whether more has been received than the current request.
-    boolean hasMoreInput() {
-        return in.isReadable();
+    @Override
+    public void hear(Answer message, long bytes, boolean inTurn, BooleanSupplier isWanted) {
+        outgoing.hear(message, bytes, inTurn, isWanted);
     }
 
-    /// Whether the client has ended its input.
-    boolean hasEnded() {
-        return ended;
+    @Override
+    public boolean unblock(boolean byError) {
+        return blockingRequests.unblock(byError)
+                || updates.unblock(byError ? Errors.UNBLOCKED : Answer.NO_ARRAY);
     }
 
-    /// Whether the client has disconnected. From any thread.
-    boolean hasLeft() {
-        return left;
+    @Override
+    public void refuseBusy() {
+        replyQueue.refuseBusy();
     }
 
-    /// The event loop of this connection.
+    @Override
     public Executor thread() {
         return channel.eventLoop();
     }
 
-    /// Runs a task on the event loop after a delay. From any thread.
-    ///
-    /// @return cancels it
-    Runnable later(Duration delay, Runnable what) {
-        var coming = channel.eventLoop().schedule(what, delay.toNanos(), TimeUnit.NANOSECONDS);
-        return () -> coming.cancel(false);
-    }
-
-    /// Lets the connection check again which requests and replies can proceed. From any thread.
+    @Override
     public void wake() {
-        wake.run();
+        client.wake();
     }
 
-    /// Closes the connection at once. From then on clients don't see it. From any thread.
+    @Override
     public void close() {
         door.left(this);
         var _ = channel.close();
     }
 
-    /// Closes the connection in place of a reply to the current request.
-    Answer endWithoutReply() {
-        endAfterThis();
-        return new Answer.Silence();
-    }
-
     /// Closes the connection after the reply to the current request.
     public void endAfterThis() {
-        closing = true;
-    }
-
-    /// The same for a client that does not expect the end and may continue to send.
-    void endWhileClientSends() {
-        closing = true;
-        clientSends = true;
+        client.endAfterThis();
     }
 
     @Override
@@ -275,7 +238,7 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Co
         if (door.counters().clients.incrementAndGet() > door.options().limits().clients()) {
             door.counters().rejected.increment();
             replyQueue.reply(Errors.TOO_MANY_CLIENTS);
-            closing = true;
+            client.endAfterThis();
         }
         door.entered(this, channel);
         outgoing.enter();
@@ -289,9 +252,9 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Co
         door.left(this);
         outgoing.leave();
         unfinished.leave();
-        closing = true;
-        left = true;
         client.leave();
+        exports.end();
+        updates.leave();
         replyQueue.end();
         transaction.reset();
         subscriptions.end();
@@ -299,8 +262,7 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Co
         tracking.end();
         door.monitors().leave(clientInfo);
         outgoing.writeMessages();
-        in.release();
-        in = Unpooled.EMPTY_BUFFER;
+        incoming.release();
         unfinished.waitsNow(0);
         outgoing.release();
     }
@@ -309,35 +271,20 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Co
     public void channelRead(ChannelHandlerContext context, Object message) {
         var more = (ByteBuf) message;
         door.counters().bytesIn.add(more.readableBytes());
-        roundBegan = System.nanoTime();
-        clientInfo.heardAt = roundBegan;
+        client.beginRound();
+        clientInfo.heardAt = client.roundBegan();
         outgoing.beginRound();
-        if (closing) {
-            more.release();
-            return;
-        }
-        if (in.isReadable()) {
-            in.discardSomeReadBytes();
-            makeRoom(more.readableBytes());
-            in.writeBytes(more);
+        if (client.isClosing()) {
             more.release();
         } else {
-            in.release();
-            in = more;
-        }
-        read();
-    }
-
-    /// Doubles a full buffer. By itself a large one grows by 4 MiB only, and is copied each time.
-    private void makeRoom(int bytes) {
-        if (in.writableBytes() < bytes) {
-            var _ = in.ensureWritable(Math.max(bytes, in.readableBytes()));
+            incoming.add(more);
+            read();
         }
     }
 
     @Override
     public void channelReadComplete(ChannelHandlerContext context) {
-        settle();
+        settle(replyQueue.awaitsBriefBatch());
     }
 
     /// A client that ends its input still gets its replies, with two exceptions. If it waits for a
@@ -346,17 +293,17 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Co
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
         if (event instanceof ChannelInputShutdownEvent) {
-            ended = true;
+            client.endInput();
             if (outgoing.hasEnded()) {
                 close();
                 return;
             }
-            if (blockingRequests.areOpen() && !in.isReadable()) {
-                abandon();
+            if (blockingRequests.areOpen() && incoming.isEmpty()) {
+                replyQueue.abandon();
                 return;
             }
-            var _ = session.unblock(Answer.NO_ARRAY);
-            roundBegan = System.nanoTime();
+            var _ = updates.unblock(Answer.NO_ARRAY);
+            client.beginRound();
             read();
             settle();
         }
@@ -388,58 +335,58 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Co
             outgoing.beginRound();
             outgoing.writeMessages();
             replyQueue.answerReady();
-            if (!closing && (replyQueue.isHolding() || hasInput())) {
-                roundBegan = System.nanoTime();
+            if (!client.isClosing() && (replyQueue.isHolding() || hasInput())) {
+                client.beginRound();
                 replyQueue.resume();
                 read();
             }
             settle();
         } catch (RuntimeException | OutOfMemoryError broken) { // the latter for direct buffers
-            fail(broken);
+            client.fail(broken);
         }
-    }
-
-    /// Closes the connection after an unexpected error. From any thread.
-    void fail(Throwable broken) {
-        channel.pipeline().fireExceptionCaught(broken);
-        close();
     }
 
     /// Whether bytes or the end of the input wait to be read.
     private boolean hasInput() {
-        return in.isReadable() || ended;
+        return !incoming.isEmpty() || client.hasEnded();
     }
 
     /// Begins the received requests, as far as they may begin.
     private void read() {
+        beginEach();
+        dispatcher.endRun();
+    }
+
+    private void beginEach() {
         while (hasInput()
-                && !closing
+                && !client.isClosing()
                 && replyQueue.isOpen()
                 && !replyQueue.isFull()
                 && outgoing.hasRoom()) {
             decoder.trust(login.hasEntered());
-            if (decoder.isBetween() && gets.answer(in)) {
-                continue;
+            if (updates.mayBlock() && !dispatcher.joinsBatch(incoming.peek())) {
+                updates.sendBatch();
+                return;
             }
-            switch (decoder.next(in)) {
+            switch (incoming.next()) {
                 case REQUEST -> {
-                    replyMode.next();
-                    dispatcher.begin(decoder.words());
+                    client.replyMode().next();
+                    dispatcher.begin(incoming.take());
                 }
                 case NOTHING -> {
-                    if (ended) {
-                        closing = true;
+                    if (client.hasEnded()) {
+                        client.endAfterThis();
                     }
                     return;
                 }
                 case REFUSED -> {
-                    replyMode.next();
+                    client.replyMode().next();
                     dispatcher.refuse(Answer.error(decoder.refusal()));
                 }
                 case MALFORMED -> {
                     door.counters().malformed.increment();
                     replyQueue.reply(Answer.error(decoder.error()));
-                    endWhileClientSends();
+                    client.endWhileClientSends();
                 }
             }
         }
@@ -447,26 +394,33 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Co
 
     /// Ends a round: sends the replies that are ready, and decides whether to read on.
     private void settle() {
-        dispatcher.count();
-        session.sendBatch();
+        settle(false);
+    }
+
+    /// @param moreFollows whether further replies will be ready in a moment. Then all are sent
+    ///   together, which saves a system call here and one at the client
+    private void settle(boolean moreFollows) {
+        updates.sendBatch();
         if (!channel.isActive()) {
             return;
         }
-        keepNoMoreThanNeeded();
-        clientInfo.unfinished = in.capacity() + decoder.unfinished();
+        incoming.keepNoMoreThanNeeded();
+        clientInfo.unfinished = incoming.weight();
         clientInfo.transaction = transaction.weight();
         unfinished.waitsNow(
                 clientInfo.unfinished
                         + clientInfo.transaction
-                        + session.blockedBytes()
+                        + updates.blockedBytes()
                         + subscriptions.weight()
                         + objectWatch.weight()
                         + tracking.weight());
-        outgoing.flush();
-        if (closing && replyQueue.isEmpty()) {
+        if (!moreFollows || !outgoing.hasLittle()) {
+            outgoing.flush();
+        }
+        if (client.isClosing() && replyQueue.isEmpty()) {
             if (!closed) {
                 closed = true;
-                if (clientSends) {
+                if (client.stillSends()) {
                     outgoing.endWhileClientSends();
                 } else {
                     outgoing.end();
@@ -476,25 +430,12 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Co
             outgoing.awaitRoom();
         }
         var wanted =
-                closing
-                        || (replyQueue.isOpen() || in.readableBytes() < READ_AHEAD)
+                client.isClosing()
+                        || (replyQueue.isOpen() || incoming.undecoded() < READ_AHEAD)
                                 && !replyQueue.isFull()
                                 && outgoing.hasRoom();
         if (channel.config().isAutoRead() != wanted) {
             channel.config().setAutoRead(wanted);
-        }
-    }
-
-    /// Frees a buffer that earlier requests have made large: the client may stay silent for long.
-    private void keepNoMoreThanNeeded() {
-        if (!in.isReadable()) {
-            in.release();
-            in = Unpooled.EMPTY_BUFFER;
-        } else if (in.capacity() > SMALL_IN && in.readableBytes() < in.capacity() / 4) {
-            var rest = channel.alloc().ioBuffer(in.readableBytes());
-            rest.writeBytes(in);
-            in.release();
-            in = rest;
         }
     }
 
@@ -511,33 +452,25 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Co
         close();
     }
 
-    /// Begins no further request, ends the wait of a blocked one, and closes once all are answered.
     /// A command that waits in vain gets no reply: workers reconnect after a lost connection, but
-    /// fail on an error. On the event loop.
-    void finish() {
+    /// fail on an error.
+    @Override
+    public void finish() {
         if (outgoing.hasEnded()) {
             close();
             return;
         }
-        closing = true;
-        var _ = session.unblock(new Answer.Silence());
+        client.endAfterThis();
+        var _ = updates.unblock(new Answer.Silence());
         blockingRequests.stop();
         settle();
     }
 
-    /// Closes if all requests are answered, or if the client does not take the replies. On the
-    /// event loop.
-    void dropUntaken() {
+    @Override
+    public void dropUntaken() {
         if (replyQueue.isEmpty() || outgoing.untaken() > 0) {
-            abandon();
+            replyQueue.abandon();
         }
-    }
-
-    /// Closes at once, without further replies.
-    void abandon() {
-        closing = true;
-        replyQueue.end();
-        close();
     }
 
     /// MONITOR: receives the commands of all clients, until RESET.
@@ -546,11 +479,6 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Co
         monitors.enter(
                 clientInfo,
                 (line, bytes) -> outgoing.hear(line, bytes, () -> monitors.has(clientInfo)));
-    }
-
-    /// Shows a command of this client to the monitors. From any thread.
-    void show(Command command, Request request) {
-        door.monitors().show(command, request, clientInfo);
     }
 
     /// RESET: the state of a new connection.
@@ -563,6 +491,6 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Co
         door.monitors().leave(clientInfo);
         clientInfo.reset();
         login.reset();
-        replyMode.reset();
+        client.replyMode().reset();
     }
 }

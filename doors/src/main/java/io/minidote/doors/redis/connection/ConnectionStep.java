@@ -84,4 +84,29 @@ public record ConnectionStep(
         return new ConnectionStep(
                 handler, isAnywhere, needsData, writes, queued, changing, Optional.of(named));
     }
+
+    @Override
+    public Optional<Command.Talking> talking() {
+        return queued.map(ConnectionGroup::command);
+    }
+
+    @Override
+    public boolean writes(Command.Caller caller) {
+        return writes.test((Connection) caller);
+    }
+
+    @Override
+    public void run(Command.Caller caller, Request request) {
+        handler.accept((Connection) caller, request);
+    }
+
+    @Override
+    public boolean takesRequestId() {
+        return once.isPresent();
+    }
+
+    @Override
+    public void runOnce(Command.Caller caller, Request request, StoredReply reply) {
+        once.orElseThrow().begin((Connection) caller, request, reply);
+    }
 }

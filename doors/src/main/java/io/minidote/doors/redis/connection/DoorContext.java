@@ -42,6 +42,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /// Everything that the connections of one door share.
@@ -52,6 +53,9 @@ public final class DoorContext implements ScriptContext {
 
     /// How long a closing door waits for scripts, and for clients to take their replies.
     private static final Duration PATIENCE = Duration.ofSeconds(1);
+
+    /// Maximum number of open exports. Each keeps a view, and so all data that was replaced since.
+    static final int EXPORTS = 4;
 
     private final RedisDoorOptions options;
     private final ReplicaAccess replica;
@@ -74,20 +78,20 @@ public final class DoorContext implements ScriptContext {
     private final Eviction eviction;
     private final Hints hints = new Hints();
     private final LongReads longReads;
-    private final Exports exports = new Exports();
+    private final Semaphore exports = new Semaphore(EXPORTS);
+    private final Routes routes;
 
     private final ScriptCache scripts = new ScriptCache();
     private final RunningScript runningScript;
 
     private final Users users;
     private final Deadlines deadlines;
-    private final PlainRun plainRun = new PlainRun();
 
     private final OutputBudget output;
     private final OutputBudget input;
 
-    private final Map<Connection, Channel> connections = new ConcurrentHashMap<>();
-    private final IdleClients idleClients = new IdleClients(this);
+    private final Map<Connected, Channel> connections = new ConcurrentHashMap<>();
+    private final IdleClients idleClients = new IdleClients(connections.keySet());
     private final StreamReaders streamReaders = new StreamReaders(STREAM_READERS);
     private final ConsumerPolls consumerPolls = new ConsumerPolls(STREAM_READERS);
 
@@ -111,7 +115,8 @@ public final class DoorContext implements ScriptContext {
         this.commands = commands;
         largestValue = options.limits().bulk();
         longReads = new LongReads(options.threads());
-        commandStats = new CommandStats(commands, use, monitors, replica);
+        commandStats = new CommandStats(commands);
+        routes = new Routes(commands, commandStats);
         users = new Users(CommandCategories.known(commands.all()));
         users.password(options.password());
         deadlines = new Deadlines(options.sessionTimeout());
@@ -134,22 +139,22 @@ public final class DoorContext implements ScriptContext {
         return deadlines;
     }
 
-    PlainRun plainRun() {
-        return plainRun;
+    Routes routes() {
+        return routes;
     }
 
     // --- connections
 
-    void entered(Connection connection, Channel channel) {
+    void entered(Connected connection, Channel channel) {
         connections.put(connection, channel);
     }
 
-    void left(Connection connection) {
+    void left(Connected connection) {
         connections.remove(connection);
     }
 
     /// All connections, the oldest first.
-    public List<Connection> connections() {
+    public List<Connected> connections() {
         return connections.keySet().stream()
                 .sorted(Comparator.comparingLong(each -> each.clientInfo().id))
                 .toList();
@@ -159,8 +164,8 @@ public final class DoorContext implements ScriptContext {
     /// ones are refused when they come.
     public void refuseBusy() {
         if (runningScript.isBusy()) {
-            connections.forEach((connection, channel) ->
-                    channel.eventLoop().execute(connection.replyQueue()::refuseBusy));
+            connections.forEach(
+                    (connection, channel) -> channel.eventLoop().execute(connection::refuseBusy));
         }
     }
 
@@ -259,11 +264,16 @@ public final class DoorContext implements ScriptContext {
         return hints;
     }
 
+    KeyUse use() {
+        return use;
+    }
+
     LongReads longReads() {
         return longReads;
     }
 
-    Exports exports() {
+    /// One permit for each export that may still be opened.
+    Semaphore exports() {
         return exports;
     }
 

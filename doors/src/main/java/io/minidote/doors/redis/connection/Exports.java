@@ -9,7 +9,6 @@ import io.minidote.crdt.DataType;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.StringValue;
 import io.minidote.doors.redis.backup.Part;
-import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
@@ -26,17 +25,14 @@ import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.WeakHashMap;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /// MINIDOTE.EXPORT: returns the data of all keys at one moment, in several replies.
 ///
 /// An export keeps one view, so its replies belong to one causal cut, however long the client
 /// takes. It belongs to its connection, and is released with it.
 public final class Exports {
-
-    /// Maximum number of open exports. Each keeps a view, and so all data that was replaced since.
-    private static final int OPEN = 4;
 
     /// A reply ends after the entry with which it reaches this size or number of entries.
     private static final long REPLY_BYTES = 1 << 20;
@@ -55,46 +51,43 @@ public final class Exports {
     /// The number of keys that are read at a time.
     private static final int STEP = 64;
 
-    public static final Command COMMAND =
-            new ConnectionGroup("minidote")
-                    .talk(
-                            "minidote.export BEGIN|NEXT|END|LIMITS [PARTS|KEYS]",
-                            Command.Manner.SAVES,
-                            "Returns all data of one moment, for `minidote backup`. BEGIN answers the clock of"
-                                    + " that moment and the number of keys. Each NEXT answers entries:"
-                                    + " bucket, key, time of expiry in milliseconds (0: none) and"
-                                    + " data, for MINIDOTE.IMPORT; nothing at the end. After BEGIN PARTS a large"
-                                    + " key has several entries. After BEGIN KEYS the data only lists the rights of a counter_b."
-                                    + " LIMITS answers the largest argument and part of an import, whether all members are"
-                                    + " upgraded, and whether the user has every right.",
-                            (connection, request) ->
-                                    connection.door().exports().answer(connection, request));
-
     private static final Answer NONE_OPEN =
             Answer.error("there is no export on this connection: MINIDOTE.EXPORT BEGIN opens one");
 
-    private final Map<Connection, Export> open = Collections.synchronizedMap(new WeakHashMap<>());
+    private final Client client;
+    private @Nullable Export open;
 
-    private Answer answer(Connection connection, Request request) {
+    Exports(Client client) {
+        this.client = client;
+    }
+
+    /// Ends the export of this client, and returns whether it had one.
+    boolean end() {
+        if (open == null) {
+            return false;
+        }
+        open = null;
+        client.door().exports().release();
+        return true;
+    }
+
+    public Answer answer(Request request) {
         if (request.size() > 2 && !request.keyword(1).equals("BEGIN")) {
             return Errors.SYNTAX;
         }
         return switch (request.keyword(1)) {
-            case "LIMITS" -> limits(connection);
-            case "BEGIN" -> begin(connection, request, connection.client().view());
-            case "NEXT" -> {
-                var export = open.get(connection);
-                yield export == null ? NONE_OPEN : export.next();
-            }
-            case "END" -> open.remove(connection) == null ? NONE_OPEN : Answer.OK;
+            case "LIMITS" -> limits();
+            case "BEGIN" -> begin(request, client.replica().view());
+            case "NEXT" -> open == null ? NONE_OPEN : open.next();
+            case "END" -> end() ? Answer.OK : NONE_OPEN;
             default -> Errors.SYNTAX;
         };
     }
 
-    private static Answer limits(Connection connection) {
-        var view = connection.client().view();
-        var limits = connection.door().options().limits();
-        var argument = Math.min(limits.bulk(), connection.door().largestValue());
+    private Answer limits() {
+        var view = client.replica().view();
+        var limits = client.door().options().limits();
+        var argument = Math.min(limits.bulk(), client.door().largestValue());
         var request = Math.min(limits.query(), (limits.arguments() - 4L) * argument);
         int transaction =
                 Upgrade.of(view.membership(), view::read)
@@ -106,19 +99,19 @@ public final class Exports {
                         Answer.number(argument),
                         Answer.number(Math.min(request, transaction) - HEADER_BYTES),
                         Answer.number(view.isUpgraded() ? 1 : 0),
-                        Answer.number(connection.login().mayEverything(view) ? 1 : 0)));
+                        Answer.number(client.login().mayEverything(view) ? 1 : 0)));
     }
 
     /// @param view the exported moment
-    Answer begin(Connection connection, Request request, View view) {
+    Answer begin(Request request, View view) {
         var form = request.size() == 3 ? request.keyword(2) : "";
         if (request.size() > 2 && !form.equals("PARTS") && !form.equals("KEYS")) {
             return Errors.SYNTAX;
         }
-        open.keySet().removeIf(Connection::hasLeft);
-        if (open.size() >= OPEN && !open.containsKey(connection)) {
+        if (open == null && !client.door().exports().tryAcquire()) {
             return new Answer.Failure(
-                    "BUSY %d exports are open, which is the maximum".formatted(OPEN));
+                    "BUSY %d exports are open, which is the maximum"
+                            .formatted(DoorContext.EXPORTS));
         }
         var export =
                 new Export(
@@ -126,8 +119,8 @@ public final class Exports {
                         form,
                         Math.min(
                                 LARGEST_WHOLE,
-                                connection.door().options().limits().clientOutput() / 4));
-        open.put(connection, export);
+                                client.door().options().limits().clientOutput() / 4));
+        open = export;
         return export.begin();
     }
 

@@ -22,8 +22,8 @@ public sealed interface Greeting {
             implements Greeting {
 
         /// Applies the arguments to the connection, and replies.
-        Answer accept(Connection connection) {
-            var clientInfo = connection.clientInfo();
+        Answer accept(Client client) {
+            var clientInfo = client.clientInfo();
             clientInfo.name = name;
             clientInfo.protocol = protocol;
             var told = new LinkedHashMap<String, Answer>();
@@ -34,7 +34,7 @@ public sealed interface Greeting {
             told.put("id", Answer.number(clientInfo.id));
             told.put(
                     "mode",
-                    Answer.bulk(connection.door().options().cluster() ? "cluster" : "standalone"));
+                    Answer.bulk(client.door().options().cluster() ? "cluster" : "standalone"));
             told.put("role", Answer.bulk("master"));
             told.put("modules", Answer.NOTHING);
             return Answer.pairs(told);
@@ -88,17 +88,6 @@ public sealed interface Greeting {
         return new Wrong(
                 Answer.error(
                         "Syntax error in HELLO option '%s'".formatted(Errors.shortened(option))));
-    }
-
-    /// HELLO in a transaction, which can't wait for a password to be checked.
-    static Answer inTransaction(Connection connection, Request request) {
-        return switch (Greeting.of(connection.clientInfo(), request)) {
-            case Greeting.Wrong(var why) -> why;
-            case Greeting.Right right ->
-                    right.user().isPresent()
-                            ? Errors.notInTransaction("HELLO AUTH")
-                            : right.accept(connection);
-        };
     }
 
     /// Printable characters without blanks, so that programs can parse a line of CLIENT LIST.

@@ -6,13 +6,13 @@ import java.util.concurrent.TimeUnit;
 /// blocked clients.
 public final class IdleClients {
 
-    private final DoorContext door;
+    private final Iterable<Connected> connections;
 
     /// In seconds; 0 for no limit.
     private volatile long timeout;
 
-    IdleClients(DoorContext door) {
-        this.door = door;
+    IdleClients(Iterable<Connected> connections) {
+        this.connections = connections;
     }
 
     public long timeout() {
@@ -27,12 +27,10 @@ public final class IdleClients {
     public void close() {
         if (timeout > 0) {
             var now = System.nanoTime();
-            for (var connection : door.connections()) {
+            for (var connection : connections) {
                 var clientInfo = connection.clientInfo();
-                if (!clientInfo.hears()
+                if (!connection.listens()
                         && !clientInfo.waits
-                        && !connection.objectWatch().isOpen()
-                        && !door.monitors().has(clientInfo)
                         && TimeUnit.NANOSECONDS.toSeconds(now - clientInfo.heardAt) > timeout) {
                     connection.close();
                 }

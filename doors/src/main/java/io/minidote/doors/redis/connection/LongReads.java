@@ -1,16 +1,10 @@
 package io.minidote.doors.redis.connection;
 
-import io.minidote.base.Bytes;
-import io.minidote.crdt.Crdt;
-import io.minidote.crdt.DataType;
-import io.minidote.crdt.Key;
 import io.minidote.crdt.StringValue;
-import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.data.RequestKeys;
 import io.minidote.doors.redis.protocol.Answer;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -31,41 +25,8 @@ final class LongReads {
     /// Replies with at most this number of parts are searched for a long part.
     private static final int FEW = 16;
 
-    /// The command that returns all keys.
-    private static final String ALL_KEYS = "keys";
-
-    /// Commands that read whole objects.
-    private static final Set<String> THOROUGH =
-            Set.of(
-                    "hgetall",
-                    "hkeys",
-                    "hvals",
-                    "sinter",
-                    "sintercard",
-                    "sunion",
-                    "sdiff",
-                    "zinter",
-                    "zintercard",
-                    "zunion",
-                    "zdiff",
-                    "sort",
-                    "sort_ro",
-                    "lpos",
-                    "lcs",
-                    "dump",
-                    "xpending",
-                    "xinfo|stream",
-                    "xinfo|consumers",
-                    "geosearch",
-                    "georadius_ro",
-                    "georadiusbymember_ro");
-
     /// Commands that read other objects than those at the keys in their requests.
-    private static final Set<String> NEED_OTHER_KEYS = Set.of(ALL_KEYS, "sort", "sort_ro");
-
-    /// Commands that read whole objects if they have a count.
-    private static final Set<String> WITH_COUNT =
-            Set.of("srandmember", "hrandfield", "zrandmember");
+    private static final Set<String> NEED_OTHER_KEYS = Set.of("keys", "sort", "sort_ro");
 
     private final ThreadPoolExecutor threads;
 
@@ -82,7 +43,7 @@ final class LongReads {
         this.threads.allowCoreThreadTimeOut(true);
     }
 
-    void execute(LongReply reply) {
+    void execute(Runnable reply) {
         threads.execute(reply);
     }
 
@@ -90,50 +51,28 @@ final class LongReads {
         threads.shutdown();
     }
 
-    /// Whether a command reads whole objects.
-    static boolean isThorough(Command command, Request request) {
-        return THOROUGH.contains(command.name())
-                || request.size() > 2 && WITH_COUNT.contains(command.name());
+    /// Whether a read takes long to make its reply.
+    static boolean isLong(Route route, Request request, ReadContext context) {
+        var work = route.work();
+        return work != null && work.elements(context, request) > MANY;
     }
 
-    /// Whether reading the whole objects at the keys of a request takes long.
-    static boolean areHeavy(Command command, Request request, ReadContext context) {
-        var weight = 0L;
-        for (var key : RequestKeys.of(command, request.from(0)).orElse(List.of())) {
-            for (var type : context.types(request.bucket(), key)) {
-                weight += weight(context, request.bucket(), key, type);
-            }
-        }
-        return weight > HEAVY;
-    }
-
-    /// Whether a command takes long to make its reply.
-    static boolean isLong(Command command, Request request, ReadContext context) {
-        return command.name().equals(ALL_KEYS)
-                ? context.bucket(request.bucket()).count() > MANY
-                : isThorough(command, request) && areHeavy(command, request, context);
-    }
-
-    /// Runs a command of a running transaction. If it takes long and depends only on the objects at
-    /// its keys, the thread that encodes the reply runs it.
-    static Answer answer(
-            Command command, Request request, ReadContext context, Command.Reading reading) {
-        if (NEED_OTHER_KEYS.contains(command.name()) || !isLong(command, request, context)) {
+    /// Runs a read at the writer. If it takes long and depends only on the objects at its keys, the
+    /// thread that encodes the reply runs it.
+    static Answer answer(Route route, Request request, ReadContext context) {
+        var reading = route.reading();
+        if (!isLong(route, request, context) || NEED_OTHER_KEYS.contains(route.name())) {
             return reading.answer(context, request);
         }
-        var keys = RequestKeys.of(command, request.from(0)).orElse(List.of());
+        var keys = RequestKeys.of(route.command(), request.from(0)).orElse(List.of());
         var kept = new KeptObjects(context, request.bucket(), keys);
         return new Answer.Apart(() -> reading.answer(kept, request));
-    }
-
-    private static <S extends Crdt<S, O, E>, O, E> long weight(
-            ReadContext context, Bytes bucket, Bytes key, DataType<S, O, E> type) {
-        return context.read(new Key<>(bucket, key, type)).weight();
     }
 
     /// Whether encoding a reply takes long.
     static boolean isLong(Answer answer) {
         return switch (answer) {
+            case Answer.Bulk _, Answer.Status _, Answer.Whole _ -> false;
             case Answer.Apart _ -> true;
             case Answer.Many(var answers) -> areLong(answers);
             case Answer.Distinct(var answers) -> areLong(answers);
@@ -147,14 +86,21 @@ final class LongReads {
         };
     }
 
-    private static boolean areLong(Collection<Answer> answers) {
-        return answers.size() > MANY
-                || answers.size() <= FEW && answers.stream().anyMatch(LongReads::isLong);
+    private static boolean areLong(List<Answer> answers) {
+        for (var i = 0; answers.size() <= FEW && i < answers.size(); i++) {
+            if (isLong(answers.get(i))) {
+                return true;
+            }
+        }
+        return answers.size() > MANY;
     }
 
     private static boolean isLong(List<Map.Entry<Answer, Answer>> pairs) {
-        return pairs.size() > MANY
-                || pairs.size() <= FEW
-                        && pairs.stream().map(Map.Entry::getValue).anyMatch(LongReads::isLong);
+        for (var i = 0; pairs.size() <= FEW && i < pairs.size(); i++) {
+            if (isLong(pairs.get(i).getValue())) {
+                return true;
+            }
+        }
+        return pairs.size() > MANY;
     }
 }

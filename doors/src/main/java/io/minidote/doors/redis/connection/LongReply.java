@@ -12,7 +12,8 @@ import java.util.function.Supplier;
 /// event loop. Its bytes count as untaken as soon as they are encoded.
 final class LongReply implements Pending, Runnable {
 
-    private final Connection connection;
+    private final Client client;
+    private final Outgoing outgoing;
     private final int protocol;
     private final Supplier<Answer> reading;
 
@@ -22,8 +23,9 @@ final class LongReply implements Pending, Runnable {
     private ByteBuf written = Unpooled.EMPTY_BUFFER;
 
     /// @param reading called once, on any thread
-    LongReply(Connection connection, int protocol, Supplier<Answer> reading) {
-        this.connection = connection;
+    LongReply(Client client, Outgoing outgoing, int protocol, Supplier<Answer> reading) {
+        this.client = client;
+        this.outgoing = outgoing;
         this.protocol = protocol;
         this.reading = reading;
     }
@@ -35,19 +37,20 @@ final class LongReply implements Pending, Runnable {
         }
         try {
             var answer = reading.get();
-            connection.door().commandStats().answered(answer);
-            write(answer, connection.outgoing().newBuffer());
+            client.door().commandStats().answered(answer);
+            write(answer, outgoing.newBuffer());
         } catch (HeapFull full) {
-            write(Errors.HEAP_FULL, connection.outgoing().newBuffer());
+            write(Errors.HEAP_FULL, outgoing.newBuffer());
         } catch (RuntimeException | OutOfMemoryError broken) { // the latter for direct buffers
-            connection.fail(broken);
+            client.fail(broken);
         }
     }
 
     private void write(Answer answer, ByteBuf out) {
         var isWritten = false;
         try {
-            connection.outgoing().writer().write(answer, protocol, out);
+            new RespWriter(client.door().options().limits().clientOutput())
+                    .write(answer, protocol, out);
             isWritten = true;
             finish(out, false);
         } catch (RespWriter.TooLong tooLong) {
@@ -64,7 +67,7 @@ final class LongReply implements Pending, Runnable {
     }
 
     private void finish(ByteBuf out, boolean tooLong) {
-        connection.outgoing().prepared(out.readableBytes());
+        outgoing.prepared(out.readableBytes());
         synchronized (this) {
             written = out;
             isTooLong = tooLong;
@@ -73,16 +76,16 @@ final class LongReply implements Pending, Runnable {
         if (isDropped()) {
             drop();
         } else {
-            connection.wake();
+            client.wake();
         }
     }
 
     /// Sends it, in its turn. On the event loop.
     void send() {
         if (isTooLong()) {
-            connection.outgoing().endTooLong();
+            outgoing.endTooLong();
         } else {
-            connection.outgoing().sendPrepared(take());
+            outgoing.sendPrepared(take());
         }
     }
 
@@ -102,7 +105,7 @@ final class LongReply implements Pending, Runnable {
             dropped = true;
         }
         var unsent = take();
-        connection.outgoing().discarded(unsent.readableBytes());
+        outgoing.discarded(unsent.readableBytes());
         unsent.release();
     }
 

@@ -4,37 +4,52 @@ import io.minidote.doors.heap.FreeHeap;
 import io.minidote.doors.heap.HeapFull;
 import io.minidote.doors.heap.HeapMeter;
 import io.minidote.doors.heap.HeldResults;
-import io.minidote.doors.redis.access.Login;
 import io.minidote.doors.redis.command.Attempt;
 import io.minidote.doors.redis.command.Command;
-import io.minidote.doors.redis.command.Command.Action;
 import io.minidote.doors.redis.command.Errors;
+import io.minidote.doors.redis.command.Permissions;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.protocol.Limits;
-import io.minidote.doors.users.UserData;
-import io.minidote.replica.Intent;
+import io.minidote.doors.users.User;
+import io.minidote.replica.ReadMark;
 import io.minidote.replica.Writing;
+import io.minidote.state.Location;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiPredicate;
+import org.jspecify.annotations.Nullable;
 
 /// The commands of a client since MULTI, which EXEC runs as one transaction.
-final class Multi {
+final class Multi extends Call {
 
-    private record Queued(Command command, Request request) {}
+    private record Queued(Route route, Request request) {
+        Command command() {
+            return route.command();
+        }
+    }
 
     /// The approximate memory of a queued command, without its words.
     private static final int EACH = 100;
 
-    private final Connection connection;
+    /// This number of small commands is still small.
+    private static final int FEW = 16;
+
+    private final Client client;
+    private final Tracking tracking;
     private final Limits limits;
     private final List<Queued> queue = new ArrayList<>();
     private long bytes;
     private long weight;
     private boolean spoilt;
+    private boolean changes;
+    private boolean adds;
+    private boolean talks;
+    private boolean changesUsers;
+    private boolean isBrief = true;
+    private boolean isSmall = true;
     private int database;
 
     /// Whether CLIENT CACHING preceded MULTI.
@@ -43,12 +58,17 @@ final class Multi {
     /// Shows EXEC to the monitors, behind the commands.
     private Runnable showExec = () -> {};
 
+    /// The keys that must not have changed.
+    private List<ReadMark> watched = List.of();
+
     /// @param database of the connection at MULTI
-    Multi(Connection connection, int database) {
-        this.connection = connection;
-        limits = connection.door().options().limits();
+    Multi(Client client, Tracking tracking, CommandRunner.Each runners, int database) {
+        super(runners);
+        this.client = client;
+        this.tracking = tracking;
+        limits = client.door().options().limits();
         this.database = database;
-        choseCaching = connection.tracking().hasChosen();
+        choseCaching = tracking.hasChosen();
     }
 
     /// The database of the next command, which a SELECT before it may have changed.
@@ -60,6 +80,7 @@ final class Multi {
     void spoil() {
         spoilt = true;
         queue.clear();
+        changes = false;
         weight = 0;
     }
 
@@ -68,7 +89,8 @@ final class Multi {
     }
 
     /// Returns QUEUED, or the error that makes EXEC fail.
-    Answer add(Command command, Request request) {
+    Answer add(Route route, Request request) {
+        var command = route.command();
         for (var i = 0; i < request.size(); i++) {
             bytes += request.word(i).length();
         }
@@ -85,7 +107,13 @@ final class Multi {
             return Errors.HEAP_FULL;
         }
         if (!spoilt) {
-            queue.add(new Queued(command, request));
+            queue.add(new Queued(route, request));
+            changes |= route.isOnData() && !route.isRead();
+            adds |= command.adds();
+            talks |= route.talking().isPresent();
+            changesUsers |= route.changesUsers();
+            isBrief &= route.isBrief();
+            isSmall &= route.isSmall() && queue.size() <= FEW;
             weight += EACH + request.weight();
         }
         if (command.name().equals("select")) {
@@ -101,7 +129,8 @@ final class Multi {
     }
 
     /// The approximate memory of the queue.
-    long weight() {
+    @Override
+    public long bytes() {
         return weight;
     }
 
@@ -111,23 +140,21 @@ final class Multi {
 
     /// Whether a command may change data; if none does, one view is enough.
     boolean changes() {
-        return queue.stream().anyMatch(each -> each.command().changing().isPresent());
+        return changes;
     }
 
     boolean has(BiPredicate<Command, Request> test) {
         return queue.stream().anyMatch(each -> test.test(each.command(), each.request()));
     }
 
-    void endsWith(Runnable showExec) {
+    void endsWith(Runnable showExec, List<ReadMark> watched) {
         this.showExec = showExec;
+        this.watched = watched;
     }
 
     /// Whether a command may need more memory.
     boolean adds() {
-        return queue.stream()
-                .anyMatch(each ->
-                        each.command().manner().flags().contains("denyoom")
-                                || each.command().runsScripts());
+        return adds;
     }
 
     List<Request> requests() {
@@ -141,28 +168,30 @@ final class Multi {
 
     /// Determines for which reader the keys of each command are remembered.
     void beginTracking() {
-        if (connection.tracking().isOn() || talks()) {
-            var requests = connection.tracking().beginTransaction(requests(), choseCaching);
+        if (tracking.isOn() || talks()) {
+            var requests = tracking.beginTransaction(requests(), choseCaching);
             for (var i = 0; i < queue.size(); i++) {
-                queue.set(i, new Queued(queue.get(i).command(), requests.get(i)));
+                queue.set(i, new Queued(queue.get(i).route(), requests.get(i)));
             }
         }
     }
 
-    /// Remembers the keys that are read, if the client tracks them.
+    /// Records the use of the keys, and remembers those that are read if the client tracks them.
     void remember() {
-        queue.forEach(
-                each -> connection.door().invalidations().reads(each.command(), each.request()));
+        for (var each : queue) {
+            runners.here().noteUse(each.route(), each.request());
+            client.door().invalidations().reads(each.command(), each.request());
+        }
     }
 
     /// Whether a command is about the connection.
     boolean talks() {
-        return queue.stream().anyMatch(each -> talking(each.command()).isPresent());
+        return talks;
     }
 
     /// Whether a command is WAIT, which needs the number of members with the earlier updates.
     boolean asksForCopies() {
-        return queue.stream().anyMatch(each -> each.command().name().equals("wait"));
+        return talks && queue.stream().anyMatch(each -> each.command().name().equals("wait"));
     }
 
     /// Runs the commands about the connection, after all others.
@@ -171,30 +200,44 @@ final class Multi {
     /// @return all replies
     Answer talk(Answer answered) {
         var answer = answered instanceof Answer.Many(var others) ? talk(others) : answered;
-        connection.tracking().endTransaction();
+        tracking.endTransaction();
         return answer;
     }
 
     private Answer talk(List<Answer> others) {
         var answers = new ArrayList<>(others);
         var held = new HeldResults();
-        connection.tracking().choose(choseCaching);
+        tracking.choose(choseCaching);
         for (var i = 0; i < queue.size(); i++) {
             var each = queue.get(i);
-            var talking = talking(each.command());
+            var talking = each.route().talking();
             if (talking.isPresent()) {
                 var began = System.nanoTime();
-                answers.set(i, done(each, began, talk(each, talking.get(), held)));
+                answers.set(
+                        i,
+                        counted(
+                                runners.here()
+                                        .done(
+                                                each.route(),
+                                                each.request(),
+                                                began,
+                                                talk(each, talking.get(), held))));
             }
         }
-        connection.tracking().choose(false);
+        tracking.choose(false);
         return whole(answers);
     }
 
     private Answer talk(Queued queued, Command.Talking talking, HeldResults held) {
         try {
-            return refused(queued, UserData.of(connection.door().replica().view()))
-                    .orElseGet(() -> held.add(() -> talking.answer(connection, queued.request())));
+            return runners.here()
+                    .refuses(
+                            queued.route(),
+                            queued.request(),
+                            client.login().now(),
+                            Permissions.Context.EXEC)
+                    .orElseGet(() ->
+                            held.add(() -> talking.answer(client.connected(), queued.request())));
         } catch (HeapFull full) {
             return Errors.HEAP_FULL;
         }
@@ -203,32 +246,24 @@ final class Multi {
     /// All replies. Another thread encodes them if any takes long.
     private static Answer whole(List<Answer> answers) {
         var all = new Answer.Many(answers);
-        return answers.stream().anyMatch(Answer.Apart.class::isInstance)
-                ? new Answer.Apart(() -> all)
-                : all;
+        for (var answer : answers) {
+            if (answer instanceof Answer.Apart) {
+                return new Answer.Apart(() -> all);
+            }
+        }
+        return all;
     }
 
     /// Whether it takes long to read all of it.
     boolean isLong(ReadContext context) {
         return queue.stream()
-                .anyMatch(each -> LongReads.isLong(each.command(), each.request(), context));
+                .anyMatch(each -> LongReads.isLong(each.route(), each.request(), context));
     }
 
-    /// Runs the commands if none changes data.
-    Answer read(ReadContext context) {
-        var answers = new ArrayList<Answer>(queue.size());
-        var meter = new HeapMeter();
+    @Override
+    Answer read(CommandRunner runner, ReadContext context) {
         try {
-            for (var each : queue) {
-                meter.check();
-                connection.show(each.command(), each.request());
-                answers.add(
-                        each.command()
-                                .reading()
-                                .map(reading -> read(each, reading, context))
-                                .orElse(Answer.NIL));
-            }
-            return new Answer.Many(answers);
+            return runEach(runner, context, runner.user(context), null);
         } catch (HeapFull full) {
             return Errors.HEAP_FULL;
         } finally {
@@ -236,99 +271,111 @@ final class Multi {
         }
     }
 
-    private Answer read(Queued queued, Command.Reading reading, ReadContext context) {
-        var began = System.nanoTime();
-        var request = queued.request();
-        return done(
-                queued,
-                began,
-                refused(queued, context)
-                        .orElseGet(() -> reading.answer(context.metered(request), request)));
-    }
-
-    /// Runs no command, because a watched key has changed.
-    Intent.Outcome abort() {
-        showExec.run();
-        return new Intent.Outcome.Done(Answer.NO_ARRAY);
-    }
-
-    /// Runs the commands on data. A failed command gives its error, and the others still run.
-    Intent.Outcome write(Writing writing) {
+    /// Runs the commands on data, unless a watched key has changed.
+    @Override
+    Outcome run(Writing writing, Optional<User> user) {
         try {
-            return writeEach(writing);
+            if (!watched.isEmpty() && writing.touched(watched)) {
+                return new Outcome.Done(Answer.NO_ARRAY);
+            }
+            var attempt = new Attempt(writing);
+            return attempt.outcome(runEach(runners.atWriter(), attempt, user, attempt));
         } catch (HeapFull full) {
-            return new Intent.Outcome.Refused(HeapFull.WHY);
+            return onlyLooks()
+                    ? new Outcome.Done(Errors.HEAP_FULL)
+                    : new Outcome.Refused(HeapFull.WHY);
         } finally {
             showExec.run();
         }
     }
 
-    private Intent.Outcome writeEach(Writing writing) {
+    /// A failed command gives its error, and the others still run.
+    ///
+    /// @param attempt null if no command changes data
+    private Answer runEach(
+            CommandRunner runner,
+            ReadContext context,
+            Optional<User> first,
+            @Nullable Attempt attempt) {
         var meter = new HeapMeter();
-        var context = ReadContext.of(writing);
-        var attempt = new Attempt(writing);
         var answers = new ArrayList<Answer>(queue.size());
         for (var each : queue) {
-            if (attempt.hasFailed()) {
+            if (attempt != null && attempt.hasFailed()) {
                 break;
             }
-            meter.check();
-            connection.show(each.command(), each.request());
-            var began = System.nanoTime();
-            var reading = each.command().reading();
-            var changing = each.command().changing();
-            var refused = refused(each, context);
-            if (refused.isPresent()) {
-                answers.add(done(each, began, refused.get()));
-            } else if (reading.isPresent()) {
-                var answer =
-                        LongReads.answer(
-                                each.command(),
-                                each.request(),
-                                context.metered(each.request()),
-                                reading.get());
-                answers.add(done(each, began, answer));
-            } else if (changing.isPresent()) {
-                connection.door().keyEvents().note(writing.next(), each.command(), each.request());
-                answers.add(done(each, began, attempt.answer(changing.get(), each.request())));
+            if (each.route().isSmall()) {
+                meter.step();
             } else {
+                meter.check();
+            }
+            var user = changesUsers ? runner.user(context) : first;
+            if (each.route().isRead()) {
+                answers.add(
+                        counted(
+                                runner.read(
+                                        each.route(),
+                                        each.request(),
+                                        context,
+                                        user,
+                                        Permissions.Context.EXEC)));
+            } else if (attempt != null && each.route().isOnData()) {
+                answers.add(counted(change(each.route(), each.request(), user, attempt)));
+            } else {
+                client.show(each.command(), each.request());
                 answers.add(Answer.NIL);
             }
         }
-        return attempt.outcome(talks() ? new Answer.Many(answers) : whole(answers));
+        return talks ? new Answer.Many(answers) : whole(answers);
     }
 
-    /// Whether the user has lost the right to a command since it was queued.
-    private Optional<Answer> refused(Queued queued, UserData data) {
-        return connection
-                .login()
-                .refuses(queued.command(), queued.request(), data, Login.Context.EXEC);
+    private Answer change(Route route, Request request, Optional<User> user, Attempt attempt) {
+        var runner = runners.atWriter();
+        var refused = runner.refuses(route, request, user, Permissions.Context.EXEC);
+        if (refused.isPresent()) {
+            return runner.done(route, request, runner.begin(route, request), refused.get());
+        }
+        var events = client.door().keyEvents();
+        if (events.isOn()) {
+            events.note(attempt.next(), route.command(), request);
+        }
+        return runner.change(route, request, attempt);
     }
 
-    /// Adds a command to the statistics.
-    private Answer done(Queued queued, long began, Answer answer) {
-        var commandStats = connection.door().commandStats();
-        commandStats.answered(answer);
-        return commandStats.done(
-                queued.command(), queued.request(), connection.clientInfo(), began, answer);
+    /// Counts the error in a part of the reply.
+    private Answer counted(Answer answer) {
+        client.door().commandStats().answered(answer);
+        return answer;
     }
 
-    /// Whether a command is allowed between MULTI and EXEC.
-    static boolean admits(Command command) {
-        return command.reading().isPresent()
-                || command.changing().isPresent()
-                || talking(command).isPresent();
+    @Override
+    Answer givenUp(Answer why) {
+        return why instanceof Answer.Failure failure ? Errors.aborted(failure) : why;
     }
 
-    /// The action of a command in a transaction, if it uses only its connection.
-    static Optional<Command.Talking> talking(Command command) {
-        return switch (command.action()) {
-            case Action.Talk(var talking) -> Optional.of(talking);
-            case Action.Contain(var alone) -> Optional.of(alone);
-            case Action.Flow(ConnectionStep step) -> step.queued().map(ConnectionGroup::command);
-            case Action.Flow _ -> Optional.empty();
-            case Action.Read _, Action.ReadAll _, Action.Write _, Action.Refuse _ ->
-                    Optional.empty();
-        };
+    @Override
+    boolean isSmall() {
+        return isSmall;
+    }
+
+    @Override
+    boolean changesUsers() {
+        return changesUsers;
+    }
+
+    @Override
+    public boolean isBrief() {
+        return isBrief;
+    }
+
+    @Override
+    public boolean onlyLooks() {
+        return !changes && watched.isEmpty();
+    }
+
+    @Override
+    public Optional<Location> firstKey() {
+        return queue.isEmpty()
+                ? Optional.empty()
+                : queue.getFirst().route().firstKey(queue.getFirst().request());
     }
 }

@@ -47,12 +47,11 @@ public final class ObjectWatch {
 
         /// Checked for each event, because the user may have lost the right since.
         private boolean isPermitted() {
-            return connection
-                    .login()
+            return client.login()
                     .refuses(
                             command,
                             request,
-                            UserData.of(connection.door().replica().view()),
+                            UserData.of(client.door().replica().view()),
                             Login.Context.TOPLEVEL)
                     .isEmpty();
         }
@@ -88,11 +87,15 @@ public final class ObjectWatch {
         }
     }
 
-    private final Connection connection;
+    private final Client client;
+    private final ReplyQueue replyQueue;
+    private final Session session;
     private volatile Optional<Told> told = Optional.empty();
 
-    ObjectWatch(Connection connection) {
-        this.connection = connection;
+    ObjectWatch(Client client, ReplyQueue replyQueue, Session session) {
+        this.client = client;
+        this.replyQueue = replyQueue;
+        this.session = session;
     }
 
     /// The approximate memory of the watch.
@@ -107,7 +110,7 @@ public final class ObjectWatch {
     }
 
     private void hear(Answer answer) {
-        connection.outgoing().hear(answer, weight(answer), () -> told.isPresent());
+        replyQueue.outgoing().hear(answer, weight(answer), () -> told.isPresent());
     }
 
     private static long weight(Answer answer) {
@@ -122,21 +125,18 @@ public final class ObjectWatch {
 
     public void begin(Request request) {
         if (isOpen()) {
-            connection
-                    .replyQueue()
-                    .reply(
-                            Answer.error(
-                                    "this connection watches already: MINIDOTE.UNWATCH ends that"));
+            replyQueue.reply(
+                    Answer.error("this connection watches already: MINIDOTE.UNWATCH ends that"));
             return;
         }
         switch (wish(request)) {
             case Decoded.Malformed<Wish> malformed ->
-                    connection.replyQueue().reply(Answer.error("this is no clock: " + malformed));
+                    replyQueue.reply(Answer.error("this is no clock: " + malformed));
             case Decoded.Value<Wish>(var wish) -> {
                 if (wish.what().isEmpty()) {
-                    connection.replyQueue().reply(Errors.SYNTAX);
+                    replyQueue.reply(Errors.SYNTAX);
                 } else {
-                    connection.replyQueue().whenAlone(() -> begin(wish, request));
+                    replyQueue.whenAlone(() -> begin(wish, request));
                 }
             }
         }
@@ -146,19 +146,18 @@ public final class ObjectWatch {
     private void begin(Wish wish, Request request) {
         var here = new Told(request);
         told = Optional.of(here);
-        var door = connection.door();
-        var silent = connection.replyMode().protocol() == RespWriter.SILENCE;
+        var door = client.door();
+        var silent = client.replyMode().protocol() == RespWriter.SILENCE;
         var waiting =
                 new Pending.Waiting<Response>(
-                        connection.replyMode().protocol(),
-                        response -> connection.replyQueue().liftBarrier(begun(here, response)),
-                        connection::wake);
-        connection.replyQueue().addBarrier(waiting);
-        connection
-                .client()
+                        client.replyMode().protocol(),
+                        response -> replyQueue.liftBarrier(begun(here, response)),
+                        client::wake);
+        replyQueue.addBarrier(waiting);
+        client.replica()
                 .watch(
                         wish.what(),
-                        wish.from().orElseGet(() -> connection.session().newestView().clock()),
+                        wish.from().orElseGet(() -> session.newestView().clock()),
                         Instant.now().plus(door.options().sessionTimeout()),
                         here,
                         response -> {
@@ -221,7 +220,7 @@ public final class ObjectWatch {
     public void end() {
         told.ifPresent(here -> {
             here.over = true;
-            here.number.ifPresent(connection.door().replica()::unwatch);
+            here.number.ifPresent(client.door().replica()::unwatch);
         });
         told = Optional.empty();
     }

@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,7 +26,7 @@ import org.slf4j.LoggerFactory;
 /// subscriptions. Runs on the connection's event loop, except for [#hear].
 public final class Outgoing {
 
-    private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
+    private static final Logger LOG = LoggerFactory.getLogger(Outgoing.class);
 
     private static final int FIRST_OUT = 1024;
 
@@ -47,11 +48,13 @@ public final class Outgoing {
     /// @param isWanted see [#hear]
     private record Message(Answer answer, long bytes, boolean inTurn, BooleanSupplier isWanted) {}
 
-    private final Connection connection;
+    private final Client client;
     private final DoorContext door;
     private final Channel channel;
     private final RespWriter writer;
     private final KeptBuffer kept;
+    private final Runnable dropReplies;
+    private final Consumer<Answer> inTurn;
 
     /// Encoded replies that are not flushed yet.
     private ByteBuf out = Unpooled.EMPTY_BUFFER;
@@ -73,10 +76,14 @@ public final class Outgoing {
     /// Whether a check of the output of all clients together is scheduled.
     private boolean awaitsOthers;
 
-    Outgoing(Connection connection, Channel channel) {
-        this.connection = connection;
+    /// @param dropReplies drops the replies to all requests that have begun
+    /// @param inTurn sends a message behind those replies
+    Outgoing(Client client, Channel channel, Runnable dropReplies, Consumer<Answer> inTurn) {
+        this.dropReplies = dropReplies;
+        this.inTurn = inTurn;
+        this.client = client;
         this.channel = channel;
-        door = connection.door();
+        door = client.door();
         writer = new RespWriter(door.options().limits().clientOutput());
         kept = new KeptBuffer(channel, door.options().tls().isPresent());
         untaken = door.output().share(this::closeForOutput);
@@ -120,21 +127,21 @@ public final class Outgoing {
     /// Wakes the connection once there may be room.
     void awaitRoom() {
         if (round >= ROUND) {
-            connection.wake();
+            client.wake();
         } else if (isFull()) {
             if (!awaitsRoom) {
                 awaitsRoom = true;
                 var before = taken;
-                var _ = connection.later(door.options().takeTimeout(), () -> look(before));
+                var _ = client.later(door.options().takeTimeout(), () -> look(before));
             }
         } else if (!awaitsOthers) {
             awaitsOthers = true;
             var _ =
-                    connection.later(
+                    client.later(
                             SOON,
                             () -> {
                                 awaitsOthers = false;
-                                connection.wake();
+                                client.wake();
                             });
         }
     }
@@ -149,17 +156,17 @@ public final class Outgoing {
             LOG.warn(
                     "closing {}: it sends requests and takes no answers, and {} bytes of them wait"
                             + " (limit.client-output)",
-                    connection.describe(),
+                    client.connected().describe(),
                     untaken.bytes());
             end(Errors.ANSWERS_NOT_TAKEN);
         }
-        connection.wake();
+        client.wake();
     }
 
     /// Sends an error in place of all missing replies, and closes the connection after it.
     private void end(Answer why) {
-        connection.replyQueue().clear();
-        connection.endWhileClientSends();
+        dropReplies.run();
+        client.endWhileClientSends();
         writer.write(why, RespWriter.RESP2, buffer());
     }
 
@@ -171,9 +178,9 @@ public final class Outgoing {
         hear(new Message(answer, bytes, false, isWanted));
     }
 
-    /// The same for a message that must not overtake replies.
-    void hearInTurn(Answer answer, long bytes, BooleanSupplier isWanted) {
-        hear(new Message(answer, bytes, true, isWanted));
+    /// @param inTurn whether the message must not overtake replies
+    void hear(Answer answer, long bytes, boolean inTurn, BooleanSupplier isWanted) {
+        hear(new Message(answer, bytes, inTurn, isWanted));
     }
 
     private void hear(Message message) {
@@ -181,9 +188,9 @@ public final class Outgoing {
         untaken.waits(message.bytes());
         if (untaken.bytes() > door.options().limits().clientOutput()) {
             door.counters().answersTooLong.increment();
-            connection.close();
+            client.connected().close();
         } else {
-            connection.wake();
+            client.wake();
         }
     }
 
@@ -193,12 +200,12 @@ public final class Outgoing {
             if (!channel.isActive() || !next.isWanted().getAsBoolean()) {
                 continue;
             }
-            if (!connection.login().hasEntered()) {
-                connection.close(); // it subscribed before the node knew of a password
+            if (!client.login().hasEntered()) {
+                client.connected().close(); // it subscribed before the node knew of a password
             } else if (next.inTurn()) {
-                connection.replyQueue().addMessage(next.answer());
+                inTurn.accept(next.answer());
             } else {
-                write(next.answer(), connection.clientInfo().protocol);
+                write(next.answer(), client.clientInfo().protocol);
             }
         }
     }
@@ -217,7 +224,7 @@ public final class Outgoing {
         if (protocol == RespWriter.SILENCE) {
             // CLIENT REPLY OFF does not apply to confirmations of subscriptions.
             if (answer instanceof Answer.Several) {
-                write(answer, connection.clientInfo().protocol);
+                write(answer, client.clientInfo().protocol);
             }
             return;
         }
@@ -239,8 +246,15 @@ public final class Outgoing {
     /// Writes the error for a reply longer than `limit.client-output`, and closes the connection.
     void endTooLong() {
         door.counters().answersTooLong.increment();
-        LOG.warn("closing {}: an answer longer than limit.client-output", connection.describe());
+        LOG.warn(
+                "closing {}: an answer longer than limit.client-output",
+                client.connected().describe());
         end(Errors.ANSWER_TOO_LONG);
+    }
+
+    /// Whether the replies that are not flushed are too few to matter for `limit.output`.
+    boolean hasLittle() {
+        return out.readableBytes() < FLUSH_AT / 4;
     }
 
     void flush() {
@@ -273,11 +287,6 @@ public final class Outgoing {
         return channel.alloc().ioBuffer(FLUSH_AT);
     }
 
-    /// From any thread.
-    RespWriter writer() {
-        return writer;
-    }
-
     /// Counts bytes of a reply that another thread has written. From any thread.
     void prepared(int bytes) {
         untaken.waits(bytes);
@@ -304,7 +313,7 @@ public final class Outgoing {
         taken += bytes;
         untaken.taken(bytes);
         if (awaitsRoom && untaken.bytes() <= door.options().limits().clientOutput() / 2) {
-            connection.wake();
+            client.wake();
         }
     }
 
@@ -344,14 +353,14 @@ public final class Outgoing {
     private final class Discard extends ChannelInboundHandlerAdapter {
         @Override
         public void channelRead(ChannelHandlerContext context, Object message) {
-            connection.clientInfo().heardAt = System.nanoTime();
+            client.clientInfo().heardAt = System.nanoTime();
             ReferenceCountUtil.release(message);
         }
     }
 
     private void endOutput(DuplexChannel socket) {
-        if (connection.hasEnded() || !socket.isActive()) {
-            connection.close();
+        if (client.hasEnded() || !socket.isActive()) {
+            client.connected().close();
         } else {
             var _ = socket.shutdownOutput();
             awaitEnd();
@@ -359,13 +368,13 @@ public final class Outgoing {
     }
 
     private void awaitEnd() {
-        var before = connection.clientInfo().heardAt;
+        var before = client.clientInfo().heardAt;
         var _ =
-                connection.later(
+                client.later(
                         LAST_REQUESTS,
                         () -> {
-                            if (connection.clientInfo().heardAt == before) {
-                                connection.close();
+                            if (client.clientInfo().heardAt == before) {
+                                client.connected().close();
                             } else {
                                 awaitEnd();
                             }
@@ -384,9 +393,9 @@ public final class Outgoing {
         LOG.warn(
                 "closing {}: it has not taken {} bytes of its answers, and with those of all other"
                         + " clients that is more than limit.output, {} bytes",
-                connection.describe(),
+                client.connected().describe(),
                 bytes,
                 door.options().limits().output());
-        connection.close();
+        client.connected().close();
     }
 }

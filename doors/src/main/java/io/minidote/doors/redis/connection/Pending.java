@@ -7,8 +7,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A request that has begun and has no reply yet, or several that are answered together.
-sealed interface Pending
-        permits Pending.Known, Pending.Due, Pending.Waiting, UpdateBatch, LongReply {
+interface Pending {
 
     /// The protocol version of the reply: that of the connection when the request came.
     int protocol();
@@ -28,11 +27,6 @@ sealed interface Pending
     /// Whether [#answer] has returned the reply to its last request.
     default boolean isOver() {
         return true;
-    }
-
-    /// The number of requests that the latest [#answer] stands for.
-    default int answeredTogether() {
-        return 1;
     }
 
     /// A request whose reply is known.
@@ -64,30 +58,12 @@ sealed interface Pending
         private final Runnable wake;
         private volatile @Nullable T result;
 
-        /// The update whose result it waits for, if that can be given up.
-        private @Nullable CommandIntent update;
-
-        /// The reply if the update was given up.
-        private @Nullable Answer refusal;
-
         /// @param meaning makes the reply from the result, on the connection's thread
-        /// @param wake [Connection#wake], called on any thread
+        /// @param wake wakes the connection, called on any thread
         Waiting(int protocol, Function<T, Answer> meaning, Runnable wake) {
             this.protocol = protocol;
             this.meaning = meaning;
             this.wake = wake;
-        }
-
-        /// @param intent the update whose result it waits for
-        void updates(CommandIntent intent) {
-            update = intent;
-        }
-
-        @Override
-        public void giveUp(Answer why) {
-            if (refusal == null && result == null && update != null && update.giveUp()) {
-                refusal = why;
-            }
         }
 
         @Override
@@ -103,14 +79,11 @@ sealed interface Pending
 
         @Override
         public boolean ready() {
-            return result != null || refusal != null;
+            return result != null;
         }
 
         @Override
         public Answer answer() {
-            if (refusal != null) {
-                return refusal;
-            }
             var known = result;
             if (known == null) {
                 throw new IllegalStateException("the result has not arrived");

@@ -32,14 +32,14 @@ sealed interface PointInTimeRead {
 
     record Wrong(Answer why) implements PointInTimeRead {}
 
-    static PointInTimeRead of(Request request, Connection connection) {
+    static PointInTimeRead of(Request request, Exports exports) {
         return switch (moment(request.word(1))) {
             case Decoded.Malformed<PointInTime> nonsense ->
                     new Wrong(Answer.error("this is no moment: " + nonsense));
             case Decoded.Value<PointInTime>(var then) ->
                     request.size() == 2
                             ? new Question(then, Scope.of(List.of()), PointInTimeRead::clock)
-                            : of(then, request.behind(2), connection);
+                            : of(then, request.behind(2), exports);
         };
     }
 
@@ -80,7 +80,7 @@ sealed interface PointInTimeRead {
         return Answer.bulk(ClockText.print(view.membership().abridged(view.clock())));
     }
 
-    private static PointInTimeRead of(PointInTime then, Request request, Connection connection) {
+    private static PointInTimeRead of(PointInTime then, Request request, Exports exports) {
         var words = request.from(0);
         var found = request.door().commands().asked(request);
         if (found.isEmpty()) {
@@ -90,9 +90,8 @@ sealed interface PointInTimeRead {
         if (!command.takes(request.size())) {
             return new Wrong(Errors.wrongArity(command.name()));
         }
-        if (command == Exports.COMMAND && request.keyword(1).equals("BEGIN")) {
-            var exports = connection.door().exports();
-            return new Question(then, Scope.ALL, view -> exports.begin(connection, request, view));
+        if (command.name().equals("minidote.export") && request.keyword(1).equals("BEGIN")) {
+            return new Question(then, Scope.ALL, view -> exports.begin(request, view));
         }
         var scope = RequestKeys.of(command, words).map(Scope::of).orElse(Scope.ALL);
         return switch (command.action()) {

@@ -31,11 +31,6 @@ public final class ReplyMode {
         muteNext = false;
     }
 
-    /// Whether the next request will get a reply.
-    boolean answersNext() {
-        return !mute && !muteNext;
-    }
-
     /// The protocol version of the reply to the current request.
     int protocol() {
         return silent ? RespWriter.SILENCE : clientInfo.protocol;

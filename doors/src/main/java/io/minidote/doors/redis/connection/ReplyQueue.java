@@ -7,10 +7,12 @@ import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.protocol.RespWriter;
 import io.minidote.doors.redis.script.Scripts;
 import io.minidote.replica.Intent;
+import io.netty.channel.Channel;
 import java.util.ArrayDeque;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// The unanswered requests of one client. Replies are sent in the order of the requests, whichever
 /// thread makes them.
@@ -23,8 +25,15 @@ public final class ReplyQueue {
     /// A request that has not begun; the later ones wait behind it.
     private record Held(BooleanSupplier ready, Runnable begin) {}
 
-    private final Connection connection;
+    private final Client client;
+    private final Outgoing outgoing;
     private final int most;
+
+    /// The batch that later requests can still join.
+    private @Nullable UpdateBatch filling;
+
+    /// Runs when a barrier that waits for an unknown time has its reply.
+    private @Nullable Runnable unblocked;
 
     /// Requests that have begun and are not answered, in their order.
     private final ArrayDeque<Pending> pending = new ArrayDeque<>();
@@ -43,9 +52,18 @@ public final class ReplyQueue {
     /// The replies that were made behind unanswered requests.
     private final HeldResults unsent = new HeldResults();
 
-    ReplyQueue(Connection connection) {
-        this.connection = connection;
-        most = connection.door().options().limits().pipeline();
+    ReplyQueue(Client client, Channel channel) {
+        outgoing = new Outgoing(client, channel, this::clear, this::addMessage);
+        this.client = client;
+        most = client.door().options().limits().pipeline();
+    }
+
+    Outgoing outgoing() {
+        return outgoing;
+    }
+
+    HeldResults unsent() {
+        return unsent;
     }
 
     /// Whether everything that has begun is answered.
@@ -55,7 +73,7 @@ public final class ReplyQueue {
 
     /// Whether no request keeps later ones from beginning.
     boolean isOpen() {
-        return !barrier && held.isEmpty() && !connection.client().isWaiting();
+        return !barrier && held.isEmpty() && !client.replica().isWaiting();
     }
 
     /// Whether the unanswered requests are so many, or their replies so large, that no more are
@@ -76,16 +94,11 @@ public final class ReplyQueue {
     /// The same for an intent, which is refused if earlier replies have filled the heap. The writer
     /// runs many requests of a pipeline before their first reply is sent.
     Intent metered(Intent intent) {
-        if (intent.isBrief()) {
-            return intent;
-        }
         return intent.instead(writing -> {
             try {
                 return unsent.add(() -> intent.on(writing));
             } catch (HeapFull full) {
-                return intent.onlyLooks()
-                        ? new Intent.Outcome.Done(Errors.HEAP_FULL)
-                        : new Intent.Outcome.Refused(HeapFull.WHY);
+                return new Intent.Outcome.Refused(HeapFull.WHY);
             }
         });
     }
@@ -101,11 +114,17 @@ public final class ReplyQueue {
     void end() {
         clear();
         held = Optional.empty();
-        connection.session().leave();
         setPaused(false);
         if (barrier) {
             lift();
         }
+    }
+
+    /// Closes the connection without further replies. A blocked request ends with the connection.
+    void abandon() {
+        client.endAfterThis();
+        clear();
+        client.connected().close();
     }
 
     void answerReady() {
@@ -113,13 +132,13 @@ public final class ReplyQueue {
             if (pending.peek() instanceof LongReply reply) {
                 pending.remove();
                 reply.send();
-            } else if (connection.outgoing().hasRoom()) {
+            } else if (outgoing.hasRoom()) {
                 var next = pending.element();
                 var answer = next.answer();
-                batched -= next.answeredTogether();
                 if (next.isOver()) {
                     pending.remove();
-                    batched++;
+                } else {
+                    batched--;
                 }
                 write(answer, next.protocol());
             } else {
@@ -133,27 +152,27 @@ public final class ReplyQueue {
         if (protocol != RespWriter.SILENCE && LongReads.isLong(answer)) {
             writeInBackground(protocol, () -> answer);
         } else {
-            connection.outgoing().write(answer, protocol);
+            outgoing.write(answer, protocol);
         }
     }
 
     private void writeInBackground(int protocol, Supplier<Answer> reading) {
-        var reply = new LongReply(connection, protocol, reading);
+        var reply = new LongReply(client, outgoing, protocol, reading);
         pending.addFirst(reply);
-        connection.door().longReads().execute(reply);
+        client.door().longReads().execute(reply);
     }
 
     /// Makes a reply on another thread. No earlier request may be unanswered.
     ///
     /// @param reading reads a view, which later requests don't change
     void replyInBackground(Supplier<Answer> reading) {
-        writeInBackground(connection.replyMode().protocol(), reading);
+        writeInBackground(client.replyMode().protocol(), reading);
     }
 
     /// Refuses all updates that wait behind a script which has been running for too long.
     void refuseBusy() {
         pending.forEach(each -> each.giveUp(Scripts.BUSY));
-        connection.wake();
+        client.wake();
     }
 
     boolean isHolding() {
@@ -171,10 +190,10 @@ public final class ReplyQueue {
 
     /// Begins a request as soon as `ready` is true; later ones wait behind it.
     void hold(BooleanSupplier ready, Runnable begin) {
-        connection.session().sendBatch();
         if (ready.getAsBoolean()) {
             begin.run();
         } else {
+            sendBatch();
             held = Optional.of(new Held(ready, begin));
         }
     }
@@ -193,8 +212,8 @@ public final class ReplyQueue {
     private void setPaused(boolean now) {
         if (paused != now) {
             paused = now;
-            connection.clientInfo().waits = now;
-            connection.door().counters().waiting.addAndGet(now ? 1 : -1);
+            client.clientInfo().waits = now;
+            client.door().counters().waiting.addAndGet(now ? 1 : -1);
         }
     }
 
@@ -208,13 +227,47 @@ public final class ReplyQueue {
         if (pending.isEmpty()) {
             unsent.clear();
         }
-        connection.session().sendBatch();
+        sendBatch();
         pending.add(waiting);
     }
 
-    /// Counts a request that was added to the last batch.
+    /// Adds a batch with one request.
+    void addBatch(UpdateBatch batch) {
+        add(batch);
+        filling = batch;
+    }
+
+    /// The batch that later requests can still join.
+    @Nullable UpdateBatch filling() {
+        return filling;
+    }
+
+    /// Counts a request that has joined it.
     void addedToBatch() {
         batched++;
+    }
+
+    /// Sends that batch to the writer.
+    void sendBatch() {
+        var whole = filling;
+        if (whole != null) {
+            filling = null;
+            whole.send();
+        }
+    }
+
+    /// Whether the next replies are those of the batch that is being filled, and take no longer
+    /// than a turn.
+    boolean awaitsBriefBatch() {
+        return filling != null && filling.isBrief() && pending.size() == 1;
+    }
+
+    /// Adds a barrier that waits for an unknown time.
+    ///
+    /// @param then runs when it has its reply
+    void addBlocked(Pending waiting, Runnable then) {
+        addBarrier(waiting);
+        unblocked = then;
     }
 
     /// Adds a request that has begun and that all later ones wait for. Its reply goes through
@@ -222,8 +275,8 @@ public final class ReplyQueue {
     void addBarrier(Pending waiting) {
         add(waiting);
         barrier = true;
-        connection.clientInfo().waits = true;
-        connection.door().counters().waiting.incrementAndGet();
+        client.clientInfo().waits = true;
+        client.door().counters().waiting.incrementAndGet();
     }
 
     /// Lets the later requests begin, behind this reply.
@@ -234,32 +287,37 @@ public final class ReplyQueue {
 
     private void lift() {
         barrier = false;
-        connection.clientInfo().waits = false;
-        connection.blockingRequests().unblocked();
-        connection.session().unblocked();
-        connection.door().counters().waiting.decrementAndGet();
+        client.clientInfo().waits = false;
+        if (unblocked != null) {
+            unblocked.run();
+            unblocked = null;
+        }
+        client.door().counters().waiting.decrementAndGet();
     }
 
     /// Sends a message of a subscription behind the replies to all requests that have begun, but
     /// before that of a blocked one.
     void addMessage(Answer message) {
-        var said = new Pending.Known(connection.clientInfo().protocol, message);
+        var said = new Pending.Known(client.clientInfo().protocol, message);
         if (pending.isEmpty()) {
-            connection.outgoing().write(said.answer(), said.protocol());
-        } else if (barrier && connection.waitsForOthers()) {
+            outgoing.write(said.answer(), said.protocol());
+        } else if (unblocked != null) {
             var last = pending.removeLast();
             pending.add(said);
             pending.add(last);
         } else {
-            pending.add(said);
+            add(said);
         }
     }
 
     /// Replies when all earlier requests are answered.
     public void reply(Answer answer) {
-        var protocol = connection.replyMode().protocol();
+        var protocol = client.replyMode().protocol();
         if (pending.isEmpty()) {
             write(answer, protocol);
+        } else if (filling != null && filling.takes(protocol, 0)) {
+            filling.add(answer);
+            batched++;
         } else {
             add(new Pending.Known(protocol, answer));
         }
@@ -268,7 +326,7 @@ public final class ReplyQueue {
     /// Makes the reply with `read` when all earlier requests are answered. Later ones may have
     /// begun by then.
     public void replyInTurn(Supplier<Answer> read) {
-        var protocol = connection.replyMode().protocol();
+        var protocol = client.replyMode().protocol();
         if (pending.isEmpty()) {
             write(read.get(), protocol);
         } else {
@@ -279,6 +337,6 @@ public final class ReplyQueue {
     /// Makes the reply with `read` when all earlier requests are answered, and before later ones
     /// begin.
     void replyAlone(Supplier<Answer> read) {
-        whenAlone(() -> write(read.get(), connection.replyMode().protocol()));
+        whenAlone(() -> write(read.get(), client.replyMode().protocol()));
     }
 }

@@ -25,7 +25,8 @@ public final class Tracking implements Invalidations.Cache {
     /// @param changed invalidations that are sent after it
     private record Change(TrackingChoice choice, List<Answer> changed) {}
 
-    private final Connection connection;
+    private final Client client;
+    private final ReplyQueue replyQueue;
     private final long id;
     private volatile TrackingChoice choice = TrackingChoice.OFF;
     private volatile Optional<Change> change = Optional.empty();
@@ -33,9 +34,10 @@ public final class Tracking implements Invalidations.Cache {
     /// Whether the connection that receives the invalidations has been closed.
     private volatile boolean broken;
 
-    Tracking(Connection connection) {
-        this.connection = connection;
-        id = connection.clientInfo().id;
+    Tracking(Client client, ReplyQueue replyQueue) {
+        this.client = client;
+        this.replyQueue = replyQueue;
+        id = client.clientInfo().id;
     }
 
     boolean isOn() {
@@ -78,7 +80,7 @@ public final class Tracking implements Invalidations.Cache {
     @Override
     public boolean hearsOf(Bytes key) {
         return modes().stream().anyMatch(mode -> mode.hearsOf(key))
-                && connection.login().now().filter(user -> user.mayRead(key)).isPresent();
+                && client.login().now().filter(user -> user.mayRead(key)).isPresent();
     }
 
     @Override
@@ -90,7 +92,7 @@ public final class Tracking implements Invalidations.Cache {
 
     @Override
     public void wake() {
-        connection.wake();
+        client.wake();
     }
 
     private synchronized boolean keep(Answer keys) {
@@ -99,37 +101,33 @@ public final class Tracking implements Invalidations.Cache {
     }
 
     private void tell(Answer keys, TrackingChoice.Mode mode) {
-        var to = mode.target().orElse(connection);
+        var self = client.connected();
+        var to = mode.target().orElse(self);
         var bytes = weight(keys);
         if (to.hasLeft()) {
             broken = true;
-            if (to != connection && takesPushes(connection)) {
+            if (to != self && takesPushes(self)) {
                 var said = List.of(Answer.bulk("tracking-redir-broken"), Answer.number(target()));
-                connection
-                        .outgoing()
-                        .hear(new Answer.Push(said), bytes, () -> takesPushes(connection));
+                self.hear(new Answer.Push(said), bytes, false, () -> takesPushes(self));
             }
         } else if (takesPushes(to)) {
-            to.outgoing()
-                    .hearInTurn(
-                            new Answer.Push(List.of(Answer.bulk("invalidate"), keys)),
-                            bytes,
-                            () -> takesPushes(to));
-        } else if (to != connection && to.clientInfo().hears()) {
-            to.outgoing()
-                    .hear(
-                            new Answer.Push(
-                                    List.of(
-                                            Answer.bulk("message"),
-                                            new Answer.Bulk(CHANNEL),
-                                            keys)),
-                            bytes,
-                            to.clientInfo()::hears);
+            to.hear(
+                    new Answer.Push(List.of(Answer.bulk("invalidate"), keys)),
+                    bytes,
+                    true,
+                    () -> takesPushes(to));
+        } else if (to != self && to.clientInfo().hears()) {
+            to.hear(
+                    new Answer.Push(
+                            List.of(Answer.bulk("message"), new Answer.Bulk(CHANNEL), keys)),
+                    bytes,
+                    false,
+                    to.clientInfo()::hears);
         }
     }
 
-    private static boolean takesPushes(Connection connection) {
-        return connection.clientInfo().protocol == RespWriter.RESP3;
+    private static boolean takesPushes(Connected to) {
+        return to.clientInfo().protocol == RespWriter.RESP3;
     }
 
     private static long weight(Answer keys) {
@@ -176,7 +174,7 @@ public final class Tracking implements Invalidations.Cache {
     /// Whether the next command may read. If the client tracks keys, the table of invalidations
     /// must be ready.
     boolean isSettled() {
-        return !isOn() && change.isEmpty() || connection.door().invalidations().isSettled();
+        return !isOn() && change.isEmpty() || client.door().invalidations().isSettled();
     }
 
     /// Invalidates the keys of a read of an earlier moment at once, because they may have changed
@@ -207,13 +205,13 @@ public final class Tracking implements Invalidations.Cache {
 
     /// CLIENT TRACKING.
     public Answer choose(Request request) {
-        var result = choice.track(connection, request);
+        var result = choice.track(client, request);
         if (result.answer() == Answer.OK) {
             choice = result.choice();
             broken = false;
             if (change.isEmpty()) {
                 settle();
-                connection.replyQueue().hold(this::isSettled, () -> {});
+                replyQueue.hold(this::isSettled, () -> {});
             }
         }
         return result.answer();
@@ -245,7 +243,7 @@ public final class Tracking implements Invalidations.Cache {
         for (var request : requests) {
             read.add(request.readBy(reader(next)));
             if (isAbout("TRACKING", request)) {
-                next = next.track(connection, request).choice();
+                next = next.track(client, request).choice();
                 changes = true;
             } else if (isAbout("CACHING", request)) {
                 next = next.cache(request).choice();
@@ -254,7 +252,7 @@ public final class Tracking implements Invalidations.Cache {
         if (changes) {
             change = Optional.of(new Change(next, new ArrayList<>()));
             if (next.isOn()) {
-                connection.door().invalidations().enter(id, this);
+                client.door().invalidations().enter(id, this);
             }
         }
         return read;
@@ -274,7 +272,7 @@ public final class Tracking implements Invalidations.Cache {
     }
 
     private void settle() {
-        var invalidations = connection.door().invalidations();
+        var invalidations = client.door().invalidations();
         if (isOn()) {
             invalidations.enter(id, this);
         } else {

@@ -27,7 +27,7 @@ record TrackingChoice(Optional<Mode> mode, boolean caching) {
             boolean optIn,
             boolean optOut,
             boolean ignoresOwn,
-            Optional<Connection> target,
+            Optional<Connected> target,
             List<Bytes> prefixes) {
 
         boolean hearsOf(Bytes key) {
@@ -64,12 +64,12 @@ record TrackingChoice(Optional<Mode> mode, boolean caching) {
         private boolean optIn;
         private boolean optOut;
         private boolean ignoresOwn;
-        private Optional<Connection> target = Optional.empty();
+        private Optional<Connected> target = Optional.empty();
         private final List<Bytes> prefixes = new ArrayList<>();
     }
 
     /// The settings after CLIENT TRACKING.
-    Result track(Connection connection, Request request) {
+    Result track(Client client, Request request) {
         var options = new Options();
         for (var i = 3; i < request.size(); i++) {
             var more = i + 1 < request.size();
@@ -88,7 +88,7 @@ record TrackingChoice(Optional<Mode> mode, boolean caching) {
                         return refuse(Errors.NOT_AN_INTEGER);
                     }
                     options.target =
-                            connection.door().connections().stream()
+                            client.door().connections().stream()
                                     .filter(each -> each.clientInfo().id == other.getAsLong())
                                     .findAny();
                     if (options.target.isEmpty()) {
@@ -112,13 +112,13 @@ record TrackingChoice(Optional<Mode> mode, boolean caching) {
             }
         }
         return switch (request.keyword(2)) {
-            case "ON" -> turnOn(connection, options);
+            case "ON" -> turnOn(client, options);
             case "OFF" -> new Result(OFF, Answer.OK);
             default -> refuse(Errors.SYNTAX);
         };
     }
 
-    private Result turnOn(Connection connection, Options options) {
+    private Result turnOn(Client client, Options options) {
         if (!options.broadcasts && !options.prefixes.isEmpty()) {
             return refuse(Answer.error("PREFIX option requires BCAST mode to be enabled"));
         }
@@ -161,7 +161,7 @@ record TrackingChoice(Optional<Mode> mode, boolean caching) {
                         options.optIn,
                         options.optOut,
                         options.ignoresOwn,
-                        options.target.filter(target -> target != connection),
+                        options.target.filter(target -> target != client.connected()),
                         List.copyOf(prefixes));
         return new Result(new TrackingChoice(Optional.of(chosen), caching), Answer.OK);
     }

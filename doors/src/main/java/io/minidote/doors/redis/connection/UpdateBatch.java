@@ -1,11 +1,9 @@
 package io.minidote.doors.redis.connection;
 
-import io.minidote.base.Bytes;
 import io.minidote.crdt.PlainUpdate;
-import io.minidote.doors.redis.command.Command;
+import io.minidote.doors.heap.HeldResults;
 import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.protocol.Answer;
-import io.minidote.doors.redis.protocol.ShortReplies;
 import io.minidote.doors.users.User;
 import io.minidote.replica.Batch;
 import io.minidote.replica.Intent;
@@ -13,88 +11,99 @@ import io.minidote.replica.Response;
 import io.minidote.replica.Writing;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Brief updates that one client has sent without waiting for replies.
+/// Requests that one client has sent without waiting for replies: updates, transactions, and the
+/// reads behind them.
 ///
 /// They go to the replica together and are answered together. Each still has its own transaction,
 /// or its own part of one. This saves most of what passes between the threads, which costs as much
-/// as a small update.
+/// as a small update. Replies that need no writer, such as QUEUED, wait in their places between
+/// them.
 final class UpdateBatch implements Batch, Pending, Consumer<Response> {
 
-    /// The keys of these have room in the processor's cache.
+    /// The keys of this number of calls have room in the processor's cache.
     private static final int MOST = 64;
 
-    /// Larger ones would delay the other clients.
+    /// Larger batches would delay the other clients.
     private static final long MOST_BYTES = 64 << 10;
 
-    private final Connection connection;
+    private static final Answer NO_REPLY = new Answer.Silence();
+
+    private final Client client;
+    private final Session session;
+    private final Consumer<UpdateBatch> send;
     private final int protocol;
-    private final UpdateGate gate = new UpdateGate();
+    private final BatchRun run;
+
+    /// For each request its [Call], or its [Answer] if that is known.
+    private final List<Object> requests;
+
+    /// For each call the intent that runs it.
     private final List<Intent> intents;
+
     private long bytes;
-
-    /// The latest update, unless it is plain.
-    private Optional<CommandIntent> last = Optional.empty();
-
-    /// The user whose rights were checked for the plain requests.
-    private Optional<User> user = Optional.empty();
+    private boolean isBrief = true;
+    private boolean mayBlock;
 
     private volatile @Nullable Response response;
 
     /// The reply to each update, if they were given up.
     private @Nullable Answer refusal;
 
-    /// How many are answered.
     private int answered;
+    private int answeredCalls;
+    private long plainBegan;
 
-    private int answeredTogether;
-
-    /// @param expected the probable number of updates
-    UpdateBatch(Connection connection, int protocol, int expected) {
+    /// @param expected the probable number of calls
+    UpdateBatch(
+            Client client,
+            Session session,
+            HeldResults unsent,
+            int expected,
+            Consumer<UpdateBatch> send) {
+        this.client = client;
+        this.session = session;
+        this.send = send;
+        protocol = client.replyMode().protocol();
+        run = new BatchRun(client.login(), unsent);
+        requests = new ArrayList<>(expected);
         intents = new ArrayList<>(expected);
-        this.connection = connection;
-        this.protocol = protocol;
     }
 
     // --- adding
 
-    /// Whether another update can be added.
-    ///
-    /// @param checked the user of a plain request
-    @SuppressWarnings("ReferenceEquality") // another version of a user is another object
-    boolean takes(int protocol, Optional<User> checked) {
+    /// Whether a request with this memory can be added.
+    boolean takes(int protocol, long more) {
         return this.protocol == protocol
                 && intents.size() < MOST
-                && bytes < MOST_BYTES
-                && (user.isEmpty() || checked.isEmpty() || user.get() == checked.get());
+                && bytes + more <= MOST_BYTES
+                && refusal == null;
     }
 
-    /// @param command the innermost part of `intent`, which can be given up until it has begun
-    void add(CommandIntent command, Intent intent) {
-        command.join(gate, last);
-        last = Optional.of(command);
-        add(intent);
-    }
-
-    void add(Command command, Bytes[] words, PlainUpdate update, User checked) {
-        if (user.isEmpty()) {
-            user = Optional.of(checked);
-        }
-        last = Optional.empty();
-        add(new PlainRequest(connection, gate, command, words, update));
-    }
-
-    private void add(Intent intent) {
+    /// @param intent the call, or an intent around it
+    void add(Call call, Intent intent) {
+        call.join(run, intents.size());
+        requests.add(call);
         intents.add(intent);
-        bytes += intent.bytes();
+        bytes += call.bytes();
+        isBrief &= call.isBrief();
+        mayBlock |= call.mayBlock();
     }
 
-    /// The user of the latest request, if that is plain.
-    Optional<User> plainUser() {
-        return last.isEmpty() ? user : Optional.empty();
+    void add(Answer known) {
+        requests.add(known);
+    }
+
+    boolean mayBlock() {
+        return mayBlock;
+    }
+
+    void send() {
+        send.accept(this);
     }
 
     // --- on the writer's thread
@@ -110,61 +119,51 @@ final class UpdateBatch implements Batch, Pending, Consumer<Response> {
     }
 
     @Override
+    public boolean isBrief() {
+        return isBrief && bytes <= MOST_BYTES;
+    }
+
+    @Override
     public Intent intent(int index) {
         return intents.get(index);
     }
 
     @Override
     public Optional<PlainUpdate> plain(int index) {
-        return intents.get(index) instanceof PlainRequest request
-                ? Optional.of(request.update())
-                : Optional.empty();
+        return intents.get(index) instanceof CommandCall call ? call.plain : Optional.empty();
     }
 
     @Override
-    public boolean beginPlain(Writing writing, Object run) {
-
-        return gate.begin()
-                && !connection.door().commandStats().timesEachUpdate()
-                && connection
-                        .door()
-                        .plainRun()
-                        .begin(run, writing, connection.login(), user.orElseThrow());
+    public boolean beginPlain(Writing writing, Object plainRun) {
+        plainBegan = System.nanoTime();
+        return run.begin()
+                && client.door().monitors().isEmpty()
+                && !client.door().commandStats().slow().isFor(100)
+                && run.user(writing).filter(User::mayEverything).isPresent();
     }
 
-    /// Counts the calls, each with the same share of the time.
     @Override
-    @SuppressWarnings("ReferenceEquality") // each command exists once
     public void endPlain(int from, int to) {
-        var nanos = connection.door().plainRun().end() / Math.max(1, to - from);
-        var first = from;
-        for (var next = from + 1; next <= to; next++) {
-            if (next == to || command(next) != command(first)) {
-                connection
-                        .door()
-                        .commandStats()
-                        .of(command(first))
-                        .countOfWriter(next - first, nanos);
-                first = next;
-            }
+        var nanos = (System.nanoTime() - plainBegan) / Math.max(1, to - from);
+        for (var i = from; i < to; i++) {
+            client.door()
+                    .commandStats()
+                    .ofWriter()
+                    .count(((CommandCall) intents.get(i)).route().calls().index(), nanos, 0, 0);
         }
-    }
-
-    private Command command(int index) {
-        return ((PlainRequest) intents.get(index)).command();
     }
 
     @Override
     public void accept(Response response) {
         this.response = response;
-        connection.wake();
+        client.wake();
     }
 
     // --- replies
 
     @Override
     public void giveUp(Answer why) {
-        if (response == null && gate.giveUp()) {
+        if (response == null && run.giveUp()) {
             refusal = why;
         }
     }
@@ -179,48 +178,52 @@ final class UpdateBatch implements Batch, Pending, Consumer<Response> {
         return response != null || refusal != null;
     }
 
+    /// A request that has [not run][#notRun] gets no reply here.
     @Override
     public Answer answer() {
         if (answered == 0 && response instanceof Response.UpdatedEach each) {
-            connection.session().wrote(each.clock());
+            session.wrote(each.clock());
         }
-        var index = answered++;
-        answeredTogether = 1;
+        var request = requests.get(answered++);
+        if (!(request instanceof Call call)) {
+            return (Answer) request;
+        }
+        var index = answeredCalls++;
         if (refusal != null) {
-            return refusal;
+            return refused(call, call.givenUp(refusal));
         }
-        return switch (response) {
-            case Response.UpdatedEach(_, var results) ->
-                    switch (results.get(index)) {
-                        case Long _ -> plainReplies(results, index);
-                        case Answer answer -> answer;
-                        case Object refused -> Errors.of((Response) refused);
-                    };
-            case null -> throw new IllegalStateException("the response has not arrived");
-            case Response refused -> Errors.of(refused);
-        };
+        if (index >= run.completed(size())) {
+            return NO_REPLY;
+        }
+        var result =
+                response instanceof Response.UpdatedEach(_, var results)
+                        ? results.get(index)
+                        : Objects.requireNonNull(response);
+        if (result instanceof Long) {
+            return Answer.OK;
+        }
+        return result instanceof Answer answer
+                ? answer
+                : refused(call, Errors.of((Response) result));
     }
 
-    /// The replies to all plain updates that follow each other, written in one piece.
-    private Answer plainReplies(List<Object> results, int from) {
-        while (answered < results.size() && results.get(answered) instanceof Long) {
-            answered++;
-        }
-        answeredTogether = answered - from;
-        var replies = new ShortReplies(answeredTogether);
-        for (var i = from; i < answered; i++) {
-            replies.addOk();
-        }
-        return replies.answer();
-    }
-
-    @Override
-    public int answeredTogether() {
-        return answeredTogether;
+    /// A read that the writer has refused uses the published view.
+    private Answer refused(Call call, Answer why) {
+        return call.onlyLooks() ? call.read(call.runners.here(), session.readContext()) : why;
     }
 
     @Override
     public boolean isOver() {
-        return answered == intents.size();
+        return answered == requests.size();
+    }
+
+    /// The command that would have blocked, and those behind it.
+    List<CommandCall> notRun() {
+        var count = size() - run.completed(size());
+        return count == 0
+                ? List.of()
+                : requests.subList(requests.size() - count, requests.size()).stream()
+                        .map(CommandCall.class::cast)
+                        .toList();
     }
 }

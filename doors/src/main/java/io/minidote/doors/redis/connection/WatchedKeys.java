@@ -53,6 +53,9 @@ final class WatchedKeys {
 
     /// Removes all keys, and returns their marks.
     List<ReadMark> take() {
+        if (looks.isEmpty()) {
+            return List.of();
+        }
         var taken = List.copyOf(looks);
         looks.clear();
         places.clear();

@@ -5,6 +5,7 @@ import io.minidote.doors.redis.command.Command.Manner;
 import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.connection.BlockingRequests;
+import io.minidote.doors.redis.connection.Connected;
 import io.minidote.doors.redis.connection.Connection;
 import io.minidote.doors.redis.connection.ConnectionGroup;
 import io.minidote.doors.redis.connection.ConnectionStep;
@@ -69,7 +70,7 @@ public final class ClientCommands {
                             "Resumes paused clients.",
                             (connection, _) -> {
                                 connection.door().pause().end();
-                                connection.door().connections().forEach(Connection::wake);
+                                connection.door().connections().forEach(Connected::wake);
                                 return Answer.OK;
                             }),
                     CONNECTION.flow(
@@ -162,7 +163,7 @@ public final class ClientCommands {
     }
 
     private static Answer list(Connection connection, Request request) {
-        Predicate<Connection> wanted = _ -> true;
+        Predicate<Connected> wanted = _ -> true;
         if (request.size() == 4 && request.keyword(2).equals("TYPE")) {
             var type = request.word(3).text().toLowerCase(Locale.ROOT);
             if (!isType(type)) {
@@ -186,7 +187,7 @@ public final class ClientCommands {
         return shown.size() > MANY ? new Answer.Apart(() -> describe(shown)) : describe(shown);
     }
 
-    private static Answer describe(List<Connection> connections) {
+    private static Answer describe(List<Connected> connections) {
         return new Answer.Text(
                 connections.stream()
                         .map(each -> each.describe() + "\n")
@@ -197,7 +198,7 @@ public final class ClientCommands {
         return List.of("normal", "master", "replica", "slave", "pubsub").contains(type);
     }
 
-    private static boolean isOf(String type, Connection connection) {
+    private static boolean isOf(String type, Connected connection) {
         return type.equals(connection.clientInfo().hears() ? "pubsub" : "normal");
     }
 
@@ -212,7 +213,7 @@ public final class ClientCommands {
             var killed = kill(connection, each -> each.clientInfo().remote().equals(address));
             return killed == 0 ? Answer.error("No such client") : Answer.OK;
         }
-        Predicate<Connection> wanted = _ -> true;
+        Predicate<Connected> wanted = _ -> true;
         var skipMe = true;
         for (var i = 2; i < request.size(); i += 2) {
             if (i + 1 == request.size()) {
@@ -272,11 +273,11 @@ public final class ClientCommands {
     }
 
     /// Closes connections: one's own when this is answered.
-    private static int kill(Connection connection, Predicate<Connection> wanted) {
+    private static int kill(Connection connection, Predicate<Connected> wanted) {
         var killed = connection.door().connections().stream().filter(wanted).toList();
         for (var each : killed) {
             if (each == connection) {
-                each.endAfterThis();
+                connection.endAfterThis();
             } else {
                 each.close();
             }

@@ -7,7 +7,6 @@ import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.connection.BlockingRequests;
 import io.minidote.doors.redis.connection.ConnectionGroup;
 import io.minidote.doors.redis.connection.ConnectionStep;
-import io.minidote.doors.redis.connection.Greeting;
 import io.minidote.doors.redis.protocol.Answer;
 import java.util.List;
 import java.util.Optional;
@@ -81,7 +80,10 @@ public final class ControlCommands {
                             "Chooses the protocol, and can log in and name the connection.",
                             ConnectionStep.of((connection, request) ->
                                             connection.authentication().hello(request))
-                                    .queued(Greeting::inTransaction)),
+                                    .queued((connection, request) ->
+                                            connection
+                                                    .authentication()
+                                                    .helloInTransaction(request))),
                     CONNECTION.flow(
                             "reset",
                             Manner.GREETS,
@@ -128,7 +130,9 @@ public final class ControlCommands {
                             "Begins an interactive transaction: until MINIDOTE.COMMIT all data "
                                     + "commands are answered at once, from one view and the transaction's own "
                                     + "changes. The view covers the clock, if one is given.",
-                            ConnectionStep.waiting(BlockingRequests::open).withData()),
+                            ConnectionStep.of((connection, request) ->
+                                            connection.transaction().open(request))
+                                    .withData()),
                     MINIDOTE.flow(
                             "minidote.commit [UNCHANGED]",
                             Manner.ADDS,
@@ -200,6 +204,19 @@ public final class ControlCommands {
                             Manner.ADMINISTERS,
                             "Administration, such as status --json, members, lost, leave, forget NAME.",
                             ConnectionStep.waiting(BlockingRequests::administer)));
+
+    public static final Command EXPORT =
+            MINIDOTE.talk(
+                    "minidote.export BEGIN|NEXT|END|LIMITS [PARTS|KEYS]",
+                    Command.Manner.SAVES,
+                    "Returns all data of one moment, for `minidote backup`. BEGIN answers the clock of"
+                            + " that moment and the number of keys. Each NEXT answers entries:"
+                            + " bucket, key, time of expiry in milliseconds (0: none) and"
+                            + " data, for MINIDOTE.IMPORT; nothing at the end. After BEGIN PARTS a large"
+                            + " key has several entries. After BEGIN KEYS the data only lists the rights of a counter_b."
+                            + " LIMITS answers the largest argument and part of an import, whether all members are"
+                            + " upgraded, and whether the user has every right.",
+                    (connection, request) -> connection.exports().answer(request));
 
     private ControlCommands() {}
 }

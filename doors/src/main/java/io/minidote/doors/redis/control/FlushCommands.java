@@ -18,7 +18,7 @@ public final class FlushCommands {
 
     private static final ConnectionStep FLUSH =
             ConnectionStep.of((connection, request) ->
-                            connection.session().flushDatabases(request, connection.thread()))
+                            connection.updates().flushDatabases(request, connection.thread()))
                     .withData()
                     .writing()
                     .changing(Databases::empty);

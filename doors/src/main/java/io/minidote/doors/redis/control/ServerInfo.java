@@ -4,7 +4,7 @@ import com.sun.management.OperatingSystemMXBean;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.CommandTable;
 import io.minidote.doors.redis.command.Databases;
-import io.minidote.doors.redis.connection.Connection;
+import io.minidote.doors.redis.connection.Connected;
 import io.minidote.doors.redis.connection.DoorContext;
 import io.minidote.doors.redis.pubsub.Subscriptions.Where;
 import io.minidote.doors.redis.statistics.ProcessUsage;
@@ -179,8 +179,8 @@ final class ServerInfo {
                         Long.toString(Math.round(door.rates().commands())));
                 lines.put("instantaneous_input_kbps", decimal(2, door.rates().received()));
                 lines.put("instantaneous_output_kbps", decimal(2, door.rates().sent()));
-                lines.put("keyspace_hits", door.commandStats().hits().hits.toString());
-                lines.put("keyspace_misses", door.commandStats().hits().misses.toString());
+                lines.put("keyspace_hits", Long.toString(door.commandStats().hits()));
+                lines.put("keyspace_misses", Long.toString(door.commandStats().misses()));
                 lines.put("rejected_connections", counters.rejected.toString());
                 lines.put("protocol_errors", counters.malformed.toString());
                 lines.put("foreign_protocol_disconnections", counters.foreign.toString());
@@ -256,7 +256,7 @@ final class ServerInfo {
                 .getTotalMemorySize();
     }
 
-    private static String count(DoorContext door, Predicate<Connection> which) {
+    private static String count(DoorContext door, Predicate<Connected> which) {
         return Long.toString(door.connections().stream().filter(which).count());
     }
 

@@ -129,21 +129,21 @@ public final class Lifetimes {
         ///
         /// @param command the name in an error
         Ending ending(String command, long now) {
-            return ending(command, now, 1, invalid(command));
+            return ending(command, now, 1);
         }
 
         /// The same for a command that accepts 0 too, which expires at once.
         Ending endingOrPast(String command, long now) {
-            return ending(command, now, 0, NEGATIVE);
+            return ending(command, now, 0);
         }
 
-        private Ending ending(String command, long now, long least, Answer tooSmall) {
+        private Ending ending(String command, long now, long least) {
             var n = number.integer();
             if (n.isEmpty()) {
                 return new Ending.Malformed(Errors.NOT_AN_INTEGER);
             }
             if (n.getAsLong() < least) {
-                return new Ending.Malformed(tooSmall);
+                return new Ending.Malformed(least == 0 ? NEGATIVE : invalid(command));
             }
             var millis = n.getAsLong() * unit.millis + (fromNow ? now : 0);
             return n.getAsLong() > Long.MAX_VALUE / unit.millis || millis < 0

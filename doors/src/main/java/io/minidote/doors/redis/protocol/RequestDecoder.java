@@ -109,19 +109,19 @@ public final class RequestDecoder {
         return expected == 0 ? 0 : weight;
     }
 
-    /// Whether nothing of the next request has been read yet.
-    public boolean isBetween() {
-        return expected == 0;
+    /// Takes the next request if it is small and complete. Otherwise returns no words.
+    public Bytes[] nextWhole(ByteBuf in) {
+        return expected == 0 && trusted && in.isReadable()
+                ? whole.take(in, limits.arguments(), Math.min(largest.getAsInt(), limits.query()))
+                : NONE;
     }
 
     public Found next(ByteBuf in) {
         if (!error.isEmpty()) {
             return Found.MALFORMED;
         }
-        if (expected == 0 && trusted && in.isReadable()) {
-            words =
-                    whole.take(
-                            in, limits.arguments(), Math.min(largest.getAsInt(), limits.query()));
+        if (expected == 0) {
+            words = nextWhole(in);
             if (words.length > 0) {
                 return Found.REQUEST;
             }

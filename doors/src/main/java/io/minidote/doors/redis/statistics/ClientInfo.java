@@ -6,6 +6,7 @@ import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.concurrent.atomic.AtomicReference;
 
 /// The identity and settings of a client, as CLIENT LIST shows them. Only the connection changes
 /// them; any thread may read.
@@ -24,7 +25,7 @@ public final class ClientInfo {
     public volatile String name = "";
     public volatile String libraryName = "";
     public volatile String libraryVersion = "";
-    private volatile String lastCommand = "NULL";
+    private final AtomicReference<String> lastCommand = new AtomicReference<>("NULL");
 
     /// By [System#nanoTime].
     public volatile long heardAt = System.nanoTime();
@@ -56,17 +57,16 @@ public final class ClientInfo {
         this.id = id;
     }
 
-    /// Notes a command of the client. Most clients repeat their commands, and a volatile write
-    /// costs much more than a read.
+    /// Notes a command of the client, without the cost of a volatile write.
     @SuppressWarnings("ReferenceEquality")
     public void began(String command) {
-        if (lastCommand != command) {
-            lastCommand = command;
+        if (lastCommand.getPlain() != command) {
+            lastCommand.setRelease(command);
         }
     }
 
     public String lastCommand() {
-        return lastCommand;
+        return lastCommand.get();
     }
 
     /// The age of the connection in seconds.
@@ -156,7 +156,7 @@ public final class ClientInfo {
                         untaken,
                         unfinished + transaction + untaken,
                         untaken > 0 ? "rw" : "r",
-                        lastCommand,
+                        lastCommand(),
                         user,
                         target,
                         protocol,

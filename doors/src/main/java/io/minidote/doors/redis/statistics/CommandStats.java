@@ -3,42 +3,37 @@ package io.minidote.doors.redis.statistics;
 import io.minidote.base.Bytes;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.CommandTable;
+import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
+import io.minidote.doors.redis.data.RequestKeys;
 import io.minidote.doors.redis.protocol.Answer;
-import io.minidote.replica.ReplicaAccess;
 import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /// Statistics of commands since the start, or since CONFIG RESETSTAT: calls, time, and failures.
 /// The time is that of running them, on any thread, without waits for the disk or for their turn.
 public final class CommandStats {
 
     /// The number of buckets of a histogram. Each ends at a power of two of microseconds.
-    public static final int BUCKETS = 40;
+    public static final int BUCKETS = Tally.BUCKETS;
 
     /// Maximum number of different error codes that are counted.
     private static final int MOST_ERRORS = 128;
 
-    /// No plain update takes longer, unless the whole process pauses.
-    private static final int PLAIN_MICROS = 100;
-
     /// The calls of one command.
-    public static final class Of {
+    public final class Of {
 
-        /// The number of calls in each bucket. Bucket `i` ends at `1 << i` microseconds.
-        private final AtomicLongArray took = new AtomicLongArray(BUCKETS);
+        private final Command command;
+        private final int index;
 
-        /// The same for calls that the writer ran, followed by their nanoseconds. There is one
-        /// writer at a time, so it needs no atomic additions.
-        private volatile AtomicLongArray ofWriter = new AtomicLongArray(BUCKETS + 1);
-
-        private final LongAdder nanos = new LongAdder();
         private final LongAdder failed = new LongAdder();
         private final LongAdder rejected = new LongAdder();
 
@@ -47,7 +42,9 @@ public final class CommandStats {
 
         private final boolean looksUp;
 
-        private Of(Command command) {
+        private Of(Command command, int index) {
+            this.command = command;
+            this.index = index;
             told = !command.flags().contains("skip_slowlog");
             looksUp = command.flags().contains("readonly") && command.hasKeys();
         }
@@ -69,11 +66,23 @@ public final class CommandStats {
         }
 
         public long took(int bucket) {
-            return took.get(bucket) + ofWriter.get(bucket);
+            return sum(bucket);
         }
 
         private long nanos() {
-            return nanos.sum() + ofWriter.get(BUCKETS);
+            return sum(Tally.NANOS);
+        }
+
+        public int index() {
+            return index;
+        }
+
+        private long sum(int column) {
+            var sum = 0L;
+            for (var tally : tallies) {
+                sum += tally.get(index, column);
+            }
+            return sum;
         }
 
         public long micros() {
@@ -100,22 +109,67 @@ public final class CommandStats {
             return rejected.sum();
         }
 
-        /// Counts calls that have succeeded, for the writer only.
+        /// Counts a completed call.
         ///
-        /// @param nanos the duration of each
-        public void countOfWriter(int calls, long nanos) {
-            var counts = ofWriter;
-            var bucket = bucket(TimeUnit.NANOSECONDS.toMicros(nanos));
-            counts.setOpaque(bucket, counts.getPlain(bucket) + calls);
-            counts.setOpaque(BUCKETS, counts.getPlain(BUCKETS) + calls * nanos);
+        /// @param tally that of the calling thread
+        /// @param context the data that the call has read, if any
+        public void count(
+                Tally tally,
+                Request request,
+                ClientInfo asker,
+                long nanos,
+                Answer answer,
+                @Nullable ReadContext context) {
+            var hasFailed =
+                    answer instanceof Answer.Failure || answer instanceof Answer.ScriptFailure;
+            if (hasFailed) {
+                failed.increment();
+            }
+            if (hasFailed || !looksUp || context == null) {
+                tally.count(index, nanos, 0, 0);
+            } else if (command.keys() == Command.Keys.ONE) {
+                var hits = hits(context, request, request.word(1), answer);
+                tally.count(index, nanos, hits, 1 - hits);
+            } else {
+                countKeys(tally, request, nanos, answer, context);
+            }
+            if (told) {
+                slow.note(nanos / 1_000, request, asker);
+                latency.note(command, nanos / 1_000);
+            }
+        }
+
+        private void countKeys(
+                Tally tally, Request request, long nanos, Answer answer, ReadContext context) {
+            var keys =
+                    command.keys() == Command.Keys.ALL
+                            ? request.from(1)
+                            : RequestKeys.of(command, request.from(0)).orElse(List.of());
+            var values =
+                    answer instanceof Answer.Many(var all) && all.size() == keys.size()
+                            ? all
+                            : null;
+            var hits = 0;
+            for (var i = 0; i < keys.size(); i++) {
+                hits +=
+                        hits(
+                                context,
+                                request,
+                                keys.get(i),
+                                values == null ? Answer.NIL : values.get(i));
+            }
+            tally.count(index, nanos, hits, keys.size() - hits);
+        }
+
+        /// 1 if a key exists. Its value in a reply saves the look-up.
+        private static int hits(ReadContext context, Request request, Bytes key, Answer answer) {
+            return answer instanceof Answer.Value(var state) && state.exists()
+                            || !context.types(request.bucket(), key).isEmpty()
+                    ? 1
+                    : 0;
         }
 
         private void reset() {
-            for (var i = 0; i < BUCKETS; i++) {
-                took.set(i, 0);
-            }
-            ofWriter = new AtomicLongArray(BUCKETS + 1);
-            nanos.reset();
             failed.reset();
             rejected.reset();
         }
@@ -125,27 +179,50 @@ public final class CommandStats {
     private final IdentityHashMap<Command, Of> of = new IdentityHashMap<>();
 
     private final Map<String, LongAdder> errors = new ConcurrentHashMap<>();
-    private final KeyHits hits = new KeyHits();
+    private final List<Tally> tallies = new CopyOnWriteArrayList<>();
+    private final ThreadLocal<Tally> ofThread = ThreadLocal.withInitial(() -> newTally(false));
+    private final Tally ofWriter;
+    private final Tally ofAnyThread;
     private final SlowLog slow = new SlowLog();
     private final Latency latency = new Latency();
 
-    private final KeyUse use;
-    private final Monitors monitors;
-    private final ReplicaAccess replica;
+    public CommandStats(CommandTable table) {
+        table.all().forEach(command -> of.put(command, new Of(command, of.size())));
+        ofWriter = newTally(false);
+        ofAnyThread = newTally(true);
+    }
 
-    public CommandStats(CommandTable table, KeyUse use, Monitors monitors, ReplicaAccess replica) {
-        table.all().forEach(command -> of.put(command, new Of(command)));
-        this.use = use;
-        this.monitors = monitors;
-        this.replica = replica;
+    private Tally newTally(boolean isShared) {
+        var tally = new Tally(of.size(), isShared);
+        tallies.add(tally);
+        return tally;
+    }
+
+    /// For a thread that lives as long as the door.
+    public Tally ofThisThread() {
+        return ofThread.get();
+    }
+
+    public Tally ofWriter() {
+        return ofWriter;
+    }
+
+    public Tally ofAnyThread() {
+        return ofAnyThread;
     }
 
     public Of of(Command command) {
         return Objects.requireNonNull(of.get(command), "every command is in the table");
     }
 
-    public KeyHits hits() {
-        return hits;
+    /// The number of keys that reads have found.
+    public long hits() {
+        return of.values().stream().mapToLong(each -> each.sum(Tally.HITS)).sum();
+    }
+
+    /// The number of keys that reads have not found.
+    public long misses() {
+        return of.values().stream().mapToLong(each -> each.sum(Tally.MISSES)).sum();
     }
 
     public SlowLog slow() {
@@ -159,95 +236,6 @@ public final class CommandStats {
     /// The number of errors by their first word.
     public Map<String, LongAdder> errors() {
         return errors;
-    }
-
-    /// Counts a completed call. From any thread.
-    ///
-    /// @param asker the client that sent the request
-    /// @param began by [System#nanoTime]
-    /// @return the reply
-    public Answer done(
-            Command command, Request request, ClientInfo asker, long began, Answer answer) {
-        noteUse(command, request, asker, began);
-        var nanos = System.nanoTime() - began;
-        var micros = TimeUnit.NANOSECONDS.toMicros(nanos);
-        var here = of(command);
-        here.took.getAndIncrement(bucket(micros));
-        here.nanos.add(nanos);
-        note(here, command, request, asker, micros, answer);
-        return answer;
-    }
-
-    /// Records a use of the keys of a request. From any thread.
-    public void noteUse(Command command, Request request, ClientInfo asker, long now) {
-        if (asker.touches) {
-            use.note(command, request, now);
-        }
-    }
-
-    /// The same for one key.
-    public void noteUse(Bytes bucket, Bytes key, ClientInfo asker, long now) {
-        if (asker.touches) {
-            use.note(bucket, key, now);
-        }
-    }
-
-    /// The same as [#done] for the writer only, without recording the use of the keys.
-    ///
-    /// @param nanos its duration
-    public void countUpdate(
-            Command command, Request request, ClientInfo asker, long nanos, Answer answer) {
-        var here = of(command);
-        var micros = TimeUnit.NANOSECONDS.toMicros(nanos);
-        here.countOfWriter(1, nanos);
-        note(here, command, request, asker, micros, answer);
-    }
-
-    private void note(
-            Of here,
-            Command command,
-            Request request,
-            ClientInfo asker,
-            long micros,
-            Answer answer) {
-        if (answer instanceof Answer.Failure || answer instanceof Answer.ScriptFailure) {
-            here.failed.increment();
-        } else if (here.looksUp) {
-            hits.note(command, request, replica, answer);
-        }
-
-        if (here.told) {
-            slow.note(micros, request, asker);
-            latency.note(command, micros);
-        }
-    }
-
-    /// Begins a tally of short reads.
-    public ReadTally tally(ClientInfo asker) {
-        return new ReadTally(use, asker.touches);
-    }
-
-    /// Whether a monitor or the slow log needs each call, however short. Then calls must not be
-    /// added up in a tally.
-    public boolean showsEach() {
-        return !monitors.isEmpty() || slow.isFor(ReadTally.MICROS);
-    }
-
-    /// The same for plain updates, which are timed together.
-    public boolean timesEachUpdate() {
-        return !monitors.isEmpty() || slow.isFor(PLAIN_MICROS);
-    }
-
-    /// Adds the calls of a tally to those of a command.
-    public void done(Of command, ReadTally tally) {
-        command.took.getAndAdd(0, tally.hits() + tally.misses());
-        command.nanos.add(tally.nanos());
-        hits.hits.add(tally.hits());
-        hits.misses.add(tally.misses());
-    }
-
-    private static int bucket(long micros) {
-        return micros <= 1 ? 0 : Math.min(BUCKETS - 1, 64 - Long.numberOfLeadingZeros(micros - 1));
     }
 
     public void rejected(Command command) {
@@ -273,7 +261,7 @@ public final class CommandStats {
 
     public void reset() {
         of.values().forEach(Of::reset);
-        hits.reset();
+        tallies.forEach(Tally::reset);
         errors.clear();
     }
 }

@@ -54,13 +54,10 @@ public final class KeyUse {
     }
 
     /// @param now by [System#nanoTime]
-    public void note(Command command, Request request, long now) {
-        var keys = command.keys();
-        if (keys.first() > 0 && isUse(command.name())) {
-            var last = keys.last() < 0 ? request.size() + keys.last() : keys.last();
-            for (var i = keys.first(); i <= last && i < request.size(); i += keys.step()) {
-                note(request.bucket(), request.word(i), now);
-            }
+    public void note(Command.Keys keys, Request request, long now) {
+        var last = keys.last() < 0 ? request.size() + keys.last() : keys.last();
+        for (var i = keys.first(); i <= last && i < request.size(); i += keys.step()) {
+            note(request.bucket(), request.word(i), now);
         }
     }
 
@@ -77,8 +74,8 @@ public final class KeyUse {
     }
 
     /// Some commands do not count as a use, as in Redis.
-    private static boolean isUse(String command) {
-        return switch (command) {
+    public static boolean isUse(Command command) {
+        return switch (command.name()) {
             case "exists",
                     "type",
                     "ttl",
@@ -92,7 +89,7 @@ public final class KeyUse {
                     "object|refcount",
                     "debug|object" ->
                     false;
-            default -> true;
+            default -> command.keys().first() > 0;
         };
     }
 

@@ -1,0 +1,158 @@
+package io.minidote.doors.redis.connection;
+
+import io.minidote.doors.redis.access.Login;
+import io.minidote.doors.redis.backpressure.PatientClient;
+import io.minidote.doors.redis.backpressure.Wakeup;
+import io.minidote.doors.redis.command.Command;
+import io.minidote.doors.redis.command.Request;
+import io.minidote.doors.redis.protocol.Answer;
+import io.minidote.doors.redis.statistics.ClientInfo;
+import io.netty.channel.Channel;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+
+/// The state that all parts of one connection share: identity, user, protocol, and how far the
+/// connection has ended. Runs on the connection's event loop.
+final class Client {
+
+    private final DoorContext door;
+    private final Channel channel;
+    private final Connected connected;
+    private final ClientInfo clientInfo;
+    private final Login login;
+    private final ReplyMode replyMode;
+    private final PatientClient replica;
+    private final Runnable wake;
+
+    /// The begin of the latest round that could begin requests, by [System#nanoTime].
+    private long roundBegan = System.nanoTime();
+
+    private boolean ended;
+    private volatile boolean left;
+    private boolean closing;
+    private boolean stillSends;
+
+    /// @param proceed continues the requests and replies of the connection
+    Client(DoorContext door, Channel channel, long id, Connected connected, Runnable proceed) {
+        this.door = door;
+        this.channel = channel;
+        this.connected = connected;
+        clientInfo = new ClientInfo(channel, id);
+        login = new Login(clientInfo, door.users(), door.replica(), connected::describe);
+        replyMode = new ReplyMode(clientInfo);
+        replica = new PatientClient(door.replica(), door.line(), channel.eventLoop(), proceed);
+        wake = new Wakeup(channel.eventLoop(), proceed);
+    }
+
+    DoorContext door() {
+        return door;
+    }
+
+    Connected connected() {
+        return connected;
+    }
+
+    ClientInfo clientInfo() {
+        return clientInfo;
+    }
+
+    Login login() {
+        return login;
+    }
+
+    ReplyMode replyMode() {
+        return replyMode;
+    }
+
+    /// The replica, for requests that its queue may have no room for.
+    PatientClient replica() {
+        return replica;
+    }
+
+    /// The same for requests that continue after this connection has closed.
+    PatientClient lastingReplica() {
+        return new PatientClient(door.replica(), door.line(), channel.eventLoop(), () -> {});
+    }
+
+    /// About the time at which the current request began, by [System#nanoTime].
+    long roundBegan() {
+        return roundBegan;
+    }
+
+    void beginRound() {
+        roundBegan = System.nanoTime();
+    }
+
+    /// Runs a task on the event loop after a delay. From any thread.
+    ///
+    /// @return cancels it
+    Runnable later(Duration delay, Runnable what) {
+        var coming = channel.eventLoop().schedule(what, delay.toNanos(), TimeUnit.NANOSECONDS);
+        return () -> coming.cancel(false);
+    }
+
+    /// Shows a command of this client to the monitors. From any thread.
+    void show(Command command, Request request) {
+        door.monitors().show(command, request, clientInfo);
+    }
+
+    /// Lets the connection check again which requests and replies can proceed. From any thread.
+    void wake() {
+        wake.run();
+    }
+
+    // --- the end
+
+    /// Whether no further request begins.
+    boolean isClosing() {
+        return closing;
+    }
+
+    /// Whether the client has ended its input.
+    boolean hasEnded() {
+        return ended;
+    }
+
+    void endInput() {
+        ended = true;
+    }
+
+    /// Whether the client has disconnected. From any thread.
+    boolean hasLeft() {
+        return left;
+    }
+
+    void leave() {
+        closing = true;
+        left = true;
+        replica.leave();
+    }
+
+    /// Closes the connection in place of a reply to the current request.
+    Answer endWithoutReply() {
+        endAfterThis();
+        return new Answer.Silence();
+    }
+
+    /// Closes the connection after the reply to the current request.
+    void endAfterThis() {
+        closing = true;
+    }
+
+    /// The same for a client that does not expect the end and may continue to send.
+    void endWhileClientSends() {
+        closing = true;
+        stillSends = true;
+    }
+
+    /// Whether the client may still be sending when the connection closes.
+    boolean stillSends() {
+        return stillSends;
+    }
+
+    /// Closes the connection after an unexpected error. From any thread.
+    void fail(Throwable broken) {
+        channel.pipeline().fireExceptionCaught(broken);
+        connected.close();
+    }
+}

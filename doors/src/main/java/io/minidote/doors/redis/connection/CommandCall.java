@@ -1,0 +1,133 @@
+package io.minidote.doors.redis.connection;
+
+import io.minidote.base.Bytes;
+import io.minidote.crdt.PlainUpdate;
+import io.minidote.doors.redis.command.Attempt;
+import io.minidote.doors.redis.command.Permissions;
+import io.minidote.doors.redis.command.ReadContext;
+import io.minidote.doors.redis.command.Request;
+import io.minidote.doors.redis.protocol.Answer;
+import io.minidote.doors.users.User;
+import io.minidote.replica.Intent;
+import io.minidote.replica.Writing;
+import io.minidote.state.Location;
+import java.util.Optional;
+
+/// One command that the writer runs: an update, or a read behind one.
+final class CommandCall extends Call {
+
+    private final Route route;
+    private final Request request;
+    private final boolean onlyLooks;
+
+    /// Whether it has run before, and found no element.
+    private boolean hasBlocked;
+
+    Optional<PlainUpdate> plain = Optional.empty();
+
+    CommandCall(CommandRunner.Each runners, Route route, Request request, boolean onlyLooks) {
+        super(runners);
+        this.route = route;
+        this.request = request;
+        this.onlyLooks = onlyLooks;
+    }
+
+    Route route() {
+        return route;
+    }
+
+    Bytes[] words() {
+        return request.from(0).toArray(Bytes[]::new);
+    }
+
+    @Override
+    Outcome run(Writing writing, Optional<User> user) {
+        var runner = runners.atWriter();
+        if (onlyLooks) {
+            return new Outcome.Done(
+                    runner.read(
+                            route,
+                            request,
+                            ReadContext.of(writing),
+                            user,
+                            Permissions.Context.TOPLEVEL));
+        }
+        var refused = runner.refuses(route, request, user, Permissions.Context.TOPLEVEL);
+        if (refused.isPresent()) {
+            return new Outcome.Done(refused.get());
+        }
+        var attempt = new Attempt(writing);
+        var answer =
+                hasBlocked
+                        ? attempt.answer(route.changing(), request)
+                        : runner.change(route, request, attempt);
+        return checkedAgain(attempt.outcome(answer, request));
+    }
+
+    /// A blocked command needs its rights each time that it is tried.
+    private Outcome checkedAgain(Outcome outcome) {
+        if (outcome instanceof Outcome.Expects expects) {
+            hasBlocked = true;
+            return expects.with(again -> later -> retry(later, again));
+        }
+        return outcome;
+    }
+
+    private Outcome retry(Writing writing, Intent again) {
+        var runner = runners.atWriter();
+        var refused =
+                runner.refuses(
+                        route,
+                        request,
+                        runner.user(ReadContext.of(writing)),
+                        Permissions.Context.TOPLEVEL);
+        return refused.isPresent()
+                ? new Outcome.Done(refused.get())
+                : checkedAgain(again.on(writing));
+    }
+
+    @Override
+    Answer read(CommandRunner runner, ReadContext context) {
+        return runner.read(route, request, context);
+    }
+
+    @Override
+    boolean isSmall() {
+        return route.isSmall();
+    }
+
+    @Override
+    boolean changesUsers() {
+        return route.changesUsers();
+    }
+
+    @Override
+    boolean mayBlock() {
+        return route.mayBlock(request);
+    }
+
+    @Override
+    public long bytes() {
+        return request.weight();
+    }
+
+    @Override
+    public Optional<Location> firstKey() {
+        return route.firstKey(request);
+    }
+
+    @Override
+    public boolean isAboutOneKey() {
+        return route.isAboutOneKey();
+    }
+
+    @Override
+    public boolean onlyLooks() {
+        return onlyLooks;
+    }
+
+    @Override
+    public boolean isBrief() {
+        return route.isBrief();
+    }
+}

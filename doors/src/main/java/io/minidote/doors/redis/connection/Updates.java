@@ -1,0 +1,284 @@
+package io.minidote.doors.redis.connection;
+
+import io.minidote.doors.redis.command.Databases;
+import io.minidote.doors.redis.command.Errors;
+import io.minidote.doors.redis.command.Request;
+import io.minidote.doors.redis.command.StoredReply;
+import io.minidote.doors.redis.protocol.Answer;
+import io.minidote.doors.redis.protocol.RespWriter;
+import io.minidote.replica.Intent;
+import io.minidote.replica.Response;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+
+/// The requests of one client to the writer.
+///
+/// Commands and transactions that follow each other travel in one [UpdateBatch]. A request travels
+/// alone if it has a request id, if it blocks, or if later ones wait for its result. Runs on the
+/// connection's event loop.
+public final class Updates {
+
+    private final Client client;
+    private final Incoming incoming;
+    private final ReplyQueue replyQueue;
+    private final Session session;
+
+    /// Starts the queued updates once the event loop has read all connections of this round.
+    private final Runnable flushUpdates;
+
+    private final Consumer<UpdateBatch> send = this::send;
+
+    /// The size of the latest batch that was sent.
+    private int batchSize = 1;
+
+    /// Ends the wait of a blocking command such as BLPOP; empty if none is blocked.
+    private Optional<Runnable> giveUp = Optional.empty();
+
+    /// The memory of that command.
+    private long blockedBytes;
+
+    /// Its reply if no element arrives.
+    private Answer withoutElement = Answer.NO_ARRAY;
+
+    Updates(
+            Client client,
+            Incoming incoming,
+            ReplyQueue replyQueue,
+            Session session,
+            Runnable flushUpdates) {
+        this.client = client;
+        this.incoming = incoming;
+        this.replyQueue = replyQueue;
+        this.session = session;
+        this.flushUpdates = flushUpdates;
+    }
+
+    // --- batches
+
+    /// Adds a call to the batch that is being filled, or to a new one.
+    ///
+    /// @param intent the call, or an intent around it
+    void add(Call call, Intent intent) {
+        var batch = replyQueue.filling();
+        var protocol = client.replyMode().protocol();
+        if (batch != null && batch.takes(protocol, call.bytes())) {
+            replyQueue.addedToBatch();
+        } else {
+            batch = new UpdateBatch(client, session, replyQueue.unsent(), batchSize, send);
+            replyQueue.addBatch(batch);
+        }
+        batch.add(call, call.onlyLooks() ? intent : own(intent));
+    }
+
+    /// Whether a command that may block should be tried in a batch, because later requests can
+    /// travel with it.
+    boolean triesInBatch() {
+        return mayBlock()
+                || !incoming.isEmpty() && client.replyMode().protocol() != RespWriter.SILENCE;
+    }
+
+    /// Whether the batch that is being filled has a command that may block. Only requests that can
+    /// be put back may begin behind it.
+    boolean mayBlock() {
+        var batch = replyQueue.filling();
+        return batch != null && batch.mayBlock();
+    }
+
+    /// Whether that batch has room for a request.
+    boolean hasRoom(long bytes) {
+        var batch = replyQueue.filling();
+        return batch != null && batch.takes(client.replyMode().protocol(), bytes);
+    }
+
+    /// Sends that batch. Called at the end of a round.
+    void sendBatch() {
+        replyQueue.sendBatch();
+    }
+
+    private void send(UpdateBatch batch) {
+        batchSize = batch.size();
+        client.replica().updateEach(session.seen(), deadline(), batch, batch);
+        flushUpdates.run();
+        if (batch.mayBlock()) {
+            replyQueue.hold(batch::isOver, () -> continueBehind(batch));
+        }
+    }
+
+    /// If a command has stopped its batch, it now waits alone, and the requests behind it are put
+    /// back.
+    private void continueBehind(UpdateBatch batch) {
+        var rest = batch.notRun();
+        if (rest.isEmpty()) {
+            return;
+        }
+        for (var later : rest.subList(1, rest.size()).reversed()) {
+            incoming.putBack(later.words());
+        }
+        client.door().counters().commands.add(1L - rest.size());
+        var blocked = rest.getFirst();
+        blocked.leaveBatch();
+        client.clientInfo().began(blocked.route().name());
+        updateOrBlock(blocked.bytes(), batch.intent(batch.size() - rest.size()), Optional.empty());
+    }
+
+    // --- single requests
+
+    void update(Intent intent) {
+        var waiting = waiting(this::updated);
+        replyQueue.add(waiting);
+        ask(intent, waiting);
+    }
+
+    /// Runs an update once if `kept` has a request id.
+    void update(long bytes, Intent intent, Optional<StoredReply> kept) {
+        var waiting = waiting(response -> answer(response, kept));
+        replyQueue.add(waiting);
+        ask(named(intent, kept).holding(bytes), waiting);
+    }
+
+    private static Intent named(Intent intent, Optional<StoredReply> kept) {
+        return kept.isPresent() ? kept.get().once(intent) : intent;
+    }
+
+    private Answer answer(Response response, Optional<StoredReply> kept) {
+        var answer = updated(response);
+        return kept.isPresent() ? kept.get().answer(response, answer) : answer;
+    }
+
+    /// Commits an interactive transaction.
+    ///
+    /// @param unchanged whether it fails if an object that it has read has changed
+    void commit(OpenTransaction transaction, boolean unchanged, Optional<StoredReply> kept) {
+        var waiting = waiting(response -> answer(response, kept));
+        replyQueue.add(waiting);
+        client.replica()
+                .commit(
+                        transaction.number(),
+                        unchanged ? transaction.looked() : List.of(),
+                        own(named(transaction.intent(), kept).holding(transaction.weight())),
+                        waiting);
+    }
+
+    /// An update that all later requests wait for.
+    ///
+    /// @param meaning makes the reply from the result of the intent
+    void updateAlone(long bytes, Intent intent, UnaryOperator<Answer> meaning) {
+        var waiting = waiting(response -> replyQueue.liftBarrier(meaning.apply(updated(response))));
+        replyQueue.addBarrier(waiting);
+        ask(intent.holding(bytes), waiting);
+    }
+
+    /// The same intent; its changes are attributed to this client, if any client tracks keys.
+    private Intent own(Intent intent) {
+        return client.door().invalidations().attributed(client.clientInfo().id, intent);
+    }
+
+    private void ask(Intent intent, Pending.Waiting<Response> waiting) {
+        client.replica()
+                .update(session.seen(), deadline(), replyQueue.metered(own(intent)), waiting);
+        flushUpdates.run();
+    }
+
+    /// A blocking command such as BLPOP: it may wait for an element, and all later requests wait
+    /// for its reply.
+    void updateOrBlock(long bytes, Intent intent, Optional<StoredReply> kept) {
+        withoutElement = Answer.NO_ARRAY;
+        var waiting =
+                waiting(response -> {
+                    var answer = replyQueue.liftBarrier(answer(response, kept));
+                    if (response instanceof Response.Stopped) {
+                        return client.endWithoutReply();
+                    }
+                    return answer == Answer.NO_ARRAY ? withoutElement : answer;
+                });
+        replyQueue.addBlocked(waiting, this::unblocked);
+        blockedBytes = bytes;
+        giveUp =
+                Optional.of(
+                        client.replica()
+                                .expect(
+                                        session.seen(),
+                                        deadline(),
+                                        own(named(intent, kept).holding(bytes)),
+                                        waiting));
+        flushUpdates.run();
+        if (client.hasEnded()) {
+            var _ = unblock(Answer.NO_ARRAY);
+        }
+    }
+
+    /// Ends the wait of a blocked command.
+    ///
+    /// @param answer the reply if no element has arrived
+    /// @return whether a command was blocked
+    boolean unblock(Answer answer) {
+        giveUp.ifPresent(end -> {
+            withoutElement = answer;
+            end.run();
+        });
+        return giveUp.isPresent();
+    }
+
+    /// Ends the wait of a blocked command whose client has disconnected.
+    void leave() {
+        giveUp.ifPresent(Runnable::run);
+    }
+
+    /// The memory of the command that may be blocked.
+    long blockedBytes() {
+        return blockedBytes;
+    }
+
+    /// The command that may have been blocked has its reply.
+    private void unblocked() {
+        giveUp = Optional.empty();
+        blockedBytes = 0;
+    }
+
+    /// Empties databases. Continues to its end, even if this connection closes.
+    ///
+    /// @param thread the connection's
+    public void flushDatabases(Request request, Executor thread) {
+        var buckets = Databases.flushed(request);
+        if (buckets.isEmpty()) {
+            replyQueue.reply(Errors.SYNTAX);
+            return;
+        }
+        var waiting = waiting(response -> replyQueue.liftBarrier(updated(response)));
+        replyQueue.addBarrier(waiting);
+        new DatabaseFlush(
+                        client.lastingReplica(),
+                        thread,
+                        patience(),
+                        session.seen(),
+                        buckets,
+                        request.deleting(),
+                        waiting)
+                .begin();
+    }
+
+    private Pending.Waiting<Response> waiting(Function<Response, Answer> meaning) {
+        return new Pending.Waiting<>(client.replyMode().protocol(), meaning, client::wake);
+    }
+
+    private Answer updated(Response response) {
+        if (response instanceof Response.Updated(var clock, _)) {
+            session.wrote(clock);
+        }
+        return Errors.of(response);
+    }
+
+    private Duration patience() {
+        return client.door().options().sessionTimeout();
+    }
+
+    private Instant deadline() {
+        return client.door().deadlines().of(client.roundBegan());
+    }
+}
