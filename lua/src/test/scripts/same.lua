@@ -521,3 +521,9 @@ local r = {} for k, v in pairs({10, 20, 30, a = 1, b = 2}) do r[#r + 1] = tostri
 return pcall(string.rep), pcall(string.rep, "x", {}), pcall(("x").rep, "x", -1)
 --
 return tostring(1e15), tostring(123456.789e3), tostring(0.1 + 0.2), tostring(1e300 * 1e10), 1e15 .. "", 2^63, -2^63, 2^64
+--
+return cjson.encode({1.5, -0.001, 0.0001, 99999999999999, 100000000000000, 1234567.125, 12345678.5, 0.123456789012345, -7})
+--
+return tostring(tonumber(" 007 ")), tonumber("999999999999999") % 1000, tonumber("9007199254740993") % 10, tostring(tonumber("12a"))
+--
+return string.format("%g %g %.3g %.3g %.2g %#g", 999999, 1000000, 1.5, 1.125, 100, 2)

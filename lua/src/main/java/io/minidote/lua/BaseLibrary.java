@@ -3,7 +3,6 @@ package io.minidote.lua;
 import static io.minidote.lua.Nil.NIL;
 
 import io.minidote.lua.Builtin.Body;
-import java.io.ByteArrayOutputStream;
 
 /// The functions that have no table of their own, as far as Redis lets scripts have them.
 final class BaseLibrary {
@@ -263,7 +262,7 @@ final class BaseLibrary {
     private static Object load(Arguments arguments) {
         var function = arguments.function(1);
         var name = arguments.string(2, LuaString.of("=(load)"));
-        var source = new ByteArrayOutputStream();
+        var source = new Buffer();
         while (true) {
             var piece = Results.first(arguments.run.call(function));
             if (piece == NIL || piece instanceof LuaString text && text.length() == 0) {

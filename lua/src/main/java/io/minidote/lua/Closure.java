@@ -2,7 +2,6 @@ package io.minidote.lua;
 
 import static io.minidote.lua.Nil.NIL;
 
-import java.util.Arrays;
 import java.util.List;
 
 /// A function of a script, with the variables of outer functions that it uses.
@@ -72,10 +71,10 @@ final class Closure extends LuaFunction {
     private Frame frame(
             Run run, Object[] arguments, @org.jspecify.annotations.Nullable Frame caller) {
         var named = code.parameters;
-        var slots = Arrays.copyOf(arguments, Math.max(code.slots, named));
+        var slots = new Object[Math.max(code.slots, named)];
         var given = Math.min(arguments.length, named);
-        if (given < slots.length) {
-            Arrays.fill(slots, given, slots.length, NIL);
+        for (var at = 0; at < slots.length; at++) {
+            slots[at] = at < given ? arguments[at] : NIL;
         }
         for (var parameter = 0; parameter < named; parameter++) {
             if (code.captured[parameter]) {

@@ -1,6 +1,5 @@
 package io.minidote.lua;
 
-import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 
 /// `string.format`, as C prints.
@@ -50,7 +49,7 @@ final class Formats {
 
     static Object format(Arguments arguments) {
         var format = arguments.string(1);
-        var result = new ByteArrayOutputStream();
+        var result = new Buffer();
         var argument = 1;
         for (var at = 0; at < format.length(); at++) {
             var character = format.at(at);
@@ -222,7 +221,7 @@ final class Formats {
 
     /// As a script could have written it.
     private static byte[] quoted(LuaString text) {
-        var quoted = new ByteArrayOutputStream();
+        var quoted = new Buffer();
         quoted.write('"');
         for (var at = 0; at < text.length(); at++) {
             var character = text.at(at);

@@ -1,6 +1,5 @@
 package io.minidote.lua;
 
-import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 
 /// Reads JSON, as `cjson.decode` does.
@@ -246,7 +245,7 @@ final class JsonReader {
     }
 
     private void string() {
-        var bytes = new ByteArrayOutputStream();
+        var bytes = new Buffer();
         at++;
         while (peek(0) != '"') {
             if (peek(0) < 0) {
@@ -297,7 +296,7 @@ final class JsonReader {
         return code;
     }
 
-    private boolean unicode(ByteArrayOutputStream bytes) {
+    private boolean unicode(Buffer bytes) {
         var code = hexadecimal(2);
         if (code < 0) {
             return false;

@@ -1,6 +1,5 @@
 package io.minidote.lua;
 
-import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 
@@ -9,7 +8,7 @@ final class JsonWriter {
 
     private final Run run;
     private final JsonOptions options;
-    private final ByteArrayOutputStream out = new ByteArrayOutputStream();
+    private final Buffer out = new Buffer();
     private int depth;
 
     JsonWriter(Run run, JsonOptions options) {

@@ -1,6 +1,5 @@
 package io.minidote.lua;
 
-import java.io.ByteArrayOutputStream;
 import java.util.Map;
 import java.util.function.LongConsumer;
 
@@ -164,7 +163,7 @@ final class Lexer {
     }
 
     /// An error in a string, with what has been read of it.
-    private LuaError errorIn(String message, int quote, ByteArrayOutputStream text) {
+    private LuaError errorIn(String message, int quote, Buffer text) {
         return LuaError.of(
                 "%s:%d: %s near '%c%s'"
                         .formatted(
@@ -361,7 +360,7 @@ final class Lexer {
         if (peek() == '\n' || peek() == '\r') {
             newLine();
         }
-        var text = new ByteArrayOutputStream();
+        var text = new Buffer();
         while (true) {
             switch (peek()) {
                 case END_OF_TEXT ->
@@ -398,7 +397,7 @@ final class Lexer {
 
     private Token string(int quote) {
         var start = at++;
-        var text = new ByteArrayOutputStream();
+        var text = new Buffer();
         while (peek() != quote) {
             switch (peek()) {
                 case END_OF_TEXT -> throw errorAtEnd("unfinished string");
@@ -418,7 +417,7 @@ final class Lexer {
                 line);
     }
 
-    private void escape(ByteArrayOutputStream text, int quote) {
+    private void escape(Buffer text, int quote) {
         var character = peek();
         switch (character) {
             case 'a' -> text.write(7);

@@ -91,15 +91,14 @@ public final class LuaTable {
 
     /// The value at a key without regard to metatables.
     public Object get(Object key) {
-        return switch (key) {
-            case LuaString string -> get(string);
-            case Double number -> get(number.doubleValue());
-            case Nil _ -> NIL;
-            default -> {
-                var place = find(key);
-                yield place < 0 ? NIL : values[place];
-            }
-        };
+        if (key instanceof LuaString string) {
+            return get(string);
+        }
+        if (key instanceof Double number) {
+            return get(number.doubleValue());
+        }
+        var place = key == NIL ? -1 : find(key);
+        return place < 0 ? NIL : values[place];
     }
 
     public Object get(LuaString key) {
@@ -162,8 +161,10 @@ public final class LuaTable {
 
     private int mainPosition(Object key) {
         var size = keys.length;
+        if (key instanceof LuaString string) {
+            return string.hashCode() & (size - 1);
+        }
         return switch (key) {
-            case LuaString string -> string.hashCode() & (size - 1);
             case Double number -> {
                 if (number == 0) {
                     yield 0;

@@ -3,7 +3,6 @@ package io.minidote.lua;
 import static io.minidote.lua.Builtin.library;
 
 import io.minidote.lua.Builtin.Body;
-import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +31,7 @@ final class MessagePackLibrary {
         if (arguments.count() == 0) {
             throw arguments.bad(0, "MessagePack pack needs input.");
         }
-        var out = new ByteArrayOutputStream();
+        var out = new Buffer();
         for (var value : arguments.all()) {
             write(arguments.run, value, 0, out);
         }
@@ -40,7 +39,7 @@ final class MessagePackLibrary {
         return LuaString.owning(out.toByteArray());
     }
 
-    private static void write(Run run, Object value, int depth, ByteArrayOutputStream out) {
+    private static void write(Run run, Object value, int depth, Buffer out) {
         run.step();
         run.build(out.size());
         switch (value) {
@@ -62,7 +61,7 @@ final class MessagePackLibrary {
         }
     }
 
-    private static void number(ByteArrayOutputStream out, int kind, long number, int bytes) {
+    private static void number(Buffer out, int kind, long number, int bytes) {
         out.write(kind);
         for (var shift = 8 * (bytes - 1); shift >= 0; shift -= 8) {
             out.write((int) (number >> shift));
@@ -70,7 +69,7 @@ final class MessagePackLibrary {
     }
 
     /// A length of 16 bits, or of 32 with the next kind.
-    private static void sized(ByteArrayOutputStream out, int length, int kind) {
+    private static void sized(Buffer out, int length, int kind) {
         if (length <= 0xffff) {
             number(out, kind, length, 2);
         } else {
@@ -78,7 +77,7 @@ final class MessagePackLibrary {
         }
     }
 
-    private static void number(double number, ByteArrayOutputStream out) {
+    private static void number(double number, Buffer out) {
         var whole = (long) number;
         if (whole != number || whole == Long.MAX_VALUE) {
             if ((float) number == number) {
@@ -111,7 +110,7 @@ final class MessagePackLibrary {
         }
     }
 
-    private static void table(Run run, LuaTable table, int depth, ByteArrayOutputStream out) {
+    private static void table(Run run, LuaTable table, int depth, Buffer out) {
         var length = arrayLength(table);
         if (length >= 0) {
             if (length <= 15) {

@@ -11,6 +11,10 @@ final class Numbers {
 
     private static final double EXACT_DIGITS = 1e14;
     private static final int SMALL = 256;
+
+    /// A double keeps every decimal number with this many digits.
+    private static final int SAFE_DIGITS = 15;
+
     private static final LuaString[] SMALL_NUMBERS = new LuaString[SMALL];
 
     static {
@@ -50,6 +54,15 @@ final class Numbers {
         var sign = sign(number);
         if (number == 0) {
             return sign + (alternate && precision > 1 ? "0." + "0".repeat(precision - 1) : "0");
+        }
+        if (!alternate && precision <= SAFE_DIGITS) {
+            // Digits that identify the number, and need no rounding, are also its rounded digits.
+            var size = Math.abs(number);
+            var isWhole = size == (long) size;
+            var shortest = isWhole ? Long.toString((long) size) : Double.toString(size);
+            if (shortest.length() <= precision && shortest.indexOf('E') < 0) {
+                return sign + shortest;
+            }
         }
         var rounded =
                 new BigDecimal(Math.abs(number))
@@ -158,8 +171,13 @@ final class Numbers {
         while (to > from && isSpace(bytes[to - 1])) {
             to--;
         }
-        if (to - from == 1 && bytes[from] >= '0' && bytes[from] <= '9') {
-            return (Double) (double) (bytes[from] - '0');
+        var whole = 0L;
+        var at = from;
+        for (; at < to && at - from < SAFE_DIGITS && isDigit(bytes[at]); at++) {
+            whole = 10 * whole + bytes[at] - '0';
+        }
+        if (at == to && from < to) {
+            return (Double) (double) whole;
         }
         return from == to ? NIL : parse(string.slice(from, to).toString());
     }

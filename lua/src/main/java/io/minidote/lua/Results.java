@@ -24,14 +24,14 @@ record Results(Object[] values) {
         return result instanceof Results(var values) ? values : new Object[] {result};
     }
 
-    /// `some` with all of `result` behind them.
+    /// The first `count` of `some` with all of `result` behind them. It may reuse `some`.
     static Object[] append(Object[] some, int count, Object result) {
         if (result instanceof Results(var values)) {
             var all = Arrays.copyOf(some, count + values.length);
             System.arraycopy(values, 0, all, count, values.length);
             return all;
         }
-        var all = Arrays.copyOf(some, count + 1);
+        var all = some.length == count + 1 ? some : Arrays.copyOf(some, count + 1);
         all[count] = result;
         return all;
     }

@@ -4,7 +4,6 @@ import static io.minidote.lua.Builtin.library;
 import static io.minidote.lua.Nil.NIL;
 
 import io.minidote.lua.Builtin.Body;
-import java.io.ByteArrayOutputStream;
 
 /// `string`, also reached by the methods of a string.
 final class StringLibrary {
@@ -196,7 +195,7 @@ final class StringLibrary {
         var most = arguments.small(4, text.length() + 1);
         var anchored = pattern.length() > 0 && pattern.at(0) == '^';
         var matcher = new Pattern(arguments.run, text, pattern);
-        var result = new ByteArrayOutputStream();
+        var result = new Buffer();
         var at = 0;
         var count = 0;
         while (count < most) {
@@ -232,7 +231,7 @@ final class StringLibrary {
             LuaString text,
             int start,
             int end,
-            ByteArrayOutputStream result) {
+            Buffer result) {
         var value =
                 switch (replacement) {
                     case LuaTable table ->
@@ -261,7 +260,7 @@ final class StringLibrary {
             LuaString text,
             int start,
             int end,
-            ByteArrayOutputStream result) {
+            Buffer result) {
         for (var at = 0; at < template.length(); at++) {
             var character = template.at(at);
             if (character != '%') {

@@ -3,7 +3,6 @@ package io.minidote.lua;
 import static io.minidote.lua.Builtin.library;
 
 import io.minidote.lua.Builtin.Body;
-import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 
 /// `struct`: values as bytes in a layout that a format describes.
@@ -105,7 +104,7 @@ final class StructLibrary {
             }
         }
 
-        void write(long number, ByteArrayOutputStream out) {
+        void write(long number, Buffer out) {
             for (var place = 0; place < size; place++) {
                 var digit = bigEndian ? size - 1 - place : place;
                 out.write(digit < 8 ? (int) (number >>> 8 * digit) : 0);
@@ -124,7 +123,7 @@ final class StructLibrary {
 
     private static Object pack(Arguments arguments) {
         var format = new Format(arguments);
-        var out = new ByteArrayOutputStream();
+        var out = new Buffer();
         var argument = 2;
         while (format.next()) {
             for (var padding = format.padding(out.size()); padding > 0; padding--) {

@@ -4,7 +4,6 @@ import static io.minidote.lua.Builtin.library;
 import static io.minidote.lua.Nil.NIL;
 
 import io.minidote.lua.Builtin.Body;
-import java.io.ByteArrayOutputStream;
 
 /// `table`
 final class TableLibrary {
@@ -28,7 +27,7 @@ final class TableLibrary {
         var table = arguments.table(1);
         var from = arguments.small(3, 1);
         var to = arguments.isNone(4) ? table.length() : arguments.small(4);
-        var text = new ByteArrayOutputStream();
+        var text = new Buffer();
         for (var at = from; at <= to; at++) {
             var value = table.get(at);
             if (!Values.isText(value)) {

@@ -19,7 +19,6 @@ final class FunctionRegistry {
             Set.of("function_name", "callback", "flags", "description");
     private static final Set<String> FLAGS =
             Set.of("no-writes", "allow-oom", "allow-stale", "no-cluster", "allow-cross-slot-keys");
-    private static final String NAME = "[A-Za-z0-9_]+";
 
     static final String WRONG_NAME =
             "Library names can only contain letters, numbers, or underscores(_) and must be at least"
@@ -43,7 +42,13 @@ final class FunctionRegistry {
     }
 
     static boolean isName(String name) {
-        return name.matches(NAME);
+        for (var at = 0; at < name.length(); at++) {
+            var letter = name.charAt(at);
+            if (letter > 'z' || !(letter == '_' || Character.isLetterOrDigit(letter))) {
+                return false;
+            }
+        }
+        return !name.isEmpty();
     }
 
     static Object register(Arguments arguments) {

@@ -321,7 +321,10 @@ public final class Functions {
         var name = request.word(1).text();
         FunctionRegistry.Function function;
         try {
-            function = Library.load(code, host, run::execute).function(name).orElse(null);
+            function =
+                    Library.load(code, ScriptContext.of(request).scripts(), host, run::execute)
+                            .function(name)
+                            .orElse(null);
         } catch (Unloadable why) {
             return why.answer();
         }
@@ -333,14 +336,14 @@ public final class Functions {
         }
         var work = new ScriptRun(writing, request, function.writes());
         host.work(work);
-        var words = request.from(3);
+
         var keys = Math.toIntExact(request.word(2).integer().orElseThrow());
         return Scripts.execute(
                 () ->
                         run.execute(
                                 function.callback(),
-                                ScriptApi.table(words.subList(0, keys)),
-                                ScriptApi.table(words.subList(keys, words.size()))),
+                                ScriptApi.keys(request, keys),
+                                ScriptApi.arguments(request, keys)),
                 work,
                 function.name(),
                 "user_function");

@@ -44,14 +44,18 @@ record Library(String name, Map<String, FunctionRegistry.Function> functions) {
                         new RedisRandom(),
                         host);
         return load(
-                code, host, chunk -> door.runningScript().loading(run, () -> run.execute(chunk)));
+                code,
+                door.scripts(),
+                host,
+                chunk -> door.runningScript().loading(run, () -> run.execute(chunk)));
     }
 
     /// @param execute runs the top level, which registers the functions at `host`
-    static Library load(Bytes code, ScriptHost host, Consumer<Chunk> execute) throws Unloadable {
+    static Library load(Bytes code, ScriptCache cache, ScriptHost host, Consumer<Chunk> execute)
+            throws Unloadable {
         var name = name(code);
         try {
-            execute.accept(ScriptCache.parse(code, "user_function"));
+            execute.accept(cache.library(code));
         } catch (LuaError error) {
             throw new Unloadable(
                     error.line() == 0

@@ -1,7 +1,7 @@
 package io.minidote.doors.redis.script;
 
-import io.minidote.base.Bytes;
 import io.minidote.doors.redis.command.CommandTable;
+import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.protocol.RespWriter;
 import io.minidote.lua.Arguments;
 import io.minidote.lua.Builtin;
@@ -10,7 +10,6 @@ import io.minidote.lua.Globals;
 import io.minidote.lua.LuaString;
 import io.minidote.lua.LuaTable;
 import io.minidote.lua.Nil;
-import java.util.List;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,6 +21,9 @@ final class ScriptApi {
 
     /// A longer message of `redis.log` is cut.
     private static final int LONGEST_LOG = 1 << 16;
+
+    /// The position of the keys in EVAL and FCALL.
+    private static final int FIRST_KEY = 3;
 
     private static final double DEBUG = 0;
     private static final double VERBOSE = 1;
@@ -95,11 +97,11 @@ final class ScriptApi {
     }
 
     /// The globals of one run. Scripts can't change them.
-    static LuaTable globals(List<Bytes> keys, List<Bytes> arguments) {
+    static LuaTable globals(Request request, int keys) {
         var globals = SHARED.copy();
         globals.set(SELF, globals);
-        globals.set(KEYS, table(keys));
-        globals.set(ARGV, table(arguments));
+        globals.set(KEYS, keys(request, keys));
+        globals.set(ARGV, arguments(request, keys));
         return globals.seal();
     }
 
@@ -108,10 +110,18 @@ final class ScriptApi {
         return OF_FUNCTIONS;
     }
 
-    static LuaTable table(List<Bytes> words) {
-        var table = new LuaTable(words.size(), 0);
-        for (var at = 0; at < words.size(); at++) {
-            table.set(at + 1, ScriptReplies.string(words.get(at)));
+    static LuaTable keys(Request request, int keys) {
+        return table(request, FIRST_KEY, FIRST_KEY + keys);
+    }
+
+    static LuaTable arguments(Request request, int keys) {
+        return table(request, FIRST_KEY + keys, request.size());
+    }
+
+    private static LuaTable table(Request request, int from, int to) {
+        var table = new LuaTable(to - from, 0);
+        for (var at = from; at < to; at++) {
+            table.set(at - from + 1, ScriptReplies.string(request.word(at)));
         }
         return table;
     }

@@ -5,11 +5,13 @@ import io.minidote.doors.heap.FreeHeap;
 import io.minidote.doors.redis.command.ScriptHash;
 import io.minidote.lua.Chunk;
 import io.minidote.lua.LuaString;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
-/// The scripts that ran here lately, parsed, by the SHA1 of their text.
+/// The scripts and libraries that ran here lately, parsed.
 ///
 /// EVAL puts its script here, so that EVALSHA finds it at this replica. What SCRIPT LOAD loads is
 /// also replicated data, in a [TextBucket].
@@ -28,54 +30,88 @@ public final class ScriptCache {
         }
     }
 
-    private final Map<Bytes, Script> scripts = new LinkedHashMap<>(16, 0.75f, true);
-    private long bytes;
+    private final Shelf scripts = new Shelf();
+    private final Shelf libraries = new Shelf();
 
     static Bytes hash(Bytes text) {
         return ScriptHash.of(text);
     }
 
-    synchronized Optional<Script> find(Bytes hash) {
-        return Optional.ofNullable(scripts.get(hash));
+    Optional<Script> find(Bytes hash) {
+        return Optional.ofNullable(scripts.withHash(hash));
     }
 
     /// @throws io.minidote.lua.LuaError where it is no Lua
     /// @throws IllegalArgumentException where its first line says what no script can
     Script add(Bytes text) {
-        var hash = hash(text);
-        var known = find(hash);
-        if (known.isPresent()) {
-            return known.get();
-        }
-        var flags = ScriptFlags.of(text);
-        var chunk = parse(text, "user_script");
-        var script = new Script(text, hash, hash.text(), chunk, flags);
-        put(script);
-        return script;
+        var known = scripts.withText(text);
+        return known != null
+                ? known
+                : scripts.add(parse(text, ScriptFlags.of(text), "user_script"));
     }
 
-    static Chunk parse(Bytes text, String name) {
+    /// @throws io.minidote.lua.LuaError if the code is no Lua
+    Chunk library(Bytes code) {
+        var known = libraries.withText(code);
+        return (known != null
+                        ? known
+                        : libraries.add(parse(code, ScriptFlags.USUAL, "user_function")))
+                .chunk();
+    }
+
+    private static Script parse(Bytes text, ScriptFlags flags, String name) {
         FreeHeap.require(5L * text.length()); // a long literal is copied several times
-        return Chunk.parse(LuaString.owning(text.toArray()), name, FreeHeap::require);
+        var chunk = Chunk.parse(LuaString.owning(text.toArray()), name, FreeHeap::require);
+        var hash = hash(text);
+        return new Script(text, hash, hash.text(), chunk, flags);
     }
 
-    private synchronized void put(Script script) {
-        if (scripts.put(script.hash(), script) == null) {
-            bytes += script.weight();
-        }
-        var oldest = scripts.values().iterator();
-        while (scripts.size() > MOST || bytes > MOST_BYTES) {
-            bytes -= oldest.next().weight();
-            oldest.remove();
-        }
-    }
-
-    synchronized void clear() {
+    void clear() {
         scripts.clear();
-        bytes = 0;
     }
 
-    public synchronized int size() {
+    public int size() {
         return scripts.size();
+    }
+
+    /// Scripts by hash and by text. The least recently used ones leave.
+    private static final class Shelf {
+        private final Map<Bytes, Script> byHash = new LinkedHashMap<>(16, 0.75f, true);
+        private final Map<Bytes, Bytes> hashes = new HashMap<>();
+        private long bytes;
+
+        synchronized @Nullable Script withHash(Bytes hash) {
+            return byHash.get(hash);
+        }
+
+        synchronized @Nullable Script withText(Bytes text) {
+            var hash = hashes.get(text);
+            return hash == null ? null : byHash.get(hash);
+        }
+
+        synchronized Script add(Script script) {
+            if (byHash.putIfAbsent(script.hash(), script) == null) {
+                hashes.put(script.text(), script.hash());
+                bytes += script.weight();
+            }
+            var oldest = byHash.values().iterator();
+            while (byHash.size() > MOST || bytes > MOST_BYTES) {
+                var leaving = oldest.next();
+                oldest.remove();
+                hashes.remove(leaving.text());
+                bytes -= leaving.weight();
+            }
+            return script;
+        }
+
+        synchronized void clear() {
+            byHash.clear();
+            hashes.clear();
+            bytes = 0;
+        }
+
+        synchronized int size() {
+            return byHash.size();
+        }
     }
 }

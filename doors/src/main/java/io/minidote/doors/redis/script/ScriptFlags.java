@@ -8,7 +8,7 @@ import java.util.List;
 /// @param writes whether it may
 record ScriptFlags(boolean writes) {
 
-    private static final ScriptFlags USUAL = new ScriptFlags(true);
+    static final ScriptFlags USUAL = new ScriptFlags(true);
     private static final List<String> KNOWN =
             List.of("no-writes", "allow-oom", "allow-stale", "no-cluster", "allow-cross-slot-keys");
 

@@ -42,8 +42,8 @@ final class ScriptReplies {
     private ScriptReplies() {}
 
     static Bytes bytes(LuaString string) {
-        FreeHeap.require(string.length());
-        return Bytes.owning(string.toArray());
+        FreeHeap.require(string.length()); // commands and replies copy it
+        return Bytes.owning(string.array());
     }
 
     static LuaString string(Bytes bytes) {
@@ -52,7 +52,7 @@ final class ScriptReplies {
     }
 
     private static LuaTable single(LuaString key, Object value) {
-        var table = new LuaTable();
+        var table = new LuaTable(0, 1);
         table.set(key, value);
         return table;
     }
@@ -103,20 +103,39 @@ final class ScriptReplies {
         return line;
     }
 
+    private static long number(ByteBuf in) {
+        var number = 0L;
+        var sign = 1;
+        for (var next = in.readByte(); next != '\r'; next = in.readByte()) {
+            if (next == '-') {
+                sign = -1;
+            } else {
+                number = 10 * number + next - '0';
+            }
+        }
+        in.skipBytes(1);
+        return sign * number;
+    }
+
     private static Object read(ByteBuf in, int protocol) {
         var kind = in.readByte();
-        var line = line(in);
         return switch (kind) {
-            case '+' -> status(LuaString.of(line));
-            case '-' -> error(line);
-            case ':' -> (double) Long.parseLong(line);
-            case '_' -> Nil.NIL;
-            case '#' -> line.equals("t");
-            case ',' -> single(DOUBLE, Double.valueOf(line.replace("inf", "Infinity")));
-            case '(' -> single(BIG_NUMBER, LuaString.of(line));
-            case '$' -> line.equals("-1") ? nothing(protocol) : text(in, Integer.parseInt(line));
+            case '+' -> status(LuaString.of(line(in)));
+            case '-' -> error(line(in));
+            case ':' -> (double) number(in);
+            case '_' -> {
+                in.skipBytes(2);
+                yield Nil.NIL;
+            }
+            case '#' -> line(in).equals("t");
+            case ',' -> single(DOUBLE, Double.valueOf(line(in).replace("inf", "Infinity")));
+            case '(' -> single(BIG_NUMBER, LuaString.of(line(in)));
+            case '$' -> {
+                var length = (int) number(in);
+                yield length < 0 ? nothing(protocol) : text(in, length);
+            }
             case '=' -> {
-                var text = text(in, Integer.parseInt(line)).toArray();
+                var text = text(in, (int) number(in)).toArray();
                 var verbatim = new LuaTable();
                 verbatim.set(FORMAT, LuaString.owning(java.util.Arrays.copyOf(text, 3)));
                 verbatim.set(
@@ -125,24 +144,26 @@ final class ScriptReplies {
                 yield single(VERBATIM, verbatim);
             }
             case '%' -> {
-                FreeHeap.toList(2L * Integer.parseInt(line));
+                var pairs = number(in);
+                FreeHeap.toList(2 * pairs);
                 var map = new LuaTable();
-                for (var pairs = Integer.parseInt(line); pairs > 0; pairs--) {
+                for (; pairs > 0; pairs--) {
                     var key = read(in, protocol);
                     map.set(key, read(in, protocol));
                 }
                 yield single(MAP, map);
             }
             case '~' -> {
-                FreeHeap.toList(Integer.parseInt(line));
+                var elements = number(in);
+                FreeHeap.toList(elements);
                 var set = new LuaTable();
-                for (var elements = Integer.parseInt(line); elements > 0; elements--) {
+                for (; elements > 0; elements--) {
                     set.set(read(in, protocol), Boolean.TRUE);
                 }
                 yield single(SET, set);
             }
             default -> {
-                var count = Integer.parseInt(line);
+                var count = (int) number(in);
                 if (count < 0) {
                     yield nothing(protocol);
                 }

@@ -23,6 +23,8 @@ import io.minidote.replica.Writing;
 /// script has selected.
 final class ScriptRun {
 
+    private static final Answer UNKNOWN = Answer.error("Unknown Redis command called from script");
+
     private final Attempt attempt;
     private final ReadContext context;
     private final Request request;
@@ -64,12 +66,8 @@ final class ScriptRun {
     /// Runs the command that a script calls.
     Object call(Arguments arguments) {
         var words = words(arguments);
-        var answer =
-                request.door()
-                        .commands()
-                        .asked(words)
-                        .map(command -> answer(command, words))
-                        .orElseGet(() -> Answer.error("Unknown Redis command called from script"));
+        var command = request.door().commands().asked(words);
+        var answer = command.isPresent() ? answer(command.get(), words) : UNKNOWN;
         return ScriptReplies.toScript(answer, protocol, writer);
     }
 
@@ -83,16 +81,16 @@ final class ScriptRun {
         var words = new Bytes[arguments.count()];
         for (var at = 0; at < words.length; at++) {
             meter.step();
-            words[at] =
-                    switch (arguments.get(at + 1)) {
-                        case LuaString string -> ScriptReplies.bytes(string);
-                        case Double number -> Bytes.of(Doubles.text(number));
-                        default ->
-                                throw arguments.raise(
-                                        ScriptReplies.error(
-                                                "ERR Lua redis lib command arguments must be strings"
-                                                        + " or integers"));
-                    };
+            var value = arguments.get(at + 1);
+            if (value instanceof LuaString string) {
+                words[at] = ScriptReplies.bytes(string);
+            } else if (value instanceof Double number) {
+                words[at] = Bytes.of(Doubles.text(number));
+            } else {
+                throw arguments.raise(
+                        ScriptReplies.error(
+                                "ERR Lua redis lib command arguments must be strings or integers"));
+            }
         }
         return words;
     }
@@ -102,7 +100,7 @@ final class ScriptRun {
             return why;
         }
         if (command.action() instanceof Action.Contain && words.length > 1) {
-            return Answer.error("Unknown Redis command called from script"); // no subcommand of it
+            return UNKNOWN; // no subcommand of it
         }
         if (!command.takes(words.length)) {
             return Answer.error("Wrong number of args calling Redis command from script");

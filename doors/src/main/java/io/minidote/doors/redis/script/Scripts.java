@@ -236,7 +236,7 @@ public final class Scripts {
         if (wrong.isPresent()) {
             return wrong.get();
         }
-        var words = request.from(3);
+
         var keys = (int) count.getAsLong();
         var work = new ScriptRun(writing, request, writes && script.flags().writes());
         var host = new ScriptHost();
@@ -244,8 +244,7 @@ public final class Scripts {
         var door = ScriptContext.of(request);
         var run =
                 new Run(
-                        ScriptApi.globals(
-                                words.subList(0, keys), words.subList(keys, words.size())),
+                        ScriptApi.globals(request, keys),
                         door.options().scripts().limits(),
                         door.runningScript().random,
                         host);
