@@ -71,6 +71,10 @@ public final class Bytes implements Comparable<Bytes>, Weighed {
         return owning(Arrays.copyOfRange(bytes, from, to));
     }
 
+    public boolean startsWith(Bytes prefix) {
+        return bytes.length >= prefix.length() && compare(0, prefix.length(), prefix) == 0;
+    }
+
     /// The array itself, which must not be changed.
     byte[] array() {
         return bytes;

@@ -10,7 +10,7 @@ import io.minidote.doors.redis.pubsub.Invalidations;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
+import java.util.function.Predicate;
 
 /// The invalidations that one client receives. Runs on the connection's event loop, except for the
 /// calls of [Invalidations].
@@ -54,17 +54,22 @@ public final class Tracking implements Invalidations.Cache {
 
     // --- invalidations; from any thread
 
-    /// The mode, and the one after a running transaction. It is unknown which of them will apply.
-    private List<TrackingChoice.Mode> modes() {
-        var now = choice.mode();
-        var after = change.flatMap(until -> until.choice().mode());
-        return Stream.of(now, after).flatMap(Optional::stream).toList();
+    /// Whether the mode passes a test, or the one after a running transaction. It is unknown which
+    /// of them will apply.
+    private boolean anyMode(Predicate<TrackingChoice.Mode> test) {
+        var coming = change;
+        return choice.mode().filter(test).isPresent()
+                || coming.isPresent() && coming.get().choice().mode().filter(test).isPresent();
+    }
+
+    @Override
+    public boolean hearsOfPrefixes() {
+        return anyMode(TrackingChoice.Mode::broadcasts);
     }
 
     @Override
     public boolean ignoresOwn() {
-        var modes = modes();
-        return !modes.isEmpty() && modes.stream().allMatch(TrackingChoice.Mode::ignoresOwn);
+        return anyMode(TrackingChoice.Mode::ignoresOwn) && !anyMode(mode -> !mode.ignoresOwn());
     }
 
     @Override
@@ -74,12 +79,12 @@ public final class Tracking implements Invalidations.Cache {
 
     @Override
     public boolean hearsOfReads() {
-        return modes().stream().anyMatch(mode -> !mode.broadcasts());
+        return anyMode(mode -> !mode.broadcasts());
     }
 
     @Override
     public boolean hearsOf(Bytes key) {
-        return modes().stream().anyMatch(mode -> mode.hearsOf(key))
+        return anyMode(mode -> mode.hearsOf(key))
                 && client.login().now().filter(user -> user.mayRead(key)).isPresent();
     }
 

@@ -31,7 +31,12 @@ record TrackingChoice(Optional<Mode> mode, boolean caching) {
             List<Bytes> prefixes) {
 
         boolean hearsOf(Bytes key) {
-            return broadcasts && prefixes.stream().anyMatch(prefix -> begins(key, prefix));
+            for (var i = 0; broadcasts && i < prefixes.size(); i++) {
+                if (key.startsWith(prefixes.get(i))) {
+                    return true;
+                }
+            }
+            return false;
         }
     }
 
@@ -172,12 +177,8 @@ record TrackingChoice(Optional<Mode> mode, boolean caching) {
                         .formatted(what));
     }
 
-    private static boolean begins(Bytes key, Bytes prefix) {
-        return key.length() >= prefix.length() && key.slice(0, prefix.length()).equals(prefix);
-    }
-
     private static boolean overlap(Bytes one, Bytes other) {
-        return begins(one, other) || begins(other, one);
+        return one.startsWith(other) || other.startsWith(one);
     }
 
     private static Answer overlaps(Bytes prefix, String which, Bytes other) {

@@ -96,7 +96,8 @@ public final class KeySpace {
 
     private static Answer exists(ReadContext context, Request request) {
         var count = 0;
-        for (var key : request.from(1)) {
+        for (var i = 1; i < request.size(); i++) {
+            var key = request.word(i);
             if (!context.types(request.bucket(), key).isEmpty()) {
                 count++;
             }
@@ -114,16 +115,18 @@ public final class KeySpace {
     }
 
     private static String redisName(DataType<?, ?, ?> type) {
-        return SHOWN_FIRST.stream()
-                .filter(kind -> kind.type() == type)
-                .map(RedisType::name)
-                .findFirst()
-                .orElse(type.name());
+        for (var kind : SHOWN_FIRST) {
+            if (kind.type() == type) {
+                return kind.name();
+            }
+        }
+        return type.name();
     }
 
     private static Answer delete(Writing writing, Request request) {
         var count = 0;
-        for (var key : request.from(1)) {
+        for (var i = 1; i < request.size(); i++) {
+            var key = request.word(i);
             var there = !writing.types(request.bucket(), key).isEmpty();
             if ((there || request.deleting().wins(writing, request.bucket(), key))
                     && request.deleting().delete(writing, request.bucket(), key)
@@ -155,7 +158,7 @@ public final class KeySpace {
             Bytes key,
             List<DataType<?, ?, ?>> types,
             DataType<?, ?, ?> but) {
-        if (types.size() == 1 && types.getFirst() == but) {
+        if (types.isEmpty() || types.size() == 1 && types.getFirst() == but) {
             return Answer.OK; // the usual case
         }
         for (var type : types) {
@@ -169,10 +172,10 @@ public final class KeySpace {
     }
 
     private static <S extends Crdt<S, O, E>, O, E> Answer reset(Writing writing, Key<S, O, E> key) {
-        return key.type()
-                .reset()
-                .map(reset -> RedisType.update(writing, key, reset, () -> Answer.OK))
-                .orElseGet(() -> cannotBeReset(key.type()));
+        var reset = key.type().reset();
+        return reset.isPresent()
+                ? RedisType.update(writing, key, reset.get(), () -> Answer.OK)
+                : cannotBeReset(key.type());
     }
 
     static Answer cannotBeReset(DataType<?, ?, ?> type) {

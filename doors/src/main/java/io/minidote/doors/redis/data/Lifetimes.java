@@ -262,7 +262,8 @@ public final class Lifetimes {
                 return Answer.error("a " + type.name() + " does not expire");
             }
         }
-        if (!allow(conditions, due(ReadContext.of(writing), bucket, key), millis)) {
+        if (!conditions.isEmpty()
+                && !allow(conditions, due(ReadContext.of(writing), bucket, key), millis)) {
             return Answer.ZERO;
         }
         var given =

@@ -36,16 +36,17 @@ record RedisType<S extends Crdt<S, O, E>, O, E>(String name, DataType<S, O, E> t
     /// Makes the reply from the object at the key in word 1, or an error if the key has another
     /// type.
     Answer look(ReadContext context, Request request, Function<S, Answer> answer) {
-        return find(context, request.bucket(), request.word(1))
-                .map(answer)
-                .orElse(Errors.WRONG_TYPE);
+        return KeySpace.fits(context.types(request.bucket(), request.word(1)), type)
+                ? answer.apply(context.read(key(request, 1)))
+                : Errors.WRONG_TYPE;
     }
 
     /// The same for a command that also changes the object.
     Answer change(Writing writing, Request request, BiFunction<Key<S, O, E>, S, Answer> answer) {
-        return find(ReadContext.of(writing), request.bucket(), request.word(1))
-                .map(object -> answer.apply(key(request, 1), object))
-                .orElse(Errors.WRONG_TYPE);
+        var key = key(request, 1);
+        return KeySpace.fits(writing.types(key.bucket(), key.key()), type)
+                ? answer.apply(key, writing.read(key))
+                : Errors.WRONG_TYPE;
     }
 
     /// Updates an object. Replies with the result of `then`, or with the reason if it was refused.

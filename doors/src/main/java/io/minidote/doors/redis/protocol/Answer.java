@@ -167,7 +167,12 @@ public sealed interface Answer {
 
     static List<Answer> bytes(Collection<Bytes> all) {
         FreeHeap.require(all.size() * Weighed.object(8));
-        return all.stream().<Answer>map(Bulk::new).toList();
+        var answers = new Answer[all.size()];
+        var next = 0;
+        for (var each : all) {
+            answers[next++] = new Bulk(each);
+        }
+        return List.of(answers);
     }
 
     static Answer statuses(List<String> words) {

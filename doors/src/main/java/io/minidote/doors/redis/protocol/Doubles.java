@@ -20,7 +20,17 @@ public final class Doubles {
     /// A number with a digit that counts, before its exponent.
     private static final Pattern NOT_ZERO = Pattern.compile("[^eE]*[1-9].*");
 
+    /// Between these, Java spells a number with a fraction as Redis does.
+    private static final double LEAST_ALIKE = 1e-3;
+
+    private static final double MOST_ALIKE = 1e4;
+
     private Doubles() {}
+
+    /// Whether a double is spelled as an integer.
+    static boolean isWhole(double value) {
+        return value == (long) value && Math.abs(value) <= LONGEST_WHOLE;
+    }
 
     /// The double that a word spells. Nothing where it spells none, or a finite number that is
     /// beyond them all or too small for any but 0.
@@ -32,7 +42,7 @@ public final class Doubles {
     }
 
     private static boolean lost(double number, Bytes word) {
-        return (number == 0 || Double.isInfinite(number))
+        return (number == 0 && word.length() > 1 || Double.isInfinite(number))
                 && NOT_ZERO.matcher(word.text()).matches();
     }
 
@@ -42,10 +52,14 @@ public final class Doubles {
         if (Double.isInfinite(value)) {
             return value > 0 ? "inf" : "-inf";
         }
-        if (value == (long) value && Math.abs(value) <= LONGEST_WHOLE) {
+        if (isWhole(value)) {
             return Long.toString((long) value);
         }
-        var shortest = new BigDecimal(Double.toString(value)).stripTrailingZeros();
+        var digits = Double.toString(value);
+        if (Math.abs(value) >= LEAST_ALIKE && Math.abs(value) < MOST_ALIKE) {
+            return digits;
+        }
+        var shortest = new BigDecimal(digits).stripTrailingZeros();
         var zeros = -shortest.scale();
         var exponent = shortest.precision() + zeros - 1;
         var plain =

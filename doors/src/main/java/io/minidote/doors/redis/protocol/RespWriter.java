@@ -7,13 +7,12 @@ import io.minidote.doors.heap.FreeHeap;
 import io.minidote.doors.heap.ObjectSize;
 import io.netty.buffer.ByteBuf;
 import java.math.BigInteger;
-import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.List;
 import java.util.SequencedMap;
 import java.util.Set;
 
-/// Answers as bytes of RESP2 or RESP3 (the Redis serialization protocol).
+/// Answers as bytes of RESP2 or RESP3 (the Redis serialization protocol). For one thread.
 public final class RespWriter {
 
     /// In which nothing is answered.
@@ -25,26 +24,20 @@ public final class RespWriter {
     /// No error is longer: it may name what a client sent.
     private static final int LONGEST_ERROR = 1024;
 
-    /// More than a header takes, or a number.
-    private static final int SHORT = 64;
-
     private static final BigInteger LEAST = BigInteger.valueOf(Long.MIN_VALUE);
     private static final BigInteger GREATEST = BigInteger.valueOf(Long.MAX_VALUE);
 
-    private static final byte[] OK = ascii("+OK\r\n");
-    private static final byte[] QUEUED = ascii("+QUEUED\r\n");
-    private static final byte[] PONG = ascii("+PONG\r\n");
-    private static final byte[] ZERO = ascii(":0\r\n");
-    private static final byte[] ONE = ascii(":1\r\n");
-    private static final byte[] NULL_BULK = ascii("$-1\r\n");
-    private static final byte[] NULL_ARRAY = ascii("*-1\r\n");
-    private static final byte[] NULL = ascii("_\r\n");
+    private static final Bytes OK = Bytes.of("+OK\r\n");
+    private static final Bytes QUEUED = Bytes.of("+QUEUED\r\n");
+    private static final Bytes NULL_BULK = Bytes.of("$-1\r\n");
+    private static final Bytes NULL_ARRAY = Bytes.of("*-1\r\n");
+    private static final Bytes NULL = Bytes.of("_\r\n");
 
-    private final long limit;
+    private final ReplyBytes out;
 
     /// @param limit `limit.client-output`: how many bytes may wait in one buffer
     public RespWriter(long limit) {
-        this.limit = limit;
+        out = new ReplyBytes(limit);
     }
 
     /// An answer would make the buffer longer than its limit.
@@ -57,151 +50,161 @@ public final class RespWriter {
     }
 
     /// @throws TooLong with a part of the answer written
-    public void write(Answer answer, int protocol, ByteBuf out) {
-        begin(out);
-        if (answer instanceof Answer.Bulk(var bytes)) { // the most frequent, without a search
-            writeBulk(bytes, out);
-            return;
+    public void write(Answer answer, int protocol, ByteBuf target) {
+        out.begin(target);
+        write(answer, protocol);
+        out.flush();
+    }
+
+    /// The most frequent kinds come first, in a method that is short enough to be inlined.
+    private void write(Answer answer, int protocol) {
+        checkLimit();
+        if (answer instanceof Answer.Bulk(var bytes)) {
+            writeBulk(bytes);
+        } else if (answer instanceof Answer.Value(StringValue string) && string.exists()) {
+            writeBulk(string.value());
+        } else {
+            writeOther(answer, protocol);
         }
+    }
+
+    private void writeOther(Answer answer, int protocol) {
         switch (answer) {
-            case Answer.Status status -> writeStatus(status, out);
-            case Answer.Failure(var error) -> writeError(error, out);
-            case Answer.ScriptFailure(var failure) -> writeError(failure.error(), out);
-            case Answer.Whole(var value) -> writeNumber(value, out);
-            case Answer.Real(var value) -> writeDouble(value, protocol, out);
-            case Answer.Bulk(var bytes) -> writeBulk(bytes, out);
-            case Answer.Text(var text) -> writeText(text, protocol, out);
-            case Answer.Nil _ -> out.writeBytes(protocol == RESP3 ? NULL : NULL_BULK);
+            case Answer.Status status -> writeStatus(status);
+            case Answer.Failure(var error) -> writeError(error);
+            case Answer.ScriptFailure(var failure) -> writeError(failure.error());
+            case Answer.Whole(var value) -> out.addHeader(':', value);
+            case Answer.Real(var value) -> writeDouble(value, protocol);
+            case Answer.Bulk(var bytes) -> writeBulk(bytes);
+            case Answer.Text(var text) -> writeText(text, protocol);
+            case Answer.Nil _ -> out.add(protocol == RESP3 ? NULL : NULL_BULK);
             case Answer.Silence _ -> {}
-            case Answer.NilArray _ -> out.writeBytes(protocol == RESP3 ? NULL : NULL_ARRAY);
-            case Answer.Later later -> write(later.now(), protocol, out);
-            case Answer.Apart(var reading) -> write(reading.get(), protocol, out);
+            case Answer.NilArray _ -> out.add(protocol == RESP3 ? NULL : NULL_ARRAY);
+            case Answer.Later later -> write(later.now(), protocol);
+            case Answer.Apart(var reading) -> write(reading.get(), protocol);
             case Answer.Many(var answers) -> {
-                writeHeader('*', answers.size(), out);
-                writeAll(answers, protocol, out);
+                out.addHeader('*', answers.size());
+                writeAll(answers, protocol);
             }
             case Answer.Each<?> each -> {
-                writeHeader('*', each.things().size(), out);
-                each.answers().forEach(one -> write(one, protocol, out));
+                out.addHeader('*', each.things().size());
+                writeEach(each, protocol);
             }
             case Answer.Push(var answers) -> {
-                writeHeader(protocol == RESP3 ? '>' : '*', answers.size(), out);
-                writeAll(answers, protocol, out);
+                out.addHeader(protocol == RESP3 ? '>' : '*', answers.size());
+                writeAll(answers, protocol);
             }
-            case Answer.Several(var answers) -> writeAll(answers, protocol, out);
+            case Answer.Several(var answers) -> writeAll(answers, protocol);
             case Answer.Distinct(var answers) -> {
-                writeHeader(protocol == RESP3 ? '~' : '*', answers.size(), out);
-                writeAll(answers, protocol, out);
+                out.addHeader(protocol == RESP3 ? '~' : '*', answers.size());
+                writeAll(answers, protocol);
             }
             case Answer.Pairs(var pairs) -> {
-                writePairs(pairs.size(), protocol, out);
+                writePairs(pairs.size(), protocol);
                 for (var pair : pairs) {
-                    write(pair.getKey(), protocol, out);
-                    write(pair.getValue(), protocol, out);
+                    write(pair.getKey(), protocol);
+                    write(pair.getValue(), protocol);
                 }
             }
             case Answer.Named(var pairs) -> {
-                writeHeader(protocol == RESP3 ? '%' : '*', pairs.size(), out);
+                out.addHeader(protocol == RESP3 ? '%' : '*', pairs.size());
                 for (var pair : pairs) {
                     if (protocol != RESP3) {
-                        writeHeader('*', 2, out);
+                        out.addHeader('*', 2);
                     }
-                    write(pair.getKey(), protocol, out);
-                    write(pair.getValue(), protocol, out);
+                    write(pair.getKey(), protocol);
+                    write(pair.getValue(), protocol);
                 }
             }
-            case Answer.Tuples(var tuples) -> writeTuples(tuples, protocol, out);
+            case Answer.Tuples(var tuples) -> writeTuples(tuples, protocol);
             case Answer.Value(var state) -> {
                 if (!(state instanceof StringValue)) {
                     FreeHeap.require(ObjectSize.ofValue(state));
                 }
                 var value = state.value();
                 if (value instanceof Bytes && !state.exists()) {
-                    write(Answer.NIL, protocol, out);
+                    write(Answer.NIL, protocol);
                 } else {
-                    writeValue(value, protocol, out);
+                    writeValue(value, protocol);
                 }
             }
             case Answer.Written(var second, var third) ->
-                    writeRaw(protocol == RESP3 ? third : second, out);
-            case Answer.BigNumber(var value) -> writeBig(value, protocol, out);
-            case Answer.Truth(var value) -> writeTruth(value, protocol, out);
+                    out.add(protocol == RESP3 ? third : second);
+            case Answer.BigNumber(var value) -> writeBig(value, protocol);
+            case Answer.Truth(var value) -> writeTruth(value, protocol);
         }
     }
 
-    private static void writePairs(int count, int protocol, ByteBuf out) {
+    private void writePairs(int count, int protocol) {
         if (protocol == RESP3) {
-            writeHeader('%', count, out);
+            out.addHeader('%', count);
         } else {
-            writeHeader('*', count * 2L, out);
+            out.addHeader('*', count * 2L);
         }
     }
 
-    private void writeTuples(List<List<Answer>> tuples, int protocol, ByteBuf out) {
+    private void writeTuples(List<List<Answer>> tuples, int protocol) {
         if (protocol == RESP3) {
-            writeHeader('*', tuples.size(), out);
+            out.addHeader('*', tuples.size());
         } else {
-            writeHeader('*', tuples.stream().mapToLong(List::size).sum(), out);
+            var count = 0L;
+            for (var tuple : tuples) {
+                count += tuple.size();
+            }
+            out.addHeader('*', count);
         }
         for (var tuple : tuples) {
             if (protocol == RESP3) {
-                writeHeader('*', tuple.size(), out);
+                out.addHeader('*', tuple.size());
             }
-            writeAll(tuple, protocol, out);
+            writeAll(tuple, protocol);
         }
     }
 
-    private void writeAll(Collection<Answer> answers, int protocol, ByteBuf out) {
-        for (var answer : answers) {
-            write(answer, protocol, out);
+    private void writeAll(List<Answer> answers, int protocol) {
+        for (var i = 0; i < answers.size(); i++) {
+            write(answers.get(i), protocol);
         }
     }
 
-    private void begin(ByteBuf out) {
-        if (out.readableBytes() > limit) {
+    private <T> void writeEach(Answer.Each<T> each, int protocol) {
+        for (var thing : each.things()) {
+            write(each.answer().apply(thing), protocol);
+        }
+    }
+
+    private void checkLimit() {
+        if (out.isOverLimit()) {
             throw new TooLong();
-        }
-        room(out, SHORT);
-    }
-
-    /// Makes room, as much again as there is: by itself a buffer that is already large would grow
-    /// by a fixed step, and be copied as often.
-    private void room(ByteBuf out, int needed) {
-        if (out.writableBytes() < needed) {
-            var more = Math.min(out.capacity(), limit + SHORT - out.readableBytes());
-            if (!out.isDirect()) { // its bytes will be copied once more
-                FreeHeap.require(2 * (out.capacity() + Math.max(needed, more)));
-            }
-            out.ensureWritable((int) Math.max(needed, more));
         }
     }
 
     /// What [io.minidote.crdt.Crdt#value] may give.
-    private void writeValue(Object value, int protocol, ByteBuf out) {
-        begin(out);
+    private void writeValue(Object value, int protocol) {
+        checkLimit();
         switch (value) {
-            case Long number -> writeNumber(number, out);
-            case BigInteger number -> writeBig(number, protocol, out);
-            case Boolean truth -> writeTruth(truth, protocol, out);
-            case Double number -> writeDouble(number, protocol, out);
-            case Bytes bytes -> writeBulk(bytes, out);
+            case Long number -> out.addHeader(':', number);
+            case BigInteger number -> writeBig(number, protocol);
+            case Boolean truth -> writeTruth(truth, protocol);
+            case Double number -> writeDouble(number, protocol);
+            case Bytes bytes -> writeBulk(bytes);
             case SequencedMap<?, ?> pairs -> {
-                writePairs(pairs.size(), protocol, out);
+                writePairs(pairs.size(), protocol);
                 for (var pair : pairs.entrySet()) {
-                    writeValue(pair.getKey(), protocol, out);
-                    writeValue(pair.getValue(), protocol, out);
+                    writeValue(pair.getKey(), protocol);
+                    writeValue(pair.getValue(), protocol);
                 }
             }
             case Field<?, ?, ?>(var key, var type) -> {
-                writeHeader('*', 2, out);
-                writeBulk(key, out);
-                writeBulk(Bytes.of(type.name()), out);
+                out.addHeader('*', 2);
+                writeBulk(key);
+                writeBulk(Bytes.of(type.name()));
             }
             case Collection<?> elements -> {
                 var distinct = protocol == RESP3 && elements instanceof Set<?>;
-                writeHeader(distinct ? '~' : '*', elements.size(), out);
+                out.addHeader(distinct ? '~' : '*', elements.size());
                 for (var element : elements) {
-                    writeValue(element, protocol, out);
+                    writeValue(element, protocol);
                 }
             }
             default ->
@@ -210,158 +213,73 @@ public final class RespWriter {
         }
     }
 
-    private static void writeStatus(Answer.Status status, ByteBuf out) {
+    private void writeStatus(Answer.Status status) {
         if (status == Answer.OK) {
-            out.writeBytes(OK);
+            out.add(OK);
         } else if (status == Answer.QUEUED) {
-            out.writeBytes(QUEUED);
-        } else if (status == Answer.PONG) {
-            out.writeBytes(PONG);
+            out.add(QUEUED);
+
         } else {
-            out.writeByte('+');
-            writeLine(status.word(), out);
+            out.add('+');
+            writeLine(status.word());
         }
     }
 
-    private static void writeError(String error, ByteBuf out) {
-        out.writeByte('-');
+    private void writeError(String error) {
+        out.add('-');
         writeLine(
-                error.length() <= LONGEST_ERROR ? error : error.substring(0, LONGEST_ERROR) + "…",
-                out);
+                error.length() <= LONGEST_ERROR ? error : error.substring(0, LONGEST_ERROR) + "…");
     }
 
-    private static void writeLine(String text, ByteBuf out) {
-        // Not writeCharSequence: it reserves three bytes for each character, and a line may be
-        // long.
-        out.writeBytes(RawText.bytes(text.replace('\r', ' ').replace('\n', ' ')));
-        end(out);
+    private void writeLine(String text) {
+        out.add(Bytes.owning(RawText.bytes(text.replace('\r', ' ').replace('\n', ' '))));
+        out.endLine();
     }
 
-    private static void writeNumber(long value, ByteBuf out) {
-        if (value == 0) {
-            out.writeBytes(ZERO);
-        } else if (value == 1) {
-            out.writeBytes(ONE);
-        } else {
-            writeHeader(':', value, out);
-        }
-    }
-
-    private void writeBig(BigInteger value, int protocol, ByteBuf out) {
+    private void writeBig(BigInteger value, int protocol) {
         if (value.compareTo(LEAST) >= 0 && value.compareTo(GREATEST) <= 0) {
-            writeNumber(value.longValue(), out);
+            out.addHeader(':', value.longValue());
         } else if (protocol == RESP3) {
-            out.writeByte('(');
-            writeLine(value.toString(), out);
+            out.add('(');
+            writeLine(value.toString());
         } else {
-            writeBulk(Bytes.of(value.toString()), out);
+            writeBulk(Bytes.of(value.toString()));
         }
     }
 
-    private void writeDouble(double value, int protocol, ByteBuf out) {
+    private void writeDouble(double value, int protocol) {
         if (protocol == RESP3) {
-            out.writeByte(',');
-            writeLine(Doubles.text(value), out);
+            out.add(',');
+            writeLine(Doubles.text(value));
+        } else if (Doubles.isWhole(value)) {
+            out.addHeader('$', ReplyBytes.width((long) value));
+            out.addLine((long) value);
         } else {
-            writeBulk(Bytes.of(Doubles.text(value)), out);
+            writeBulk(Bytes.of(Doubles.text(value)));
         }
     }
 
-    private static void writeTruth(boolean value, int protocol, ByteBuf out) {
+    private void writeTruth(boolean value, int protocol) {
         if (protocol == RESP3) {
-            out.writeByte('#');
-            out.writeByte(value ? 't' : 'f');
-            end(out);
+            out.add('#');
+            out.add(value ? 't' : 'f');
+            out.endLine();
         } else {
-            writeNumber(value ? 1 : 0, out);
+            out.addHeader(':', value ? 1 : 0);
         }
     }
 
-    private void writeText(String text, int protocol, ByteBuf out) {
-        var bytes = text.getBytes(StandardCharsets.UTF_8);
-        room(out, bytes.length + SHORT);
-        if (protocol == RESP3) {
-            writeHeader('=', bytes.length + 4L, out);
-            out.writeCharSequence("txt:", StandardCharsets.US_ASCII);
-        } else {
-            writeHeader('$', bytes.length, out);
-        }
-        out.writeBytes(bytes);
-        end(out);
+    private void writeText(String text, int protocol) {
+        var bytes = Bytes.of(protocol == RESP3 ? "txt:" + text : text);
+        out.addHeader(protocol == RESP3 ? '=' : '$', bytes.length());
+        out.add(bytes);
+        out.endLine();
     }
 
-    private void writeBulk(Bytes bytes, ByteBuf out) {
-        room(out, bytes.length() + SHORT);
-        writeHeader('$', bytes.length(), out);
-        copy(bytes, out);
-        end(out);
-    }
+    private void writeBulk(Bytes bytes) {
 
-    private void writeRaw(Bytes bytes, ByteBuf out) {
-        room(out, bytes.length() + SHORT);
-        copy(bytes, out);
-    }
-
-    /// Without the copy that [Bytes#toArray] makes.
-    private static void copy(Bytes bytes, ByteBuf out) {
-        var at = out.writerIndex();
-        bytes.copyTo(out.internalNioBuffer(at, bytes.length()));
-        out.writerIndex(at + bytes.length());
-    }
-
-    private static void writeHeader(char kind, long number, ByteBuf out) {
-        out.ensureWritable(24);
-        if (number >= 0 && number < 100_000) {
-            writeShortHeader(kind, (int) number, out);
-            return;
-        }
-        out.writeByte(kind);
-        if (number == Long.MIN_VALUE) {
-            out.writeCharSequence(Long.toString(number), StandardCharsets.US_ASCII);
-        } else {
-            writeDigits(number, out);
-        }
-        end(out);
-    }
-
-    /// Writes a line of up to eight bytes with one call: the buffer checks its bounds and its life
-    /// in each.
-    private static void writeShortHeader(char kind, int number, ByteBuf out) {
-        long line = '\n' << 8 | '\r';
-        var length = 3;
-        var rest = number;
-        do {
-            line = line << 8 | '0' + rest % 10;
-            rest /= 10;
-            length++;
-        } while (rest > 0);
-        var at = out.writerIndex();
-        out.setLongLE(at, line << 8 | kind).writerIndex(at + length);
-    }
-
-    private static void writeDigits(long number, ByteBuf out) {
-        var rest = number;
-        if (rest < 0) {
-            out.writeByte('-');
-            rest = -rest;
-        }
-        var digits = 1;
-        for (var power = rest; power >= 10; power /= 10) {
-            digits++;
-        }
-        var at = out.writerIndex() + digits;
-        out.writerIndex(at);
-        do {
-            out.setByte(--at, (byte) ('0' + rest % 10));
-            rest /= 10;
-        } while (rest > 0);
-    }
-
-    private static void end(ByteBuf out) {
-        out.writeShort('\r' << 8 | '\n');
-    }
-
-    private static byte[] ascii(String text) {
-        return text.getBytes(StandardCharsets.US_ASCII);
+        out.addHeader('$', bytes.length());
+        out.add(bytes);
+        out.endLine();
     }
 }

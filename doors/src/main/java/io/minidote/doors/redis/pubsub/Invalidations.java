@@ -1,7 +1,6 @@
 package io.minidote.doors.redis.pubsub;
 
 import io.minidote.base.Bytes;
-import io.minidote.clock.Dot;
 import io.minidote.clock.VectorClock;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Request;
@@ -21,8 +20,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentNavigableMap;
-import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -46,6 +43,9 @@ public final class Invalidations {
 
         /// Whether it receives changes of the keys that it has read.
         boolean hearsOfReads();
+
+        /// Whether it receives changes of keys by their prefixes.
+        boolean hearsOfPrefixes();
 
         /// Whether it receives every change of this key.
         boolean hearsOf(Bytes key);
@@ -85,9 +85,11 @@ public final class Invalidations {
 
     private final Map<Long, Cache> clients = new ConcurrentHashMap<>();
 
-    /// The connection behind each transaction, by its first dot. Kept only while a client ignores
-    /// its own changes.
-    private final ConcurrentNavigableMap<Dot, Long> authors = new ConcurrentSkipListMap<>();
+    /// The clients that receive changes of keys which they have not read.
+    private volatile List<Cache> broadcasts = List.of();
+
+    /// The connection behind each change. Kept only while a client ignores its own changes.
+    private final Authors<Long> authors = new Authors<>();
 
     private volatile int mostKeys = USUAL_KEYS;
     private volatile boolean asksForAuthors;
@@ -147,6 +149,7 @@ public final class Invalidations {
     }
 
     private void look() {
+        broadcasts = clients.values().stream().filter(Cache::hearsOfPrefixes).toList();
         asksForAuthors = clients.values().stream().anyMatch(Cache::ignoresOwn);
         if (!asksForAuthors) {
             authors.clear();
@@ -258,19 +261,11 @@ public final class Invalidations {
                     if (outcome instanceof Intent.Outcome.Expects expects) {
                         return expects.with(again -> attributed(id, again));
                     }
-                    if (writing.next().equals(first)) {
-                        authors.remove(first);
-                    } else {
-                        authors.put(first, id);
-                    }
+                    authors.note(first, outcome instanceof Intent.Outcome.Done ? id : NOBODY);
+                    authors.note(writing.next(), NOBODY);
                     return outcome;
                 })
                 : intent;
-    }
-
-    /// Whether [#attributed] changes an intent.
-    public boolean asksForAuthors() {
-        return asksForAuthors;
     }
 
     private void hear(KeyChange notice) {
@@ -279,28 +274,34 @@ public final class Invalidations {
                 forgetAll();
                 clients.values().forEach(each -> each.tell(EVERYTHING));
             }
-            case KeyChange.Expired expired -> changed(expired, NOBODY);
-            case KeyChange.FieldsExpired expired -> changed(expired, NOBODY);
-            case KeyChange.Changed changed -> {
-                var first = changed.first();
-                if (!authors.isEmpty()) {
-                    authors.subMap(new Dot(first.replica(), 1), first).clear();
-                }
-                changed(changed, authors.getOrDefault(first, NOBODY));
-            }
+            case KeyChange.OfKey changed -> changed(changed);
         }
     }
 
     /// Keys of all databases count as the same, as in Redis.
-    private void changed(KeyChange.OfKey notice, long author) {
-        if (notice.bucket().integer().isPresent()) {
-            changed(notice.key(), author);
-            for (var each : clients.values()) {
-                if (each.hearsOf(notice.key()) && !(each.ignoresOwn() && each.is(author))) {
-                    each.tell(keys(notice.key()));
-                }
+    private void changed(KeyChange.OfKey notice) {
+        if (asksForAuthors && notice instanceof KeyChange.Changed changed) {
+            authors.forgetBefore(changed.first());
+        }
+        if (notice.bucket().integer().isEmpty()) {
+            return;
+        }
+        if (readers.containsKey(notice.key())) {
+            changed(notice.key(), author(notice));
+        }
+        for (var each : broadcasts) {
+            if (each.hearsOf(notice.key()) && !(each.ignoresOwn() && each.is(author(notice)))) {
+                each.tell(keys(notice.key()));
             }
         }
+    }
+
+    private long author(KeyChange.OfKey notice) {
+        var author =
+                asksForAuthors && notice instanceof KeyChange.Changed changed
+                        ? authors.of(changed.first(), changed.effects().getFirst().offset())
+                        : null;
+        return author == null ? NOBODY : author;
     }
 
     private void changed(Bytes key, long author) {

@@ -9,14 +9,9 @@ import io.minidote.replica.Intent;
 import io.minidote.replica.KeyChange;
 import io.minidote.replica.ReplicaAccess;
 import io.minidote.transaction.Announcement;
-import io.minidote.transaction.Effect;
-import java.util.LinkedHashSet;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.SequencedSet;
-import java.util.concurrent.ConcurrentNavigableMap;
-import java.util.concurrent.ConcurrentSkipListMap;
 
 /// Redis's keyspace notifications: reports all changes of keys to subscribers of
 /// `__keyspace@0__:key` or `__keyevent@0__:event`.
@@ -35,6 +30,10 @@ public final class KeyEvents {
     /// The letters that `A` stands for.
     private static final String ALL = "g$lshzxetd";
 
+    private static final Bytes KEYSPACE = Bytes.of("__keyspace@");
+    private static final Bytes KEYEVENT = Bytes.of("__keyevent@");
+    private static final Bytes BEHIND_BUCKET = Bytes.of("__:");
+
     private record Said(Command command, Request request) {}
 
     /// @param kind the letter of its class
@@ -44,9 +43,13 @@ public final class KeyEvents {
     private final Subscriptions subscriptions;
 
     /// The commands whose changes are not reported yet, by the dot of their first change.
-    private final ConcurrentNavigableMap<Dot, Said> said = new ConcurrentSkipListMap<>();
+    private final Authors<Said> said = new Authors<>();
 
     private volatile String wanted = "";
+
+    /// Whether other events than expiries of keys are wanted.
+    private volatile boolean wantsChanges;
+
     private Optional<Runnable> end = Optional.empty();
 
     public KeyEvents(ReplicaAccess replica, Subscriptions subscriptions) {
@@ -72,6 +75,7 @@ public final class KeyEvents {
                 .filter(letter -> all.indexOf(letter) >= 0)
                 .forEach(letter -> sorted.append((char) letter));
         wanted = sorted.toString();
+        wantsChanges = isOn() && !wanted.matches("[xKEm]*");
         if (!isOn()) {
             end.ifPresent(Runnable::run);
             end = Optional.empty();
@@ -93,7 +97,7 @@ public final class KeyEvents {
 
     /// The same intent; its changes are attributed to this command, if any client wants key events.
     public Intent attributed(Command command, Request request, Intent intent) {
-        return isOn()
+        return wantsChanges
                 ? intent.instead(writing -> {
                     note(writing.next(), command, request);
                     var outcome = intent.on(writing);
@@ -106,22 +110,8 @@ public final class KeyEvents {
 
     /// Attributes all changes from `next` on to this command.
     public void note(Dot next, Command command, Request request) {
-        if (isOn()) {
-            said.put(next, new Said(command, request));
-        }
-    }
-
-    /// The command that made an effect, if it ran here.
-    private Optional<Said> said(Dot first, Effect<?, ?, ?> effect) {
-        return Optional.ofNullable(said.floorEntry(first.plus(effect.offset())))
-                .filter(entry -> entry.getKey().replica().equals(first.replica()))
-                .map(Map.Entry::getValue);
-    }
-
-    /// Removes the commands of earlier transactions of that replica, which are already reported.
-    private void forgetBefore(Dot first) {
-        if (!said.isEmpty()) {
-            said.subMap(new Dot(first.replica(), 1), first).clear();
+        if (wantsChanges) {
+            said.note(next, new Said(command, request));
         }
     }
 
@@ -138,39 +128,47 @@ public final class KeyEvents {
             }
             case KeyChange.AnyKey _ -> {} // the event names no key
             case KeyChange.Changed changed -> {
-                forgetBefore(changed.first());
-                for (var event : events(changed)) {
-                    tell(changed, event);
+                said.forgetBefore(changed.first());
+                if (wantsChanges && !subscriptions.isEmpty()) {
+                    events(changed).forEach(event -> tell(changed, event));
                 }
             }
         }
     }
 
-    private SequencedSet<Event> events(KeyChange.Changed changed) {
-        var events = new LinkedHashSet<Event>();
+    private List<Event> events(KeyChange.Changed changed) {
+        var events = new ArrayList<Event>(2);
         if (!changed.before()) {
-            events.add(new Event('n', "new"));
+            add(events, new Event('n', "new"));
         }
-        var lifetimes = new LinkedHashSet<Event>();
+        var lifetimes = new ArrayList<Event>(2);
         var last = Optional.<Command>empty();
         for (var effect : changed.effects()) {
-            var by = said(changed.first(), effect);
+            var by = Optional.ofNullable(said.of(changed.first(), effect.offset()));
             last = by.map(Said::command);
             var name = EventNames.of(effect);
             var exact =
                     by.map(who -> EventNames.of(who.command(), who.request(), name)).orElse(name);
             if (!exact.equals(EventNames.GONE)) {
                 var lifetime = name.equals("expire") || name.equals("persist");
-                (lifetime ? lifetimes : events)
-                        .add(new Event(EventNames.kind(exact, effect), exact));
+                add(
+                        lifetime ? lifetimes : events,
+                        new Event(EventNames.kind(exact, effect), exact));
             }
         }
         events.addAll(lifetimes);
         if (!changed.after()) {
             var gone = EventNames.gone(last);
-            events.add(new Event(gone.equals(EventNames.EVICTED) ? 'e' : 'g', gone));
+            add(events, new Event(gone.equals(EventNames.EVICTED) ? 'e' : 'g', gone));
         }
         return events;
+    }
+
+    /// Adds a wanted event once.
+    private void add(List<Event> events, Event event) {
+        if (wants(event.kind()) && !events.contains(event)) {
+            events.add(event);
+        }
     }
 
     private void tell(KeyChange.OfKey notice, Event event) {
@@ -181,20 +179,24 @@ public final class KeyEvents {
         }
         var name = Bytes.of(event.name());
         if (wants('K')) {
-            tell("__keyspace@", notice, notice.key(), name);
+            tell(KEYSPACE, notice, notice.key(), name);
         }
         if (wants('E')) {
-            tell("__keyevent@", notice, name, notice.key());
+            tell(KEYEVENT, notice, name, notice.key());
         }
     }
 
-    private void tell(String prefix, KeyChange.OfKey notice, Bytes about, Bytes text) {
-        var channel = join(List.of(Bytes.of(prefix), notice.bucket(), Bytes.of("__:"), about));
+    private void tell(Bytes prefix, KeyChange.OfKey notice, Bytes about, Bytes text) {
+        var channel = join(prefix, notice.bucket(), BEHIND_BUCKET, about);
         subscriptions.announce(new Announcement(channel, text), Optional.of(notice.key()));
     }
 
-    private static Bytes join(List<Bytes> parts) {
-        var joined = new byte[parts.stream().mapToInt(Bytes::length).sum()];
+    private static Bytes join(Bytes... parts) {
+        var length = 0;
+        for (var part : parts) {
+            length += part.length();
+        }
+        var joined = new byte[length];
         var at = 0;
         for (var part : parts) {
             part.copyTo(joined, at);

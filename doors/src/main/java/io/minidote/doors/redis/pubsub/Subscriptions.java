@@ -70,7 +70,7 @@ public final class Subscriptions {
     }
 
     private static boolean isShard(Bytes channel) {
-        return channel.length() >= SHARD.length() && channel.slice(0, SHARD.length()).equals(SHARD);
+        return channel.startsWith(SHARD);
     }
 
     /// Updates the number of subscribers at other members by a difference.
@@ -184,7 +184,7 @@ public final class Subscriptions {
 
     /// Delivers a message to all subscribers.
     void announce(Announcement message) {
-        if (message.channel().equals(EVICTED)) {
+        if (isEmpty() || message.channel().equals(EVICTED)) {
             return;
         }
         announce(message, Optional.empty());
@@ -252,7 +252,7 @@ public final class Subscriptions {
     /// channel, and one for each subscriber of a matching pattern.
     public int audience(Bytes channel) {
         var audience = subscribers(channel);
-        if (isShard(channel)) {
+        if (patterns.isEmpty() && patternsElsewhere.isEmpty() || isShard(channel)) {
             return audience;
         }
         for (var listeners : patterns.values()) {

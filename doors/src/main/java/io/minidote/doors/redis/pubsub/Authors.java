@@ -1,0 +1,74 @@
+package io.minidote.doors.redis.pubsub;
+
+import io.minidote.clock.Dot;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The authors of this replica's changes that are not reported yet. An author stands for all dots
+/// from its first one up to that of the next author, so several can share a transaction. From any
+/// thread.
+final class Authors<T> {
+
+    /// Changes that clients can't see are never reported. Beyond this number of entries the older
+    /// half is dropped.
+    private static final int MOST = 1 << 18;
+
+    private record Entry<T>(Dot first, T author) {}
+
+    /// In the order of their dots.
+    private final List<Entry<T>> entries = new ArrayList<>();
+
+    /// Replaces the authors from `first` on: their changes have not happened.
+    synchronized void note(Dot first, T author) {
+        while (!entries.isEmpty() && !precedes(entries.getLast().first(), first)) {
+            entries.removeLast();
+        }
+        if (entries.size() == MOST) {
+            entries.subList(0, MOST / 2).clear();
+        }
+        entries.add(new Entry<>(first, author));
+    }
+
+    private static boolean precedes(Dot one, Dot other) {
+        return one.counter() < other.counter() && one.replica().equals(other.replica());
+    }
+
+    /// The author of an effect, if that began in the effect's transaction.
+    ///
+    /// @param first the first dot of the transaction
+    synchronized @Nullable T of(Dot first, int offset) {
+        var count = countUpTo(first.counter() + offset);
+        var entry = count == 0 ? null : entries.get(count - 1);
+        return entry != null
+                        && entry.first().counter() >= first.counter()
+                        && entry.first().replica().equals(first.replica())
+                ? entry.author()
+                : null;
+    }
+
+    /// Drops the authors of the transactions before a reported one, once they are half of all.
+    synchronized void forgetBefore(Dot first) {
+        if (!entries.isEmpty() && precedes(entries.get(entries.size() / 2).first(), first)) {
+            entries.subList(0, countUpTo(first.counter() - 1)).clear();
+        }
+    }
+
+    private int countUpTo(long counter) {
+        var low = 0;
+        var high = entries.size();
+        while (low < high) {
+            var middle = (low + high) >>> 1;
+            if (entries.get(middle).first().counter() <= counter) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
+        }
+        return low;
+    }
+
+    synchronized void clear() {
+        entries.clear();
+    }
+}
