@@ -168,7 +168,7 @@ final class BackupFile {
         }
 
         /// Creates a file that only its owner can read, like the data directory.
-        private static void create(Path file) throws IOException {
+        static void create(Path file) throws IOException {
             var folder = file.toAbsolutePath().resolveSibling("");
             if (!Files.isDirectory(folder)) {
                 throw new NoSuchFileException(folder.toString());

@@ -50,6 +50,7 @@ public final class Main implements Runnable {
                     AdminCommand.class,
                     BackupCommand.class,
                     RestoreCommand.class,
+                    ExportCommand.class,
                     InspectCommand.class,
                     SimulateCommand.class,
                     CheckCommand.class,

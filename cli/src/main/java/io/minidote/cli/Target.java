@@ -128,6 +128,15 @@ final class Target {
         this.patience = patience;
     }
 
+    /// Another server, with the same login.
+    Target at(String address) {
+        var other = new Target(patience);
+        other.at = address;
+        other.access = access;
+        other.command = command;
+        return other;
+    }
+
     /// Sends a request of `MINIDOTE.ADMIN`, and returns the reply.
     ///
     /// @throws CommandFailed if there is no reply, or if it is an error

@@ -250,7 +250,7 @@ public record EntryStream(List<StreamLane> lanes, PersistentMap<Bytes, GroupCrea
 
     /// The greatest id up to which all entries were delivered to a group. It is below the group's
     /// last id while entries that arrived late are due.
-    StreamId deliveredUpTo(StreamGroup group) {
+    public StreamId deliveredUpTo(StreamGroup group) {
         var next = due(group, 1);
         var last = group.last();
         return next.isEmpty() || next.getFirst().id().compareTo(last) > 0

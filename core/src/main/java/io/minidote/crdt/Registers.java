@@ -90,11 +90,11 @@ public final class Registers implements Weighed {
         return claim((int) hash & COUNT - 1, Long.numberOfTrailingZeros(rest) + 1);
     }
 
-    static int register(int claim) {
+    public static int register(int claim) {
         return claim >> RANK_BITS;
     }
 
-    static int rank(int claim) {
+    public static int rank(int claim) {
         return claim & (1 << RANK_BITS) - 1;
     }
 

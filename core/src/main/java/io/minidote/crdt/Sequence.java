@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 
 /// A list of byte strings, or a text of characters, for concurrent editing.
@@ -194,6 +195,26 @@ public final class Sequence implements Crdt<Sequence, Sequence.Operation, Sequen
                     }
                 });
         return Collections.unmodifiableList(elements);
+    }
+
+    /// Visits the indexes of the elements that an insert, a delete or a set names, as far as they
+    /// exist.
+    public void indexesOf(Effect effect, Dot dot, LongConsumer action) {
+        List<Names> names =
+                switch (effect) {
+                    case Effect.Insert(var hook, var elements) ->
+                            Run.of(dot, hook, elements).stream().map(Run::names).toList();
+                    case Effect.Delete delete -> delete.names();
+                    case Effect.Set set -> List.of(new Names(set.name(), true, 1));
+                    default -> List.of();
+                };
+        for (var each : names) {
+            for (var i = 0; i < each.count(); i++) {
+                runs().showing(each.at(i))
+                        .ifPresent(at ->
+                                action.accept(runs().tree().shownBefore(at.label()) + at.index()));
+            }
+        }
     }
 
     private Place showing(long index) {

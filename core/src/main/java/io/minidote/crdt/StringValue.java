@@ -474,4 +474,14 @@ public record StringValue(Adjusted<Bytes> adjusted, Edits edits)
     public static boolean checkPlain(CausalReader in, int longest) {
         return StringValueType.checkPlain(in, longest);
     }
+
+    /// The bytes of the value from `from` up to, not including, `to`.
+    public Bytes slice(int from, int to) {
+        return value().slice(from, to);
+    }
+
+    /// The least rank of an edit that comes after all edits of this string.
+    public long nextRank() {
+        return edits.nextRank();
+    }
 }

@@ -4,6 +4,7 @@ import io.minidote.doors.redis.backup.Imports;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.CommandTable;
 import io.minidote.doors.redis.command.Databases;
+import io.minidote.doors.redis.connection.WriteSwitch;
 import io.minidote.doors.redis.control.AclCommands;
 import io.minidote.doors.redis.control.ClientCommands;
 import io.minidote.doors.redis.control.CommandInfo;
@@ -43,6 +44,7 @@ import io.minidote.doors.redis.data.StreamReads;
 import io.minidote.doors.redis.data.Streams;
 import io.minidote.doors.redis.data.Strings;
 import io.minidote.doors.redis.data.Substrings;
+import io.minidote.doors.redis.export.Replication;
 import io.minidote.doors.redis.script.Functions;
 import io.minidote.doors.redis.script.Scripts;
 import java.util.Collection;
@@ -96,7 +98,8 @@ public final class Commands {
                             Topology.COMMANDS,
                             UnsupportedCommands.COMMANDS,
                             AnyTypeCommands.COMMANDS,
-                            List.of(ControlCommands.EXPORT),
+                            List.of(ControlCommands.EXPORT, WriteSwitch.COMMAND),
+                            Replication.COMMANDS,
                             Imports.COMMANDS)
                     .flatMap(Collection::stream)
                     .toList();

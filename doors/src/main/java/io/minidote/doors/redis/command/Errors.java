@@ -40,6 +40,8 @@ public final class Errors {
                             + " connection is not kept");
     public static final Answer NOT_BEGUN =
             Answer.error("there is no interactive transaction: MINIDOTE.BEGIN begins one");
+    public static final Answer READ_ONLY =
+            new Answer.Failure("READONLY You can't write against a read only replica.");
     public static final Answer UNBLOCKED =
             new Answer.Failure("UNBLOCKED client unblocked via CLIENT UNBLOCK");
     public static final Answer TIMEOUT_NOT_AN_INTEGER =

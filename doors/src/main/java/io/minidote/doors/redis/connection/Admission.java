@@ -140,6 +140,9 @@ final class Admission {
         if (refused.isPresent()) {
             return refused;
         }
+        if (door.pause().refusesWrites() && changesData(command, request)) {
+            return Optional.of(Errors.READ_ONLY);
+        }
         if (door.runningScript().isBusy()
                 && writes(command)
                 && !command.manner().flags().contains("allow_busy")) {

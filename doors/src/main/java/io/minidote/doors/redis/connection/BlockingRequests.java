@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.UnaryOperator;
@@ -300,6 +301,15 @@ public final class BlockingRequests {
                                         List.of(Answer.number(here), Answer.number(have)))));
     }
 
+    /// Lets later requests wait for the reply to the current one.
+    ///
+    /// @return takes that reply, on any thread
+    public Consumer<Answer> barrier() {
+        var waiting = waiting((Answer answer) -> answer);
+        replyQueue.addBarrier(waiting);
+        return waiting;
+    }
+
     /// DEBUG SLEEP
     public void sleep(Request request) {
         var seconds = request.word(2).number();
@@ -307,8 +317,7 @@ public final class BlockingRequests {
             replyQueue.reply(Errors.NOT_A_FLOAT);
             return;
         }
-        var waiting = waiting((Answer answer) -> answer);
-        replyQueue.addBarrier(waiting);
+        var waiting = barrier();
         var _ =
                 client.later(
                         Duration.ofMillis((long) (seconds.getAsDouble() * 1_000)),
@@ -327,8 +336,7 @@ public final class BlockingRequests {
             replyQueue.reply(Answer.error("CLIENT UNBLOCK reason should be TIMEOUT or ERROR"));
             return;
         }
-        var waiting = waiting((Answer answer) -> answer);
-        replyQueue.addBarrier(waiting);
+        var waiting = barrier();
         client.door().connections().stream()
                 .filter(each -> each.clientInfo().id == id.getAsLong())
                 .findAny()

@@ -3,6 +3,7 @@ package io.minidote.doors.redis.connection;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.statistics.ClientInfo;
+import io.netty.channel.Channel;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 
@@ -11,6 +12,13 @@ import java.util.function.BooleanSupplier;
 public interface Connected extends Command.Caller {
 
     ClientInfo clientInfo();
+
+    /// For a follower, which gets a stream of bytes in place of replies.
+    Channel channel();
+
+    /// Ends a blocked write with READONLY, and returns whether the writer has got all its writes.
+    /// On the event loop.
+    boolean endWrites();
 
     /// A line of CLIENT LIST.
     String describe();

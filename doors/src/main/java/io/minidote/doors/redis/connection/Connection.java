@@ -207,6 +207,20 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Co
     }
 
     @Override
+    public Channel channel() {
+        return channel;
+    }
+
+    @Override
+    public boolean endWrites() {
+        if (clientInfo.waits && clientInfo.lastCommand().equals("xread")) {
+            return true;
+        }
+        var _ = updates.unblock(Errors.READ_ONLY);
+        return replyQueue.isEmpty() || blockingRequests.areOpen();
+    }
+
+    @Override
     public void refuseBusy() {
         replyQueue.refuseBusy();
     }

@@ -6,6 +6,7 @@ import io.minidote.doors.redis.command.CommandTable;
 import io.minidote.doors.redis.command.Databases;
 import io.minidote.doors.redis.connection.Connected;
 import io.minidote.doors.redis.connection.DoorContext;
+import io.minidote.doors.redis.export.Replication;
 import io.minidote.doors.redis.pubsub.Subscriptions.Where;
 import io.minidote.doors.redis.statistics.ProcessUsage;
 import io.minidote.doors.sockets.Transport;
@@ -219,7 +220,10 @@ final class ServerInfo {
             case "latencystats" ->
                     door.commands().all().forEach(command -> putLatency(lines, command, door));
             case "cluster" -> lines.put("cluster_enabled", door.options().cluster() ? "1" : "0");
-            case "replication" -> lines.put("role", "master");
+            case "replication" -> {
+                lines.put("role", "master");
+                Replication.describe(door, lines::put);
+            }
             case "keyspace" -> {
                 var view = door.replica().view();
                 for (var i = 0; i < door.options().databases(); i++) {

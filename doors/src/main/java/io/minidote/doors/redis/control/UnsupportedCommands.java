@@ -24,9 +24,6 @@ public final class UnsupportedCommands {
                                     .refuse(
                                             "replicas are equals; minidote serve --join makes"
                                                     + " another one",
-                                            "psync",
-                                            "sync",
-                                            "replconf",
                                             "failover"),
                             new ConnectionGroup("server")
                                     .refuse(

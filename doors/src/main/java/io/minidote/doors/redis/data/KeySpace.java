@@ -76,7 +76,7 @@ public final class KeySpace {
     private KeySpace() {}
 
     /// The type of the key as clients see it; empty if the key does not exist.
-    static Optional<DataType<?, ?, ?>> shown(List<DataType<?, ?, ?>> types) {
+    public static Optional<DataType<?, ?, ?>> shown(List<DataType<?, ?, ?>> types) {
         if (types.size() > 1) {
             for (var kind : SHOWN_FIRST) {
                 if (types.contains(kind.type())) {

@@ -9,9 +9,11 @@ import java.util.TreeMap;
 
 /// The libraries of FUNCTION LOAD: their texts by name, and for each function the library that has
 /// it.
-final class FunctionLibraries {
+public final class FunctionLibraries {
 
-    private static final TextBucket LIBRARIES = new TextBucket(Bytes.of("minidote:libraries"));
+    public static final Bytes BUCKET = Bytes.of("minidote:libraries");
+
+    private static final TextBucket LIBRARIES = new TextBucket(BUCKET);
     private static final TextBucket FUNCTIONS = new TextBucket(Bytes.of("minidote:functions"));
 
     private FunctionLibraries() {}
@@ -57,7 +59,7 @@ final class FunctionLibraries {
     }
 
     /// The text of each library.
-    static SortedMap<String, Bytes> all(ReadContext context) {
+    public static SortedMap<String, Bytes> all(ReadContext context) {
         var all = new TreeMap<String, Bytes>();
         LIBRARIES.all(context).forEach((name, code) -> all.put(name.text(), code));
         return all;

@@ -1,0 +1,145 @@
+package io.minidote.cli;
+
+import io.minidote.base.Bytes;
+import io.minidote.local.RespConnection;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/// `minidote export`: moves the data to Redis or Valkey.
+@Command(
+        name = "export",
+        description = {
+            "Writes the data that a node has at one moment as an RDB file, which Redis 7.0 or later and"
+                    + " Valkey load. It lists everything that they can't hold.",
+            "",
+            "To move without stopping, let Redis follow a node by REPLICAOF, and then use --switch.",
+            "",
+            "Examples:",
+            "  minidote export dump.rdb",
+            "  minidote export --for valkey --at db1.example.org:6379 dump.rdb",
+            "  minidote export --switch redis://cache:6379 --at db1:6379 --also db2:6379"
+        })
+final class ExportCommand implements Callable<Integer> {
+
+    @Spec private CommandSpec spec;
+
+    @Mixin private Target target = new Target();
+
+    @Option(
+            names = "--for",
+            paramLabel = "SERVER",
+            description =
+                    "redis (7.4 or later) or valkey (9 or later): keep the expiries of hash fields, in"
+                            + " a file that only this server loads (default: any).")
+    private String server = "any";
+
+    @Option(
+            names = "--switch",
+            paramLabel = "ADDRESS",
+            description =
+                    "In place of FILE: end the writes of Redis clients at all nodes, and make this"
+                            + " follower of the node a primary. The login is the same for all servers.")
+    private @Nullable String follower;
+
+    @Option(
+            names = "--also",
+            paramLabel = "[HOST:]PORT",
+            split = ",",
+            description = "With --switch: the Redis ports of all other members.")
+    private List<String> others = new ArrayList<>();
+
+    @Parameters(
+            paramLabel = "FILE",
+            arity = "0..1",
+            description = "The file to write; an existing one is replaced.")
+    private @Nullable Path file;
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        var out = spec.commandLine().getOut();
+        if (!List.of("any", "redis", "valkey").contains(server)) {
+            throw new CommandFailed(
+                    ExitCode.USAGE, "--for takes any, redis or valkey, not '%s'".formatted(server));
+        }
+        if (file != null && follower == null && others.isEmpty()) {
+            write(file, out);
+        } else if (file == null && follower != null) {
+            try (var back = new SwitchBack()) {
+                var held = back.run(target, others, follower);
+                out.println(
+                        "%s is the primary now, after %d ms without writes; the nodes answer writes with READONLY"
+                                .formatted(follower, held.toMillis()));
+            }
+        } else {
+            throw new CommandFailed(
+                    ExitCode.USAGE, "give either FILE, or --switch and perhaps --also");
+        }
+        return ExitCode.OK.number();
+    }
+
+    private void write(Path file, PrintWriter out) throws IOException {
+        var unfinished = file.resolveSibling(file.getFileName() + ".unfinished");
+        BackupFile.Writer.create(unfinished);
+        try (var connection = target.connect().inBytes().waiting(Duration.ofMinutes(1));
+                var stream = new FileOutputStream(unfinished.toFile())) {
+            connection.send("MINIDOTE.RDB", server);
+            connection.flush();
+            var omitted = 0L;
+            var reply = receive(connection);
+            for (; !reply.getFirst().equals("end"); reply = receive(connection)) {
+                if (reply.getFirst().equals("data")) {
+                    stream.write(reply.get(1).getBytes(StandardCharsets.ISO_8859_1));
+                } else {
+                    omitted++;
+                    out.println(
+                            "left out of %s/%s: %s"
+                                    .formatted(
+                                            shown(reply.get(1)),
+                                            shown(reply.get(2)),
+                                            reply.get(3)));
+                }
+            }
+            stream.getFD().sync();
+            Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
+            out.println(
+                    String.format(
+                            Locale.ROOT,
+                            "exported %,d keys to %s (%,d bytes); left out: %,d",
+                            Long.parseLong(reply.get(1)),
+                            file,
+                            Files.size(file),
+                            omitted));
+        } finally {
+            Files.deleteIfExists(unfinished);
+        }
+    }
+
+    private static Bytes shown(String bytes) {
+        return Bytes.owning(bytes.getBytes(StandardCharsets.ISO_8859_1));
+    }
+
+    private static List<String> receive(RespConnection connection) {
+        try {
+            return BackupCommand.answered(connection.receive()).texts();
+        } catch (IOException lost) {
+            throw BackupCommand.lost(lost, "no file was written");
+        }
+    }
+}

@@ -1,0 +1,93 @@
+package io.minidote.doors.redis.connection;
+
+import io.minidote.clock.VectorClock;
+import io.minidote.doors.redis.command.Command;
+import io.minidote.doors.redis.command.Errors;
+import io.minidote.doors.redis.command.Request;
+import io.minidote.doors.redis.protocol.Answer;
+import io.minidote.replica.Intent;
+import io.minidote.replica.ReplicaAccess;
+import io.minidote.replica.Response;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/// MINIDOTE.WRITES: ends the writes of a door's clients, so that another server can take over.
+public final class WriteSwitch {
+
+    public static final Command COMMAND =
+            new ConnectionGroup("minidote")
+                    .flow(
+                            "minidote.writes ON|OFF",
+                            Command.Manner.SAVES,
+                            "After OFF, this port answers writes with `READONLY` until ON or a restart. "
+                                    + "OFF is answered when the writes that had begun are done.",
+                            ConnectionStep.of(WriteSwitch::set).withData());
+
+    private static final Duration AGAIN = Duration.ofMillis(1);
+    private static final int ATTEMPTS = 10_000;
+
+    private WriteSwitch() {}
+
+    private static void set(Connection connection, Request request) {
+        var isOff = request.keyword(1).equals("OFF");
+        if (!isOff && !request.keyword(1).equals("ON")) {
+            connection.replyQueue().reply(Errors.SYNTAX);
+            return;
+        }
+        var reply = connection.blockingRequests().barrier();
+        connection.door().pause().refuseWrites(isOff);
+        var others =
+                connection.door().connections().stream()
+                        .filter(each -> isOff && each != connection)
+                        .map(each -> {
+                            var done = new CompletableFuture<Answer>();
+                            each.thread().execute(() -> awaitReplies(each, done, ATTEMPTS));
+                            return done;
+                        })
+                        .toArray(CompletableFuture<?>[]::new);
+        var _ =
+                CompletableFuture.allOf(others)
+                        .thenCompose(_ -> awaitWriter(connection.door().replica()))
+                        .exceptionally(_ ->
+                                Answer.error(
+                                        "writes are refused, but some clients still have unanswered requests"))
+                        .thenAccept(reply);
+    }
+
+    /// A blocked pop is ended, because a push at another node would let it write.
+    private static void awaitReplies(
+            Connected connection, CompletableFuture<Answer> done, int attempts) {
+        if (connection.endWrites()) {
+            done.complete(Answer.OK);
+        } else if (attempts == 0) {
+            done.cancel(false);
+        } else {
+            var _ =
+                    connection
+                            .channel()
+                            .eventLoop()
+                            .schedule(
+                                    () -> awaitReplies(connection, done, attempts - 1),
+                                    AGAIN.toNanos(),
+                                    TimeUnit.NANOSECONDS);
+        }
+    }
+
+    /// The reply to an update that changes nothing follows the view with all earlier updates.
+    private static CompletableFuture<Answer> awaitWriter(ReplicaAccess replica) {
+        var done = new CompletableFuture<Answer>();
+        replica.update(
+                VectorClock.EMPTY,
+                Instant.now().plus(AGAIN.multipliedBy(ATTEMPTS)),
+                _ -> new Intent.Outcome.Done(Answer.OK),
+                response ->
+                        done.complete(
+                                response instanceof Response.Updated
+                                        ? Answer.OK
+                                        : Errors.of(response)));
+        replica.flush();
+        return done;
+    }
+}

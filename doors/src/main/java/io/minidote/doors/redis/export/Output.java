@@ -1,0 +1,71 @@
+package io.minidote.doors.redis.export;
+
+import io.minidote.base.Bytes;
+import java.util.Arrays;
+import java.util.function.Consumer;
+
+/// A buffer that passes its bytes on in chunks of a bounded size.
+final class Output {
+
+    private static final int CHUNK = 64 << 10;
+
+    private final Consumer<byte[]> sink;
+    private final byte[] buffer = new byte[CHUNK];
+    private int used;
+    private long passed;
+
+    /// @param sink may block
+    Output(Consumer<byte[]> sink) {
+        this.sink = sink;
+    }
+
+    /// Number of bytes that were written.
+    long count() {
+        return passed + used;
+    }
+
+    void write(int value) {
+        if (used == CHUNK) {
+            flush();
+        }
+        buffer[used++] = (byte) value;
+    }
+
+    void write(Bytes bytes) {
+        for (var at = 0; at < bytes.length(); ) {
+            if (used == CHUNK) {
+                flush();
+            }
+            var length = Math.min(CHUNK - used, bytes.length() - at);
+            bytes.copyTo(at, at + length, buffer, used);
+            used += length;
+            at += length;
+        }
+    }
+
+    void line(String text) {
+        write(Bytes.of(text + "\r\n"));
+    }
+
+    /// Writes an array of RESP.
+    ///
+    /// @param words [Bytes], or values whose `toString` is the word
+    void command(Object... words) {
+        line("*" + words.length);
+        for (var word : words) {
+            var bytes = word instanceof Bytes given ? given : Bytes.of(word.toString());
+            line("$" + bytes.length());
+            write(bytes);
+            write('\r');
+            write('\n');
+        }
+    }
+
+    void flush() {
+        if (used > 0) {
+            sink.accept(Arrays.copyOf(buffer, used));
+            passed += used;
+            used = 0;
+        }
+    }
+}

@@ -1,0 +1,154 @@
+package io.minidote.doors.redis.export;
+
+import io.minidote.doors.redis.command.Command;
+import io.minidote.doors.redis.command.Command.Manner;
+import io.minidote.doors.redis.command.Errors;
+import io.minidote.doors.redis.command.Request;
+import io.minidote.doors.redis.connection.Connection;
+import io.minidote.doors.redis.connection.ConnectionGroup;
+import io.minidote.doors.redis.connection.ConnectionStep;
+import io.minidote.doors.redis.connection.DoorContext;
+import io.minidote.doors.redis.protocol.Answer;
+import io.minidote.doors.users.User;
+import java.util.List;
+import java.util.function.BiConsumer;
+
+/// The commands with which Redis and `minidote export` fetch the data.
+public final class Replication {
+
+    /// Each follower keeps a view, and so the data that was replaced since.
+    private static final int MOST = 4;
+
+    private static final ConnectionGroup SERVER = new ConnectionGroup("server");
+    private static final ConnectionGroup MINIDOTE = new ConnectionGroup("minidote");
+
+    public static final List<Command> COMMANDS =
+            List.of(
+                    SERVER.flow(
+                            "psync id offset [FAILOVER]",
+                            Manner.SAVES,
+                            "Sends all data and then all changes to a Redis that follows this node. It always "
+                                    + "begins anew, and refuses FAILOVER.",
+                            ConnectionStep.alone(Replication::synchronize).withData()),
+                    SERVER.flow(
+                            "sync",
+                            Manner.SAVES,
+                            "The older form of PSYNC, which `redis-cli --rdb` uses.",
+                            ConnectionStep.alone(Replication::synchronize).withData()),
+                    SERVER.talk(
+                            "replconf [option value …]",
+                            Manner.MANAGES_USERS,
+                            "Takes the options and acknowledgements of a follower.",
+                            Replication::configure),
+                    MINIDOTE.flow(
+                            "minidote.rdb ANY|REDIS|VALKEY",
+                            Manner.SAVES,
+                            "Sends an RDB file for `minidote export`, and closes the connection. The replies are "
+                                    + "`data` with bytes, `omitted` with bucket, key and part, and `end` "
+                                    + "with the number of keys.",
+                            ConnectionStep.alone(Replication::export).withData()),
+                    MINIDOTE.flow(
+                            "minidote.offset id",
+                            Manner.SAVES,
+                            "Returns the offset at which the follower with this `master_replid` has "
+                                    + "everything that this node has now.",
+                            ConnectionStep.of(Replication::offset).withData()));
+
+    private Replication() {}
+
+    /// Adds the followers to the section `replication` of INFO.
+    public static void describe(DoorContext door, BiConsumer<String, String> lines) {
+        var all = Follower.all(door);
+        lines.accept("connected_followers", Integer.toString(all.size()));
+        for (var i = 0; i < all.size(); i++) {
+            lines.accept("follower" + i, all.get(i).describe());
+        }
+    }
+
+    static boolean mayReadAll(Connection connection) {
+        return connection.login().now().filter(User::mayReadAllKeys).isPresent();
+    }
+
+    private static Answer synchronize(Connection connection, Request request) {
+        if (request.size() > 3) {
+            return Answer.error("a node takes over from Redis by minidote import, not by FAILOVER");
+        }
+        var follower = Follower.of(connection);
+        return begin(connection, () -> follower.follow(request.size() > 1));
+    }
+
+    private static Answer export(Connection connection, Request request) {
+        var follower = Follower.of(connection);
+        for (var dialect : RdbWriter.Dialect.values()) {
+            if (dialect != RdbWriter.Dialect.FOLLOWER
+                    && dialect.name().equals(request.keyword(1))) {
+                return begin(connection, () -> follower.export(dialect));
+            }
+        }
+        return Errors.SYNTAX;
+    }
+
+    private static synchronized Answer begin(Connection connection, Follower.Work work) {
+        var follower = Follower.of(connection);
+        if (!follower.hasBegun()) {
+            if (!mayReadAll(connection)) {
+                return new Answer.Failure(
+                        "NOPERM a copy of all data needs the right to read all keys");
+            }
+            if (Follower.all(connection.door()).size() >= MOST) {
+                return new Answer.Failure(
+                        "BUSY %d clients are following or exporting, which is the maximum"
+                                .formatted(MOST));
+            }
+            follower.begin(work);
+        }
+        return new Answer.Silence();
+    }
+
+    private static Answer configure(Connection connection, Request request) {
+        if (request.size() % 2 == 0) {
+            return Errors.SYNTAX;
+        }
+        var follower = Follower.of(connection);
+        for (var i = 1; i < request.size(); i += 2) {
+            var value = request.keyword(i + 1);
+            var number = request.word(i + 1).integer().orElse(0);
+            switch (request.keyword(i)) {
+                case "ACK" -> {
+                    follower.acknowledge(number);
+                    return new Answer.Silence();
+                }
+                case "LISTENING-PORT" -> follower.port = number;
+                case "CAPA" -> {
+                    if (value.equals("EOF")) {
+                        follower.takesEndMark = true;
+                    }
+                }
+                case "RDB-ONLY" -> follower.wantsFileOnly = number == 1;
+                case "RDB-FILTER-ONLY" -> follower.wantsFunctionsOnly = true;
+                case "IP-ADDRESS", "VERSION", "RDB-NO-COMPRESS", "RDB-NO-CHECKSUM" -> {}
+                default -> {
+                    return Answer.error(
+                            "Unrecognized REPLCONF option: " + Errors.shortened(request.word(i)));
+                }
+            }
+        }
+        return Answer.OK;
+    }
+
+    private static void offset(Connection connection, Request request) {
+        var reply = connection.blockingRequests().barrier();
+        for (var follower : Follower.all(connection.door())) {
+            if (follower.id.equals(request.word(1).text())) {
+                var _ =
+                        follower.offset()
+                                .thenApply(Answer::number)
+                                .exceptionally(_ ->
+                                        Answer.error("the follower has left, or takes no data"))
+                                .thenAccept(reply);
+                return;
+            }
+        }
+        reply.accept(Answer.error("no follower of this node has this id"));
+    }
+}

@@ -1,0 +1,226 @@
+package io.minidote.doors.redis.export;
+
+import io.minidote.base.Bytes;
+import io.minidote.crdt.EntryStream;
+import io.minidote.crdt.StreamGroup;
+import io.minidote.crdt.StreamId;
+import io.minidote.doors.redis.export.ChangedParts.GroupConsumer;
+import io.minidote.doors.redis.export.ChangedParts.PendingEntry;
+import io.minidote.state.Location;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/// Writes the commands that turn a stream into a later state of it.
+///
+/// Redis only appends. For an entry that arrives late, the entries after it are deleted, the last
+/// id is set back, and they are added again. They stay pending meanwhile.
+final class StreamDifference {
+
+    private static final StreamId LEAST = new StreamId(0, 1);
+
+    private final Output out;
+    private final Location at;
+    private final Bytes key;
+    private final EntryStream old;
+    private final EntryStream stream;
+    private final Omissions omissions;
+
+    /// The pending entries and the consumers that may differ.
+    private final Set<PendingEntry> pending = new HashSet<>();
+
+    private final Set<GroupConsumer> consumers = new HashSet<>();
+
+    /// The ids of the entries to delete at the end. That includes deleted entries which become
+    /// pending: Redis claims only entries that it has.
+    private final NavigableSet<StreamId> deleted = new TreeSet<>();
+
+    StreamDifference(
+            Output out, Location at, EntryStream old, EntryStream stream, Omissions omissions) {
+        this.out = out;
+        this.at = at;
+        this.old = old;
+        this.stream = stream;
+        this.omissions = omissions;
+        key = at.key();
+    }
+
+    /// @return false if the stream must be replaced
+    boolean write(ChangedParts parts) {
+        findGroupChanges(parts);
+        var first = findEntryChanges(parts);
+        if (!old.exists()) {
+            out.command("XGROUP", "CREATE", key, "", 0, "MKSTREAM");
+            out.command("XGROUP", "DESTROY", key, "");
+        } else if (first.equals(Optional.of(LEAST))) {
+            return false; // the last id can't go back to 0-0
+        }
+        first.ifPresent(this::addFrom);
+        if (first.isPresent()
+                || old.added() != stream.added()
+                || !old.lastId().equals(stream.lastId())) {
+            // The number can't be less than the length, which still includes `deleted`.
+            out.command(
+                    "XSETID",
+                    key,
+                    stream.lastId(),
+                    "ENTRIESADDED",
+                    GroupPlace.added(stream) + deleted.size());
+        }
+        writeGroups();
+        deleted.forEach(id -> out.command("XDEL", key, id));
+        if (!deleted.isEmpty()) {
+            out.command("XSETID", key, stream.lastId(), "ENTRIESADDED", GroupPlace.added(stream));
+        }
+        return true;
+    }
+
+    private void findGroupChanges(ChangedParts parts) {
+        pending.addAll(parts.all(PendingEntry.class));
+        consumers.addAll(parts.all(GroupConsumer.class));
+        var whole =
+                old.exists()
+                        ? parts.all(ChangedParts.Group.class).stream()
+                                .map(ChangedParts.Group::group)
+                                .toList()
+                        : stream.groupNames();
+        for (var name : whole) {
+            for (var group :
+                    Stream.of(old, stream).flatMap(each -> each.group(name).stream()).toList()) {
+                group.pendingFrom(StreamId.ZERO)
+                        .forEach(each -> pending.add(new PendingEntry(name, each.id())));
+                group.consumerNames().forEach(each -> consumers.add(new GroupConsumer(name, each)));
+            }
+        }
+        pending.removeIf(each ->
+                !stream.hasGroup(each.group())
+                        || delivery(old, each).equals(delivery(stream, each)));
+    }
+
+    private static Optional<StreamGroup.Delivery> delivery(EntryStream stream, PendingEntry entry) {
+        return stream.group(entry.group())
+                .flatMap(group -> group.find(entry.id()))
+                .map(StreamGroup.Pending::delivery);
+    }
+
+    /// @return the least id that must be added
+    private Optional<StreamId> findEntryChanges(ChangedParts parts) {
+        var added = new TreeSet<StreamId>();
+        if (!old.exists()) {
+            added.add(LEAST);
+        }
+        Consumer<StreamId> compare =
+                id -> {
+                    var was = old.range(id, id, 1);
+                    var is = stream.range(id, id, 2);
+                    if (is.size() > 1) {
+                        omissions.add(at, RdbStreamWriter.REPEATED_IDS);
+                    }
+                    if (is.isEmpty()) {
+                        was.forEach(_ -> deleted.add(id));
+                    } else if (was.isEmpty() || !was.getFirst().dot().equals(is.getFirst().dot())) {
+                        added.add(id);
+                    }
+                };
+        parts.all(ChangedParts.Entry.class).forEach(entry -> compare.accept(entry.id()));
+        RedisKey.forEach(old, StreamId.ZERO, parts.trimmed(), entry -> compare.accept(entry.id()));
+        for (var each : pending) {
+            var id = each.id();
+            if (delivery(stream, each).isPresent() && !stream.contains(id) && !old.contains(id)) {
+                added.add(id);
+                deleted.add(id);
+            }
+        }
+        return added.stream().findFirst();
+    }
+
+    private void addFrom(StreamId first) {
+        if (first.compareTo(old.lastId()) <= 0) {
+            RedisKey.forEach(
+                    old, first, StreamId.GREATEST, entry -> out.command("XDEL", key, entry.id()));
+            // The last id can't go below the greatest deleted one.
+            out.command("XSETID", key, old.lastId(), "MAXDELETEDID", LEAST);
+            out.command("XSETID", key, first.previous().orElseThrow());
+        }
+        var placeholders = new ArrayDeque<>(deleted.tailSet(first));
+        RedisKey.forEach(
+                stream,
+                first,
+                StreamId.GREATEST,
+                entry -> {
+                    while (!placeholders.isEmpty()
+                            && placeholders.element().compareTo(entry.id()) < 0) {
+                        out.command("XADD", key, placeholders.remove(), "", "");
+                    }
+                    var words = new ArrayList<Object>(List.of("XADD", key, entry.id()));
+                    words.addAll(entry.words());
+                    out.command(words.toArray());
+                });
+        placeholders.forEach(id -> out.command("XADD", key, id, "", ""));
+    }
+
+    private void writeGroups() {
+        for (var name : old.groupNames()) {
+            if (!stream.hasGroup(name)) {
+                out.command("XGROUP", "DESTROY", key, name);
+            }
+        }
+        for (var name : stream.groupNames()) {
+            var was = old.group(name).map(group -> GroupPlace.of(old, group));
+            var is = GroupPlace.of(stream, stream.group(name).orElseThrow());
+            if (!was.equals(Optional.of(is))) {
+                out.command(
+                        "XGROUP",
+                        was.isEmpty() ? "CREATE" : "SETID",
+                        key,
+                        name,
+                        is.last(),
+                        "ENTRIESREAD",
+                        is.read());
+            }
+        }
+        pending.forEach(this::writePending);
+        for (var each : consumers) {
+            var group = stream.group(each.group());
+            if (group.isPresent()) {
+                var exists =
+                        group.get().has(each.name()) || group.get().countOwned(each.name()) > 0;
+                out.command(
+                        "XGROUP",
+                        exists ? "CREATECONSUMER" : "DELCONSUMER",
+                        key,
+                        each.group(),
+                        each.name());
+            }
+        }
+    }
+
+    private void writePending(PendingEntry entry) {
+        var found = delivery(stream, entry);
+        if (found.isEmpty()) {
+            out.command("XACK", key, entry.group(), entry.id());
+            return;
+        }
+        var delivery = found.get();
+        out.command(
+                "XCLAIM",
+                key,
+                entry.group(),
+                delivery.consumer(),
+                0,
+                entry.id(),
+                "TIME",
+                delivery.millis(),
+                "RETRYCOUNT",
+                delivery.count(),
+                "FORCE",
+                "JUSTID");
+    }
+}
