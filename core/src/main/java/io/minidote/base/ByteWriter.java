@@ -90,16 +90,15 @@ public class ByteWriter {
 
     /// The written bytes with a number inserted at a position, as [#writeVarint] writes it.
     public Bytes toBytes(int at, long number) {
+        if (number >>> 7 == 0 && large.isEmpty()) { // nearly always
+            var all = Arrays.copyOf(buffer, length + 1);
+            all[at] = (byte) number;
+            System.arraycopy(buffer, at, all, at + 1, length - at);
+            return Bytes.owning(all);
+        }
         var digits = new ByteWriter(10);
         digits.writeVarint(number);
-        if (!large.isEmpty()) {
-            return Bytes.owning(join(with(at, digits.toBytes())));
-        }
-        var all = new byte[length + digits.length];
-        System.arraycopy(buffer, 0, all, 0, at);
-        System.arraycopy(digits.buffer, 0, all, at, digits.length);
-        System.arraycopy(buffer, at, all, at + digits.length, length - at);
-        return Bytes.owning(all);
+        return Bytes.owning(join(with(at, digits.toBytes())));
     }
 
     /// The large values, and another one at a position of the whole.

@@ -1,6 +1,5 @@
 package io.minidote.codec;
 
-import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
 import io.minidote.broadcast.Frame;
@@ -18,7 +17,6 @@ import io.minidote.crdt.Key;
 import io.minidote.replica.RequestId;
 import io.minidote.transaction.Announcement;
 import io.minidote.transaction.Effect;
-import io.minidote.transaction.EncodedEffects;
 import io.minidote.transaction.RequestRecord;
 import io.minidote.transaction.Transaction;
 import java.util.ArrayList;
@@ -35,7 +33,7 @@ import java.util.TreeMap;
 /// origin encodes a transaction once; all logs and messages have the same bytes.
 public final class FrameCodec {
 
-    private static final int CHANGES = 0;
+    static final int CHANGES = 0;
     private static final int FOUNDED = 1;
     private static final int JOINED = 2;
     private static final int FORGOTTEN = 3;
@@ -55,29 +53,14 @@ public final class FrameCodec {
 
     /// @param before the origin's transaction just before this one
     public static Frame write(Tagged<Transaction> tagged, Head before) {
-        return write(tagged, before, new CausalWriter(128));
-    }
-
-    /// The same, but gives up once it needs memory for more than `most` bytes. Effects share their
-    /// values, so a frame may be far larger than its transaction in memory.
-    public static Optional<Frame> writeWithin(int most, Tagged<Transaction> tagged, Head before) {
         var out = new CausalWriter(128);
-        out.limit(most);
-        try {
-            return Optional.of(write(tagged, before, out));
-        } catch (ByteWriter.TooLong tooLong) {
-            return Optional.empty();
-        }
-    }
-
-    private static Frame write(Tagged<Transaction> tagged, Head before, CausalWriter out) {
         var self = tagged.first().replica();
         writeClocks(self, tagged.after(), tagged.seen(), tagged.time(), before, out);
         writePayload(tagged.payload(), out);
         return new Frame(tagged.first(), tagged.dots(), out.toBytes());
     }
 
-    private static void writeClocks(
+    static void writeClocks(
             ReplicaId self,
             VectorClock after,
             VectorClock seen,
@@ -89,30 +72,26 @@ public final class FrameCodec {
         out.writeSigned(time.packed() - before.time().packed());
     }
 
-    /// Writes the part before the number of effects, for a transaction that only changes objects.
-    ///
-    /// @param after the clock of its origin, which is also the clock of the view that it has seen
-    static void beginChanges(
-            ReplicaId self, VectorClock after, HybridTime time, Head before, CausalWriter out) {
-        writeClocks(self, after, after, time, before, out);
-        out.writeByte(CHANGES);
-    }
-
-    static void writePayload(Transaction payload, CausalWriter out) {
-        payload.once()
-                .ifPresent(once -> {
-                    out.writeByte(ONCE);
-                    out.writeBytes(once.request());
-                    out.writeBytes(once.answer());
-                });
-        if (!payload.announced().isEmpty()) {
+    /// Writes the parts that precede the kind of a transaction.
+    static void writeExtras(
+            Optional<RequestRecord> once, List<Announcement> announced, CausalWriter out) {
+        if (once.isPresent()) {
+            out.writeByte(ONCE);
+            out.writeBytes(once.get().request());
+            out.writeBytes(once.get().answer());
+        }
+        if (!announced.isEmpty()) {
             out.writeByte(ANNOUNCED);
-            out.writeVarint(payload.announced().size());
-            for (var each : payload.announced()) {
+            out.writeVarint(announced.size());
+            for (var each : announced) {
                 out.writeBytes(each.channel());
                 out.writeBytes(each.text());
             }
         }
+    }
+
+    static void writePayload(Transaction payload, CausalWriter out) {
+        writeExtras(payload.once(), payload.announced(), out);
         switch (payload) {
             case Transaction.Changes(var effects, _, _) -> {
                 out.writeByte(CHANGES);
@@ -190,19 +169,6 @@ public final class FrameCodec {
                             HybridTime.ZERO,
                             readPayload(in, frame.dots()));
                 });
-    }
-
-    /// The effects of a [GrowingFrame].
-    public static List<Effect<?, ?, ?>> effects(Frame frame) {
-        return new EncodedEffects(
-                frame.dots(),
-                () ->
-                        switch (readAlone(frame)) {
-                            case Decoded.Value<Tagged<Transaction>>(var tagged) ->
-                                    tagged.payload().effects();
-                            case Decoded.Malformed<Tagged<Transaction>> malformed ->
-                                    throw new IllegalStateException("an own frame " + malformed);
-                        });
     }
 
     static void checkFollows(CausalReader in, Frame frame, Head before, VectorClock after) {

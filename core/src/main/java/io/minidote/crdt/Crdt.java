@@ -141,12 +141,12 @@ public interface Crdt<S extends Crdt<S, O, E>, O, E> extends Weighed {
         return (S) this;
     }
 
-    /// Does [#apply] and [#stabilize] in one step, for an effect that is stable at once.
+    /// Applies an effect that is stable at once. The result may lack metadata that [#stabilize]
+    /// would drop.
     ///
     /// @param settled covers this and all earlier events
     default S applySettled(E effect, Stamp stamp, VectorClock settled) {
-        var after = apply(effect, stamp);
-        return after.awaitsStability().isEmpty() ? after : after.stabilize(settled);
+        return apply(effect, stamp);
     }
 
     /// The first dot of each replica, if any, that must be stable before [#stabilize] can drop

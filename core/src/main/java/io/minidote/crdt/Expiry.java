@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// The time to live of the other objects at a key, or of the string in a field of a map.
 ///
@@ -151,17 +152,20 @@ public record Expiry(DotFun<Expiry.Life> lives)
     // --- the life that counts
 
     /// The life that counts for a string, and for the other objects at its key.
-    private Optional<DotFun.Entry<Life>> counting(StringValue string) {
-        if (lives instanceof DotFun.Entry<Life> only && !only.value().isTimed()) {
-            return Optional.of(only);
+    private DotFun.@Nullable Entry<Life> counting(StringValue string) {
+        if (lives.isEmpty()) {
+            return null;
         }
-        var assignment = string.assignment();
-        var since = assignment.map(this::since).orElse(0L);
-        var beside = assignment.map(DotFun.Entry::replica);
+        var assignment = string.assignment().orElse(null);
+        var since = assignment == null ? 0 : since(assignment);
+        var beside = assignment == null ? null : assignment.replica();
         if (lives instanceof DotFun.Entry<Life> only) { // nearly always, at each read of a key
-            return counts(only, since, beside) ? Optional.of(only) : Optional.empty();
+            return counts(only, since, beside) ? only : null;
         }
-        return lives.entries().stream().filter(entry -> counts(entry, since, beside)).max(STRENGTH);
+        return lives.entries().stream()
+                .filter(entry -> counts(entry, since, beside))
+                .max(STRENGTH)
+                .orElse(null);
     }
 
     private static final Comparator<DotFun.Entry<Life>> STRENGTH =
@@ -172,6 +176,9 @@ public record Expiry(DotFun<Expiry.Life> lives)
     /// The least time of a life that counts for an assignment.
     private long since(DotFun.Entry<? extends DotFun.Timed> assignment) {
         var time = assignment.value().time().packed();
+        if (lives instanceof DotFun.Entry<Life> only && !only.value().keeps()) {
+            return time; // nearly always
+        }
         for (var entry : lives.entries()) {
             if (entry.value().given() == time && entry.replica().equals(assignment.replica())) {
                 return entry.value().since();
@@ -182,11 +189,11 @@ public record Expiry(DotFun<Expiry.Life> lives)
 
     /// @param assigner the replica of the string's assignment, if it has one
     private static boolean counts(
-            DotFun.Entry<Life> entry, long since, Optional<ReplicaId> assigner) {
+            DotFun.Entry<Life> entry, long since, @Nullable ReplicaId assigner) {
         return switch (entry.value().kind()) {
-            case GIVEN -> assigner.isEmpty() || isNewer(entry, since, assigner.get());
+            case GIVEN -> assigner == null || isNewer(entry, since, assigner);
             case FREE -> true;
-            case LEFT -> assigner.isEmpty();
+            case LEFT -> assigner == null;
         };
     }
 
@@ -198,19 +205,14 @@ public record Expiry(DotFun<Expiry.Life> lives)
 
     /// The expiry with only the life that counts for this string: for reading, not for updates.
     public Expiry beside(StringValue string) {
-        if (lives.isEmpty()) {
-            return this; // nearly always
-        }
         var counting = counting(string);
-        return counting.isPresent() && counting.get() == lives
-                ? this
-                : counting.map(Expiry::new).orElse(EMPTY);
+        return counting == null ? EMPTY : counting == lives ? this : new Expiry(counting);
     }
 
     /// The operation by which an assignment that replaces `string` keeps its time to live.
     public Operation keeping(StringValue string) {
         var since = Optional.of(new HybridTime(string.assignment().map(this::since).orElse(0L)));
-        return counting(string)
+        return Optional.ofNullable(counting(string))
                 .filter(entry -> entry.value().kind() != Kind.FREE)
                 .<Operation>map(entry -> new Operation.Give(entry.value().until(), since))
                 .orElseGet(() -> new Operation.Free(since));
@@ -224,24 +226,19 @@ public record Expiry(DotFun<Expiry.Life> lives)
 
     /// When the key expires, in milliseconds since 1970; empty if it does not.
     public OptionalLong due() {
-        if (lives.isEmpty()) {
-            return OptionalLong.empty(); // nearly always
-        }
-        var until =
-                counting(StringValue.EMPTY)
-                        .filter(entry -> entry.value().kind() != Kind.FREE)
-                        .map(entry -> entry.value().until())
-                        .orElse(FOREVER);
+        var until = end(StringValue.EMPTY);
         return until == FOREVER ? OptionalLong.empty() : OptionalLong.of(until);
+    }
+
+    /// The end of the life that counts for a string; [Long#MAX_VALUE] if the key does not expire.
+    public long end(StringValue string) {
+        var counting = counting(string);
+        return counting == null ? FOREVER : counting.value().until();
     }
 
     /// Whether the key has expired at this time.
     public boolean isOver(HybridTime time) {
-        if (lives.isEmpty()) {
-            return false; // nearly always
-        }
-        var due = due();
-        return due.isPresent() && due.getAsLong() <= time.millis();
+        return end(StringValue.EMPTY) <= time.millis();
     }
 
     /// Whether every member knows all lives of this object.
@@ -288,7 +285,7 @@ public record Expiry(DotFun<Expiry.Life> lives)
     }
 
     private static long earlier(Optional<HybridTime> since, long time) {
-        return since.map(HybridTime::packed).filter(packed -> packed < time).orElse(time);
+        return since.isPresent() ? Math.min(since.get().packed(), time) : time;
     }
 
     @Override

@@ -311,7 +311,8 @@ public record StringValue(Adjusted<Bytes> adjusted, Edits edits)
 
     /// The visible assignment; empty if edits have become one.
     Optional<DotFun.Entry<Adjusted.Assigned<Bytes>>> assignment() {
-        return DotFun.newest(adjusted.assigned()).filter(entry -> entry.value().packed() > 0);
+        var newest = DotFun.newest(adjusted.assigned());
+        return newest.isPresent() && newest.get().value().packed() > 0 ? newest : Optional.empty();
     }
 
     /// Whether there is a visible assignment, with or without increments and edits.

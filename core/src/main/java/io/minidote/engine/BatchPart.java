@@ -14,6 +14,10 @@ record BatchPart(List<Object> results, int index) implements CallId {
         results.set(index, result);
     }
 
+    boolean isLast() {
+        return index == results.size() - 1;
+    }
+
     void answer(Response response) {
         done(response instanceof Response.Updated(_, var result) ? result : response);
     }

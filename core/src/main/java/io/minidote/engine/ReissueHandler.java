@@ -4,6 +4,7 @@ import io.minidote.broadcast.Tagged;
 import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
+import io.minidote.crdt.Stamp;
 import io.minidote.execution.ReissuedDots;
 import io.minidote.execution.TransactionBuilder;
 import io.minidote.membership.RemovalDecision;
@@ -74,10 +75,8 @@ final class ReissueHandler {
                 new TransactionBuilder(
                         context.state,
                         context.watches::touched,
-                        Optional.empty(),
-                        first,
-                        context.delivered(),
-                        then,
+                        null,
+                        new Stamp(first, first, context.delivered(), then),
                         then,
                         HybridTime.ZERO);
         var once = update.payload().once();

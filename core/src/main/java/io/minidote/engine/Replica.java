@@ -49,9 +49,6 @@ public final class Replica {
     /// before their turn.
     private static final int TOGETHER = 64;
 
-    /// Upper bound of the bytes that an update takes in the log beside those of the request.
-    private static final int MOST_AROUND = 1 << 10;
-
     private final ReplicaContext context;
     private final Writer writer;
     private final ClientRequests clientRequests;
@@ -178,6 +175,7 @@ public final class Replica {
         writer.endShared();
         clientRequests.afterDelivery();
         clientRequests.serve();
+        writer.endShared();
         rightsHandler.askForNews();
         removalHandler.step();
         joinHandler.stepIfDue();
@@ -193,7 +191,8 @@ public final class Replica {
         return inputs.size() == 2
                 && inputs.getFirst() instanceof Input.Persisted
                 && inputs.getLast() instanceof Input.Room
-                && postponed.isEmpty();
+                && postponed.isEmpty()
+                && !writer.isInterrupted();
     }
 
     /// Fetches the keys of updates that came one by one, or nearly so.
@@ -228,7 +227,7 @@ public final class Replica {
 
     private void take(Input input) {
         var isOfClient = input instanceof Input.Request || input instanceof Input.GiveUp;
-        if (isOfClient && (!postponed.isEmpty() || mustAppendFirst(input))) {
+        if (isOfClient && (!postponed.isEmpty() || mustAppendFirst())) {
             postponed.add(input);
         } else {
             handle(input);
@@ -237,16 +236,14 @@ public final class Replica {
         }
     }
 
-    private boolean mustAppendFirst(Input input) {
-        return context.mustAppendFirst(
-                input instanceof Input.Updates updates
-                        ? updates.batch().bytes() + (long) updates.batch().size() * MOST_AROUND
-                        : 0);
+    private boolean mustAppendFirst() {
+        return writer.isInterrupted() || writer.mustAppendFirst();
     }
 
     private void room(long bytes, long reserve) {
         context.outbox.room(bytes, reserve);
-        while (!postponed.isEmpty() && !mustAppendFirst(postponed.element())) {
+        writer.resume();
+        while (!postponed.isEmpty() && !mustAppendFirst()) {
             handle(postponed.remove());
             clientRequests.serve();
         }
@@ -315,6 +312,7 @@ public final class Replica {
                 && context.leave.isEmpty()
                 && context.membership().leaving().isEmpty()
                 && postponed.isEmpty()
+                && !writer.isInterrupted()
                 && context.outbox.isEmpty()
                 && context.rightsDemand.isEmpty()
                 && !context.donor.isBusy()

@@ -256,21 +256,12 @@ final class ReplicaContext {
     /// Whether the log has room for one more frame beside all waiting ones, which are appended as
     /// soon as their dependencies are delivered.
     boolean fits(int bytes) {
-        return fitsRemoval(outbox.reserve() + (long) bytes);
+        return outbox.reserve() + bytes <= roomForRemoval();
     }
 
-    /// The same of a frame that only removes data.
-    boolean fitsRemoval(long bytes) {
-        return broadcast.waitingBytes() + Outbox.FRAME_OVERHEAD + bytes <= outbox.room();
-    }
-
-    /// Whether the log may have room for one more transaction only after it has written the listed
-    /// frames: it can begin another segment only between two steps.
-    ///
-    /// @param bytes of the transactions before it in the same request
-    boolean mustAppendFirst(long bytes) {
-        return outbox.hasListed()
-                && !fits((int) Math.min(bytes + settings.limits().transactionBytes(), 1 << 30));
+    /// The length of a frame that only removes data, for which the log has room.
+    long roomForRemoval() {
+        return outbox.room() - broadcast.waitingBytes() - Outbox.FRAME_OVERHEAD;
     }
 
     /// Whether a peer reads the messages of format level 1.
@@ -317,14 +308,14 @@ final class ReplicaContext {
     /// A transaction is about to be applied.
     void beforeApply(Tagged<Transaction> tagged) {
         alike = UnchangedObjects.of(state, tagged);
-        keyChangeFeed.before(tagged, alike);
+        keyChangeFeed.before(tagged);
     }
 
     /// A transaction of another replica has been applied.
     void applied(Tagged<Transaction> tagged, Frame frame) {
         watches.delivered(tagged, alike);
         keyChangeFeed.after(tagged);
-        blockedUpdates.delivered(tagged);
+        blockedUpdates.delivered(tagged.payload().effects());
         directDependencies.delivered(tagged);
         outbox.append(frame);
         changed = true;
@@ -334,14 +325,13 @@ final class ReplicaContext {
     void applied(Tagged<Transaction> tagged, OwnFrame own) {
         watches.delivered(tagged, alike);
         keyChangeFeed.after(tagged);
-        blockedUpdates.delivered(tagged);
+        blockedUpdates.delivered(tagged.payload().effects());
         appendOwn(own);
     }
 
-    /// Updates that share a transaction have been applied, while no client follows changes.
+    /// The requests of a [SharedTransaction] have been applied.
     void applied(Tagged<Transaction> tagged, OwnFrame own, ChangedObjects objects) {
-        watches.delivered(tagged.first(), tagged.last(), objects);
-        blockedUpdates.delivered(tagged);
+        watches.delivered(tagged, objects);
         appendOwn(own);
     }
 

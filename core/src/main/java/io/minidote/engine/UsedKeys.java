@@ -38,7 +38,7 @@ final class UsedKeys {
         return false;
     }
 
-    /// It must not be [full][#isFull], nor contain the key.
+    /// It must not be [full][#isFull].
     void add(Bytes key) {
         var place = place(key);
         places[count++] = place;

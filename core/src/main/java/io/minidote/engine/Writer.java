@@ -6,7 +6,6 @@ import io.minidote.broadcast.Frame;
 import io.minidote.broadcast.OwnFrame;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.Dot;
-import io.minidote.clock.HybridTime;
 import io.minidote.clock.VectorClock;
 import io.minidote.codec.BriefCodec;
 import io.minidote.codec.ClockText;
@@ -14,11 +13,8 @@ import io.minidote.codec.FrameCodec;
 import io.minidote.crdt.BoundedCounter;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.Key;
-import io.minidote.crdt.Stamp;
 import io.minidote.execution.Expired;
-import io.minidote.execution.OneChange;
 import io.minidote.execution.TransactionBuilder;
-import io.minidote.execution.TransactionDraft;
 import io.minidote.membership.Upgrade;
 import io.minidote.replica.CallId;
 import io.minidote.replica.Change;
@@ -26,10 +22,10 @@ import io.minidote.replica.Input;
 import io.minidote.replica.Intent;
 import io.minidote.replica.NamedRequest;
 import io.minidote.replica.Response;
-import io.minidote.replica.Writing;
 import io.minidote.state.Location;
 import io.minidote.state.View;
 import io.minidote.transaction.Effect;
+import io.minidote.transaction.RequestRecord;
 import io.minidote.transaction.Transaction;
 import io.minidote.watch.BlockedUpdates;
 import java.util.ArrayDeque;
@@ -38,12 +34,13 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /// Makes this replica's own transactions: runs the intents of clients, refuses a transaction that
 /// exceeds a limit, and applies and logs the others.
 ///
-/// A small update joins a [SharedTransaction]. Every other request goes from [#execute] to
-/// [#commitDraft].
+/// Every request goes from [#execute] to [#install], and into the [SharedTransaction].
 final class Writer {
 
     private static final String LEAVING = "this replica is leaving the cluster: use another";
@@ -63,6 +60,10 @@ final class Writer {
     private final ReplicaContext context;
     private final Deque<Committing> committing = new ArrayDeque<>();
     private final SharedTransaction shared;
+
+    /// The rest of a batch for which the log may have no room in this step, and the updates behind
+    /// it. Each returns whether it is done.
+    private final Deque<BooleanSupplier> interrupted = new ArrayDeque<>();
 
     /// The members' limits from which [#mostBytes] was computed: they rarely change.
     private Optional<Upgrade> limitsFrom = Optional.empty();
@@ -96,7 +97,7 @@ final class Writer {
             return;
         }
         var before = context.outbox.appended();
-        execute(commit.id(), Optional.of(view), commit.intent())
+        execute(commit.id(), view, commit.intent())
                 .ifPresent(expects -> replyUpdated(commit.id(), expects.otherwise()));
         if (context.outbox.appended() > before) {
             committing.add(new Committing(context.delivered().get(context.self), view.clock()));
@@ -121,29 +122,68 @@ final class Writer {
     }
 
     void update(Input.Update update) {
-        update(update.id(), update.intent()).ifPresent(what -> expect(update.id(), what));
-        serveBlocked();
+        if (interrupted.isEmpty()) {
+            var _ = run(update);
+        } else {
+            interrupted.add(() -> run(update));
+        }
     }
 
-    private Optional<Intent.Outcome.Expects> update(CallId id, Intent intent) {
-        return shared.takes(intent)
-                ? shared.update(id, intent)
-                : execute(id, Optional.empty(), intent);
+    private boolean run(Input.Update update) {
+        execute(update.id(), null, update.intent()).ifPresent(what -> expect(update.id(), what));
+        serveBlocked();
+        return true;
     }
 
     void update(Input.Updates updates) {
+        var results = new Object[updates.batch().size()];
+        if (!interrupted.isEmpty() || !run(updates, results)) {
+            interrupted.add(() -> run(updates, results));
+        }
+    }
+
+    /// Runs the parts of a batch that have no result, and returns whether it is answered.
+    private boolean run(Input.Updates updates, Object[] results) {
         var batch = updates.batch();
-        var results = new Object[batch.size()];
         var list = Arrays.asList(results);
-        for (var i = 0; i < results.length; i++) {
+        for (var i = Math.max(0, list.indexOf(null)); i < results.length; i++) {
             i = shared.updatePlain(batch, i, results);
             if (i < results.length) {
+                if (mustAppendFirst()) {
+                    return false;
+                }
                 var part = new BatchPart(list, i);
-                update(part, batch.intent(i)).ifPresent(what -> part.done(what.otherwise()));
+                execute(part, null, batch.intent(i)).ifPresent(what -> part.done(what.otherwise()));
                 serveBlocked();
             }
         }
-        shared.answer(updates.id(), results);
+        // The response takes the list of `List.of` as it is, and would copy any other twice.
+        shared.answer(updates.id(), clock -> new Response.UpdatedEach(clock, List.of(results)));
+        return true;
+    }
+
+    /// Whether the log may have room for one more request only after it has written the listed
+    /// frames: it can begin another segment only between two steps.
+    boolean mustAppendFirst() {
+        if (context.fits(context.settings.limits().transactionBytes() + shared.length())) {
+            return false;
+        }
+        shared.end();
+        return context.outbox.hasListed();
+    }
+
+    boolean isInterrupted() {
+        return !interrupted.isEmpty();
+    }
+
+    /// Continues the interrupted updates, as far as the log has room.
+    void resume() {
+        while (isInterrupted()
+                && !context.hasEnded
+                && !mustAppendFirst()
+                && interrupted.element().getAsBoolean()) {
+            interrupted.remove();
+        }
     }
 
     /// Commits the open shared transaction, if there is one.
@@ -183,7 +223,7 @@ final class Writer {
     ///
     /// @return whether it is answered
     private boolean tryAgain(BlockedUpdates.Update update) {
-        return execute(update.id(), Optional.empty(), update.expects().again()).isEmpty();
+        return execute(update.id(), null, update.expects().again()).isEmpty();
     }
 
     /// Answers a blocked update whose object has not appeared in time.
@@ -211,71 +251,37 @@ final class Writer {
     ///
     /// @return the objects that it waits for, if it is blocked
     private Optional<Intent.Outcome.Expects> execute(
-            CallId id, Optional<View> view, Intent intent) {
-        shared.end();
+            CallId id, @Nullable View view, Intent intent) {
         Invariant.check(!context.hasEnded, "%s gives out no more dots", context.self);
-        if (answerAgain(id, intent)) {
-            return Optional.empty();
+        var request = intent.request();
+        var isApart =
+                view != null || request.isPresent(); // a frame has one view and one request id
+        if (isApart) {
+            shared.end();
+            if (answerAgain(id, intent)) {
+                return Optional.empty();
+            }
         }
         if (context.leave.isPresent()) {
             context.reply(id, new Response.Refused(LEAVING));
             return Optional.empty();
         }
-        return view.isPresent() ? runOnView(id, view.get(), intent) : runOnNewest(id, intent);
-    }
-
-    private Optional<Intent.Outcome.Expects> runOnView(CallId id, View view, Intent intent) {
-        var time = context.nextTime();
-        // a clock may have been corrected since: what the view hides stays hidden
-        var now = context.expiryTime().max(view.time());
-        var builder = draft(Optional.of(view), nextDot(), view.clock(), time, now);
-        return run(id, intent, builder);
-    }
-
-    private Optional<Intent.Outcome.Expects> runOnNewest(CallId id, Intent intent) {
-        var first = nextDot();
-        var seen = context.delivered();
-        var time = context.nextTime();
-        var now = context.expiryTime();
-        var change =
-                new OneChange(
-                        context.state,
-                        new Stamp(first, first, seen, time),
-                        now,
-                        () -> draft(Optional.empty(), first, seen, time, now));
-        return run(id, intent, change);
-    }
-
-    /// A transaction on the newest state.
-    TransactionBuilder draft() {
-        var seen = context.delivered();
-        return draft(Optional.empty(), nextDot(), seen, context.nextTime(), context.expiryTime());
-    }
-
-    private TransactionBuilder draft(
-            Optional<View> view, Dot first, VectorClock seen, HybridTime time, HybridTime now) {
-        return new TransactionBuilder(
-                context.state,
-                context.watches::touched,
-                view,
-                first,
-                seen,
-                time,
-                now,
-                context.hybridClock.latest());
-    }
-
-    private <D extends Writing & TransactionDraft> Optional<Intent.Outcome.Expects> run(
-            CallId id, Intent intent, D draft) {
-        switch (intent.on(draft)) {
-            case Intent.Outcome.Expects expects -> {
-                return Optional.of(expects);
-            }
-            case Intent.Outcome.Refused(var why) -> context.reply(id, new Response.Refused(why));
-            case Intent.Outcome.Done(var result) ->
-                    commitDraft(id, draft, intent.request(), result);
+        var builder = shared.draft(view);
+        var outcome = intent.on(builder);
+        if (outcome instanceof Intent.Outcome.Done(var result)) {
+            commit(id, builder, request, result);
+        } else if (outcome instanceof Intent.Outcome.Refused(var why)) {
+            context.reply(id, new Response.Refused(why));
         }
-        draft.lacking().forEach(this::requestRights);
+        if (isApart) {
+            shared.end();
+        }
+        if (outcome instanceof Intent.Outcome.Expects expects) {
+            return Optional.of(expects);
+        }
+        if (!builder.lacking().isEmpty()) {
+            builder.lacking().forEach(this::requestRights);
+        }
         return Optional.empty();
     }
 
@@ -287,48 +293,69 @@ final class Writer {
         context.rightsDemand.add(counter, now + lacking, context.steadyTime);
     }
 
-    /// Commits the drafted changes as one transaction and answers the request, or refuses it.
-    void commitDraft(
-            CallId id, TransactionDraft draft, Optional<NamedRequest> request, Object result) {
-        var effects = draft.end();
-        var once = request.map(named -> named.record(remembered((Bytes) result, effects)));
-        var announced = draft.announced();
-        if (effects.isEmpty() && once.isEmpty() && announced.isEmpty()) {
-            replyUpdated(id, result);
+    /// Adds the drafted changes to the open transaction and answers the request, or refuses it.
+    private void commit(
+            CallId id, TransactionBuilder builder, Optional<NamedRequest> request, Object result) {
+        var effects = builder.end();
+        var once =
+                request.isEmpty()
+                        ? Optional.<RequestRecord>empty()
+                        : Optional.of(request.get().record(remembered((Bytes) result, effects)));
+        var refusal = install(builder, once);
+        if (refusal != null) {
+            outOfMemory += refusal instanceof Response.OutOfMemory ? 1 : 0;
+            context.reply(id, refusal);
             return;
+        }
+        replyUpdated(id, result);
+        // The clock of a batch covers its later parts anyway.
+        shared.use(builder, !(id instanceof BatchPart part) || part.isLast());
+    }
+
+    /// Checks a request that has ended, and applies it.
+    ///
+    /// @return the refusal, if there is one
+    private @Nullable Response install(TransactionBuilder builder, Optional<RequestRecord> once) {
+        var effects = builder.effects();
+        if (effects.isEmpty() && once.isEmpty() && builder.announced().isEmpty()) {
+            return null;
         }
         if (!mayWrite(effects)) {
-            context.reply(id, new Response.Refused(notYet()));
-            return;
+            return new Response.Refused(notYet());
         }
-        var tagged =
-                context.broadcast.tag(
-                        context.self,
-                        dots(effects),
-                        draft.seen(),
-                        draft.stamped(),
-                        (Transaction) new Transaction.Changes(effects, once, announced));
-        if (!hasMemory(draft, context.state.growth(tagged))) {
-            outOfMemory++;
-            context.reply(
-                    id,
-                    new Response.OutOfMemory(
-                            context.state.weight(), context.settings.memory().max()));
-            return;
+        if (!hasMemory(
+                builder,
+                once.isEmpty()
+                        ? 0
+                        : context.state.growth(
+                                once.get(), nextDot(), context.hybridClock.last()))) {
+            return new Response.OutOfMemory(
+                    context.state.weight(), context.settings.memory().max());
         }
-        var most = context.settings.limits().transactionBytes();
-        var frame =
-                FrameCodec.writeWithin(most + SMALL, tagged, context.broadcast.head(context.self));
-        var refusal =
-                frame.isPresent()
-                        ? refuse(frame.get(), draft.removes())
-                        : Optional.of(tooLarge("more than " + most));
-        if (refusal.isPresent()) {
-            context.reply(id, refusal.get());
-        } else {
-            apply(draft, tagged, own(tagged, frame.orElseThrow()));
-            replyUpdated(id, result);
+        if (!context.identityCheck.isPassed()) {
+            return new Response.Loading(context.progress());
         }
+        var removes = builder.removes();
+        // If this replica is forgotten, a transaction with a removal can't be reissued.
+        var isApart = removes && !context.state.isAlone();
+        var most = mostBytes(removes);
+        var length =
+                isApart && shared.hasChanges()
+                        ? Integer.MAX_VALUE
+                        : shared.add(builder, once, most);
+        if (length > most && shared.hasChanges()) {
+            builder.separate();
+            var _ = builder.end();
+            return install(builder, once);
+        }
+        if (length > most) {
+            return refusal(length);
+        }
+        endRightsDemand(effects);
+        if (isApart) {
+            shared.end();
+        }
+        return null;
     }
 
     private Bytes remembered(Bytes answer, List<Effect<?, ?, ?>> effects) {
@@ -349,6 +376,7 @@ final class Writer {
     /// @return whether any were
     boolean handOver(
             List<Change<BoundedCounter, BoundedCounter.Operation, BoundedCounter.Effect>> shares) {
+        shared.end();
         var before = context.outbox.appended();
         commitUnasked(shares, Writer::draftEach);
         return context.outbox.appended() > before;
@@ -364,36 +392,20 @@ final class Writer {
     /// Commits changes that no client has requested as one transaction, or as many as fit.
     private <T> void commitUnasked(List<T> what, BiConsumer<TransactionBuilder, List<T>> change) {
         shared.end();
-        var builder = draft();
+        var builder = shared.draft(null);
         change.accept(builder, what);
-        var effects = builder.end();
-        if (effects.isEmpty() || !mayWrite(effects) || !hasMemory(builder, 0)) {
-            return;
-        }
-        var changes = (Transaction) new Transaction.Changes(effects);
-        var tagged =
-                context.broadcast.tag(
-                        context.self, dots(effects), builder.seen(), builder.stamped(), changes);
-        var own = encode(tagged);
-        if (refuse(own.whole(), builder.removes()).isEmpty()) {
-            apply(builder, tagged, own);
-        } else if (what.size() > 1) {
+        var _ = builder.end();
+        var refusal = install(builder, Optional.empty());
+        shared.end();
+        if (refusal != null && what.size() > 1) {
             commitUnasked(what.subList(0, what.size() / 2), change);
         }
     }
 
-    private void apply(TransactionDraft draft, Tagged<Transaction> tagged, OwnFrame own) {
-        endRightsDemand(tagged);
-        context.broadcast.deliver(tagged);
-        context.beforeApply(tagged);
-        draft.install(context.state, tagged);
-        context.applied(tagged, own);
-    }
-
     /// Ends the demand for rights of the counters from which a transaction has spent.
-    private void endRightsDemand(Tagged<Transaction> tagged) {
+    private void endRightsDemand(List<Effect<?, ?, ?>> effects) {
         if (!context.rightsDemand.isEmpty()) {
-            tagged.payload().effects().stream()
+            effects.stream()
                     .filter(effect -> effect.effect() instanceof BoundedCounter.Effect.Spend)
                     .forEach(effect -> context.rightsDemand.remove(Location.of(effect.key())));
         }
@@ -409,8 +421,11 @@ final class Writer {
     }
 
     void replyUpdated(CallId id, Object result) {
-        var clock = context.delivered();
-        context.reply(id, new Response.Updated(context.membership().abridged(clock), result));
+        if (id instanceof BatchPart part) {
+            part.done(result);
+        } else {
+            shared.answer(id, clock -> new Response.Updated(clock, result));
+        }
     }
 
     /// The transaction as it is logged, and in the brief form for peers if that is shorter.
@@ -422,9 +437,12 @@ final class Writer {
     ///
     /// @param whole the transaction as it is logged
     OwnFrame own(Tagged<Transaction> tagged, Frame whole) {
+        if (tagged.after().size() <= FEW) {
+            return OwnFrame.of(whole);
+        }
         var before = context.broadcast.head(context.self);
         var direct = context.directDependencies.dots().orElse(VectorClock.EMPTY);
-        return tagged.after().size() > FEW && !direct.isEmpty() && remembers(direct)
+        return !direct.isEmpty() && remembers(direct)
                 ? new OwnFrame(
                         whole, Optional.of(BriefCodec.write(tagged, before, direct, this::past)))
                 : OwnFrame.of(whole);
@@ -444,11 +462,8 @@ final class Writer {
     /// `Writing#isUpgraded` says so; this is for what was not decided there, such as the updates of
     /// an earlier replica of this node that are reissued.
     boolean mayWrite(List<Effect<?, ?, ?>> effects) {
-        return context.state.level() == Upgrade.LEVEL || effects.stream().allMatch(this::mayWrite);
-    }
-
-    boolean mayWrite(Effect<?, ?, ?> effect) {
-        return context.state.level() == Upgrade.LEVEL || effect.level() <= context.state.level();
+        return context.state.level() == Upgrade.LEVEL
+                || effects.stream().allMatch(effect -> effect.level() <= context.state.level());
     }
 
     String notYet() {
@@ -456,14 +471,8 @@ final class Writer {
                 + context.state.upgrade().awaited();
     }
 
-    /// A faster [#hasMemory(TransactionDraft, long)] for a change without a request id.
-    boolean hasMemory(OneChange change) {
-        return context.settings.memory().admits(context.state.weight(), change.growthAtMost())
-                || hasMemory(change, 0);
-    }
-
     /// @param besides how much the data grows by the remembered reply
-    boolean hasMemory(TransactionDraft draft, long besides) {
+    private boolean hasMemory(TransactionBuilder draft, long besides) {
         var memory = context.settings.memory();
         var weight = context.state.weight();
         var growth = draft.growth() + besides;
@@ -495,7 +504,7 @@ final class Writer {
     }
 
     /// The maximum length of a transaction that every member accepts.
-    int mostBytes() {
+    private int mostBytes() {
         var limits = context.settings.limits();
         if (!context.settings.release().announces()) {
             return limits.transactionBytes();
@@ -505,28 +514,45 @@ final class Writer {
             limitsFrom = Optional.of(upgrade);
             mostBytes =
                     upgrade.smallest(limits.earlierTransactionBytes())
-                            .map(least -> Math.min(least.getValue(), limits.transactionBytes()))
+                            .filter(least -> !least.getKey().equals(context.self))
+                            .map(least ->
+                                    Math.min(
+                                            Math.max(
+                                                    least.getValue(),
+                                                    Math.min(
+                                                            SMALL,
+                                                            limits.earlierTransactionBytes())),
+                                            limits.transactionBytes()))
                             .orElse(limits.transactionBytes());
         }
         return mostBytes;
     }
 
+    /// The maximum length of the next frame: every member accepts it, and the log has room for it.
+    ///
     /// @param removes whether it only removes data
+    long mostBytes(boolean removes) {
+        return Math.min(
+                mostBytes(), context.roomForRemoval() - (removes ? 0 : context.outbox.reserve()));
+    }
+
+    /// The refusal of a frame that is longer than that.
+    private Response refusal(int bytes) {
+        var limit = context.settings.limits().transactionBytes();
+        if (bytes == Integer.MAX_VALUE) {
+            return tooLarge("more than " + limit);
+        }
+        return refuseForOthers(bytes)
+                .orElseGet(() ->
+                        bytes > limit ? tooLarge(Integer.toString(bytes)) : new Response.NoRoom());
+    }
+
     private Optional<Response> refuse(Frame frame, boolean removes) {
         if (!context.identityCheck.isPassed()) {
             return Optional.of(new Response.Loading(context.progress()));
         }
         var bytes = frame.bytes().length();
-        var forOthers = refuseForOthers(bytes);
-        if (forOthers.isPresent()) {
-            return forOthers;
-        }
-        if (bytes > context.settings.limits().transactionBytes()) {
-            return Optional.of(tooLarge(Integer.toString(bytes)));
-        }
-        return (removes ? context.fitsRemoval(bytes) : context.fits(bytes))
-                ? Optional.empty()
-                : Optional.of(new Response.NoRoom());
+        return bytes > mostBytes(removes) ? Optional.of(refusal(bytes)) : Optional.empty();
     }
 
     private Response tooLarge(String bytes) {

@@ -1,23 +1,25 @@
 package io.minidote.execution;
 
-import io.minidote.base.Bytes;
 import io.minidote.clock.HybridTime;
-import io.minidote.crdt.Crdt;
-import io.minidote.crdt.Expiry;
-import io.minidote.crdt.Key;
 import io.minidote.crdt.RecursiveResetMap;
 import io.minidote.state.Location;
 import io.minidote.state.ObjectsBuilder;
+import io.minidote.state.Slot;
 import io.minidote.state.View;
 import java.util.LinkedHashSet;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /// Index of all that expires in the working state: keys, and fields of maps.
 public final class ExpiryIndex {
 
-    private final KeyExpiryIndex keys = new KeyExpiryIndex();
+    private final KeyExpiryIndex keys;
     private final MapExpiryIndex maps = new MapExpiryIndex();
     private final Leftovers leftovers = new Leftovers();
+
+    ExpiryIndex(Supplier<ObjectsBuilder> objects) {
+        keys = new KeyExpiryIndex(objects);
+    }
 
     public KeyExpiryIndex keys() {
         return keys;
@@ -36,45 +38,20 @@ public final class ExpiryIndex {
         return keys.isEmpty() && maps.isEmpty();
     }
 
-    /// True if neither a key nor any of its fields has an expiry.
-    boolean isLasting(Bytes bucket, Bytes key) {
-        if (isEmpty()) {
-            return true;
+    /// Updates the index after the change of a key.
+    void changed(Location location, Slot before, Slot after) {
+        var from = KeyExpiryIndex.time(before);
+        var to = KeyExpiryIndex.time(after);
+        if (from != to) {
+            keys.move(location, from, to);
+            if (to == KeyExpiryIndex.LEFT_OVER) {
+                leftovers.put(location);
+            } else if (from == KeyExpiryIndex.LEFT_OVER) {
+                leftovers.remove(location);
+            }
         }
-        var location = new Location(bucket, key);
-        return !keys.has(location) && !maps.has(location);
-    }
-
-    /// Updates the index after the change of an object.
-    ///
-    /// @param objects all objects after the change
-    void changed(Key<?, ?, ?> key, Crdt<?, ?, ?> state, ObjectsBuilder objects) {
-        if (!keys.isEmpty() || key.type() == Expiry.TYPE) {
-            setDeadline(key, objects);
-        }
-        if (state instanceof RecursiveResetMap map && (map.expires() || !maps.isEmpty())) {
-            maps.put(Location.of(key), map);
-        }
-    }
-
-    /// Updates the time of a key. An expiry without any other object at its key is left over from
-    /// removed content, and is due at once.
-    private void setDeadline(Key<?, ?, ?> changed, ObjectsBuilder objects) {
-        var location = Location.of(changed);
-        if (changed.type() != Expiry.TYPE && !keys.has(location)) {
-            return;
-        }
-        var expiry = objects.get(location.expiry());
-        if (expiry.lives().isEmpty()) {
-            keys.remove(location);
-            leftovers.remove(location);
-        } else if (objects.types(location, false, HybridTime.ZERO).isEmpty()) {
-            keys.put(location, 0);
-            leftovers.put(location);
-        } else {
-            leftovers.remove(location);
-            var string = objects.get(location.string());
-            keys.put(location, expiry.beside(string).due().orElse(Long.MAX_VALUE));
+        if (before.fieldsLive() || after.fieldsLive()) {
+            maps.put(location, after.get(RecursiveResetMap.TYPE));
         }
     }
 

@@ -10,6 +10,7 @@ import io.minidote.crdt.DataTypes;
 import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.Prepared;
+import io.minidote.crdt.Stamp;
 import io.minidote.membership.Membership;
 import io.minidote.replica.Change;
 import io.minidote.replica.Intent;
@@ -18,12 +19,12 @@ import io.minidote.replica.ValueLimit;
 import io.minidote.replica.Writing;
 import io.minidote.state.Bucket;
 import io.minidote.state.Location;
+import io.minidote.state.Slot;
 import io.minidote.state.View;
 import io.minidote.transaction.Announcement;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 
 /// An interactive transaction before its commit. Its operations run on the view that is kept for
@@ -36,38 +37,13 @@ public final class InteractiveTransaction implements Writing {
     private record OfView(View view) implements BaseState {
 
         @Override
-        public <S extends Crdt<S, O, E>, O, E> S get(Key<S, O, E> key) {
-            return view.objects().get(key);
-        }
-
-        @Override
-        public List<DataType<?, ?, ?>> types(Location location, boolean over, HybridTime time) {
-            return view.objects().types(location, over, time);
+        public Slot slot(Location location) {
+            return view.objects().slot(location.bucket(), location.key());
         }
 
         @Override
         public Bucket bucket(Bytes bucket, HybridTime time) {
             return view.objects().bucket(bucket, time);
-        }
-
-        @Override
-        public boolean lives(Location location) {
-            return !get(location.expiry()).lives().isEmpty();
-        }
-
-        @Override
-        public boolean fieldsLive(Location location) {
-            return get(location.map()).expires();
-        }
-
-        @Override
-        public boolean isOver(Location location, HybridTime time) {
-            return view.objects().isOver(location, time);
-        }
-
-        @Override
-        public List<DataType<?, ?, ?>> expiring(Location location) {
-            return view.objects().expiring(location);
         }
 
         @Override
@@ -92,15 +68,15 @@ public final class InteractiveTransaction implements Writing {
     /// @param self the replica at which it runs
     /// @param time the time that decides which content has expired
     public InteractiveTransaction(ReplicaId self, View view, HybridTime time) {
+        var first = new Dot(self, view.clock().get(self) + 1);
+        var now = time.max(view.time());
         builder =
                 new TransactionBuilder(
                         new OfView(view),
                         _ -> true,
-                        Optional.empty(),
-                        new Dot(self, view.clock().get(self) + 1),
-                        view.clock(),
-                        time.max(view.time()),
-                        time.max(view.time()),
+                        null,
+                        new Stamp(first, first, view.clock(), now),
+                        now,
                         HybridTime.ZERO);
     }
 

@@ -1,141 +1,204 @@
 package io.minidote.execution;
 
+import static java.util.Objects.requireNonNull;
+
+import io.minidote.base.Bytes;
+import io.minidote.base.LongSet;
+import io.minidote.base.PersistentMap;
+import io.minidote.base.SortedPairs;
+import io.minidote.clock.HybridTime;
 import io.minidote.state.Location;
+import io.minidote.state.ObjectsBuilder;
+import io.minidote.state.Slot;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
-/// An index of the keys that expire, in the order of their times, so that a search for expired keys
-/// does not visit the others. Keys without an expiry are absent.
+/// An index of the keys that expire, in the order of their times. Keys without an expiry are
+/// absent.
+///
+/// An entry is two numbers: the time, and an _address_ of the bucket's number and the key's
+/// [place][PersistentMap#place]. Names and exact times are read from the records.
 public final class KeyExpiryIndex {
 
-    private final NavigableMap<Long, Set<Location>> locations = new TreeMap<>();
+    /// The time of a key without an expiry.
+    static final long NONE = -2;
 
-    /// The time of each key in [#locations].
-    private final Map<Location, Long> times = new HashMap<>(); // never iterated
+    /// The time of an expiry without any other object at its key. It is left over from removed
+    /// content, and due at once.
+    static final long LEFT_OVER = -1;
 
-    /// Expired keys that can't be removed while a member is silent; they are not in [#locations].
-    private final Set<Location> deferred = new LinkedHashSet<>();
+    /// A bucket with entries.
+    private static final class Numbered {
+        final long number;
+        long entries;
 
-    /// Those of [#deferred] that are deferred only until a time, by that time.
-    private final NavigableMap<Long, List<Location>> deferredUntil = new TreeMap<>();
+        Numbered(long number) {
+            this.number = number;
+        }
+    }
+
+    private final Supplier<ObjectsBuilder> objects;
+    private final Map<Bytes, Numbered> buckets = new HashMap<>(); // never iterated
+    private final NavigableMap<Long, Bytes> names = new TreeMap<>();
+    private final SortedPairs entries = new SortedPairs();
+
+    /// Expired keys that can't be removed while a member is silent; they are not in [#entries].
+    private final SortedPairs deferred = new SortedPairs();
+
+    /// The left-over expiries in [#deferred] that are deferred only until a time, by that time.
+    private final SortedPairs deferredUntil = new SortedPairs();
+
+    KeyExpiryIndex(Supplier<ObjectsBuilder> objects) {
+        this.objects = objects;
+    }
+
+    /// The time of a key in this index.
+    static long time(Slot slot) {
+        return !slot.lives()
+                ? NONE
+                : slot.showsAny(false, HybridTime.ZERO) ? slot.deadline() : LEFT_OVER;
+    }
 
     public boolean isEmpty() {
-        return times.isEmpty();
+        return buckets.isEmpty();
     }
 
-    boolean has(Location location) {
-        return !times.isEmpty() && times.containsKey(location);
-    }
-
-    /// @param millis since 1970
-    void put(Location location, long millis) {
-        var before = Optional.ofNullable(times.put(location, millis));
-        if (!before.equals(Optional.of(millis))) {
-            before.ifPresent(old -> remove(location, old));
-            locations.computeIfAbsent(millis, _ -> new LinkedHashSet<>(2)).add(location);
+    /// Changes the [#time] of a key.
+    void move(Location location, long from, long to) {
+        var bucket = buckets.get(location.bucket());
+        if (bucket == null) {
+            bucket = add(location.bucket());
+        }
+        var address = address(bucket, location);
+        if (from != NONE) {
+            bucket.entries--;
+            if (!entries.remove(from, address)
+                    && deferred.remove(from, address)
+                    && deferred.isEmpty()) {
+                deferredUntil.clear();
+            }
+        }
+        if (to != NONE) {
+            bucket.entries++;
+            entries.add(to, address);
+        } else if (bucket.entries == 0) {
+            buckets.remove(location.bucket());
+            names.remove(bucket.number);
         }
     }
 
-    void remove(Location location) {
-        Optional.ofNullable(times.remove(location)).ifPresent(old -> remove(location, old));
-        if (deferred.isEmpty()) {
-            deferredUntil.clear();
+    private Numbered add(Bytes name) {
+        var number = PersistentMap.place(name);
+        while (names.putIfAbsent(number, name) != null) {
+            number = number + 1 & 0xFFFF_FFFFL;
         }
+        var bucket = new Numbered(number);
+        buckets.put(name, bucket);
+        return bucket;
+    }
+
+    private static long address(Numbered bucket, Location location) {
+        return bucket.number << Integer.SIZE | PersistentMap.place(location.key());
+    }
+
+    private long address(Location location) {
+        return address(requireNonNull(buckets.get(location.bucket())), location);
     }
 
     /// Ignores an expired key until its time changes, or until [#resume].
     public void defer(Location location) {
-        Optional.ofNullable(times.get(location)).ifPresent(millis -> remove(location, millis));
-        deferred.add(location);
+        var time = time(objects.get().slot(location.bucket(), location.key()));
+        if (entries.remove(time, address(location))) {
+            deferred.add(time, address(location));
+        }
     }
 
-    /// Like [#defer(Location)], and [#resumeUpTo] resumes the key at `millis`.
+    /// Defers a left-over expiry, which [#resumeUpTo] resumes at `millis`.
     public void defer(Location location, long millis) {
         defer(location);
-        deferredUntil.computeIfAbsent(millis, _ -> new ArrayList<>(1)).add(location);
+        deferredUntil.add(millis, address(location));
     }
 
     public void resume() {
-        deferred.forEach(this::restore);
-        deferred.clear();
+        deferred.drain(
+                Long.MAX_VALUE,
+                (time, address) -> {
+                    entries.add(time, address);
+                    return true;
+                });
         deferredUntil.clear();
     }
 
     /// Resumes the keys that were deferred until `millis` or earlier.
     public void resumeUpTo(long millis) {
-        var due = deferredUntil.headMap(millis, true);
-        for (var here : due.values()) {
-            for (var location : here) {
-                if (deferred.remove(location)) {
-                    restore(location);
-                }
-            }
-        }
-        due.clear();
-    }
-
-    private void restore(Location location) {
-        locations.computeIfAbsent(times.get(location), _ -> new LinkedHashSet<>(2)).add(location);
-    }
-
-    private void remove(Location location, long millis) {
-        if (!deferred.isEmpty() && deferred.remove(location)) {
-            return;
-        }
-        locations.computeIfPresent(
+        deferredUntil.drain(
                 millis,
-                (_, here) -> {
-                    here.remove(location);
-                    return here.isEmpty() ? null : here;
+                (_, address) -> {
+                    if (deferred.remove(LEFT_OVER, address)) {
+                        entries.add(LEFT_OVER, address);
+                    }
+                    return true;
                 });
     }
 
     void clear() {
-        locations.clear();
-        times.clear();
+        buckets.clear();
+        names.clear();
+        entries.clear();
         deferred.clear();
         deferredUntil.clear();
     }
 
     /// Whether a key expires up to `millis`, or is deferred only until then.
     public boolean isAnyDue(long millis) {
-        return locations.floorKey(millis) != null || deferredUntil.floorKey(millis) != null;
+        return entries.ceiling(LEFT_OVER) <= millis || deferredUntil.ceiling(0) <= millis;
     }
 
     /// The next expiry after `millis`.
     public OptionalLong after(long millis) {
-        var next = Optional.ofNullable(locations.higherKey(millis));
-        return next.map(OptionalLong::of).orElse(OptionalLong.empty());
+        var next = entries.ceiling(millis + 1);
+        return next == Long.MAX_VALUE ? OptionalLong.empty() : OptionalLong.of(next);
     }
 
     /// The keys that expire after `from` and up to `upTo`, the earliest first.
     public List<Location> between(long from, long upTo) {
-        return from >= upTo
-                ? List.of()
-                : locations.subMap(from, false, upTo, true).values().stream()
-                        .flatMap(Set::stream)
-                        .toList();
+        return from >= upTo ? List.of() : find(from + 1, upTo, Integer.MAX_VALUE);
     }
 
     /// The keys that expire up to `millis`, the earliest first, at most `most`.
     public List<Location> upTo(long millis, int most) {
+        return find(LEFT_OVER, millis, most);
+    }
+
+    /// Keys that share a place are found together, with the earliest of them.
+    private List<Location> find(long from, long upTo, int most) {
         var found = new ArrayList<Location>();
-        for (var here : locations.headMap(millis, true).values()) {
-            for (var location : here) {
-                if (found.size() == most) {
-                    return found;
-                }
-                found.add(location);
-            }
-        }
+        var visited = new LongSet();
+        entries.walk(
+                from,
+                (time, address) -> {
+                    if (time <= upTo && !visited.contains(address)) {
+                        visited.add(address);
+                        var bucket = requireNonNull(names.get(address >>> Integer.SIZE));
+                        objects.get()
+                                .forEachAt(
+                                        bucket,
+                                        (int) address,
+                                        (key, slot) -> {
+                                            var own = time(slot);
+                                            if (own >= time && own <= upTo && found.size() < most) {
+                                                found.add(new Location(bucket, key));
+                                            }
+                                        });
+                    }
+                    return time <= upTo && found.size() < most;
+                });
         return found;
     }
 }

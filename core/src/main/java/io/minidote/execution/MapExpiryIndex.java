@@ -14,11 +14,11 @@ import java.util.function.Function;
 public final class MapExpiryIndex {
 
     /// The earliest expiry in each map, also of hidden fields, which must be removed.
-    private final KeyExpiryIndex first = new KeyExpiryIndex();
+    private final LocationsByTime first = new LocationsByTime();
 
     /// The earliest expiry in each map of a field that the newest view shows, and that must be
     /// hidden.
-    private final KeyExpiryIndex next = new KeyExpiryIndex();
+    private final LocationsByTime next = new LocationsByTime();
 
     /// Maps whose expired fields can't be removed yet, so that [#first] has a later time.
     private final Set<Location> deferred = new LinkedHashSet<>();
@@ -30,10 +30,6 @@ public final class MapExpiryIndex {
         return first.isEmpty();
     }
 
-    boolean has(Location location) {
-        return first.has(location);
-    }
-
     void put(Location location, RecursiveResetMap map) {
         if (deferred.remove(location)) {
             first.remove(location);
@@ -42,7 +38,7 @@ public final class MapExpiryIndex {
         set(next, location, map.dueAfter(hidden));
     }
 
-    private static void set(KeyExpiryIndex deadlines, Location location, OptionalLong due) {
+    private static void set(LocationsByTime deadlines, Location location, OptionalLong due) {
         due.ifPresentOrElse(
                 millis -> deadlines.put(location, millis), () -> deadlines.remove(location));
     }

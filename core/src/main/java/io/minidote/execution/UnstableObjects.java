@@ -4,6 +4,8 @@ import io.minidote.clock.Dot;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Key;
+import io.minidote.state.Location;
+import io.minidote.state.Slot;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -30,6 +32,18 @@ public final class UnstableObjects {
         if (!before.equals(dot)) {
             before.ifPresent(old -> remove(old, key));
             dot.ifPresent(newer -> add(newer, key));
+        }
+    }
+
+    /// Updates the index after the change of a key.
+    void changed(Location location, Slot before, Slot after) {
+        for (var i = 0; i < before.size(); i++) {
+            if (after.get(before.type(i)) == before.type(i).empty()) {
+                await(Optional.empty(), location.object(before.type(i)));
+            }
+        }
+        for (var i = 0; i < after.size(); i++) {
+            await(after.state(i).awaitsStability().first(), location.object(after.type(i)));
         }
     }
 

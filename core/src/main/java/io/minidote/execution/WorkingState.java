@@ -10,7 +10,6 @@ import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.Deletions;
 import io.minidote.crdt.DotFun;
-import io.minidote.crdt.Draft;
 import io.minidote.crdt.Field;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.PlainUpdate;
@@ -51,7 +50,7 @@ public final class WorkingState implements BaseState {
 
     private ObjectsBuilder objects;
     private final UnstableObjects unstable = new UnstableObjects();
-    private final ExpiryIndex expiryIndex = new ExpiryIndex();
+    private final ExpiryIndex expiryIndex = new ExpiryIndex(this::builder);
 
     /// The keys with a remembered deletion that wins over concurrent updates.
     private final Set<Location> deleted = new LinkedHashSet<>();
@@ -69,11 +68,6 @@ public final class WorkingState implements BaseState {
     private Optional<Announced> announced = Optional.empty();
 
     private record Announced(Upgrade upgrade, int level) {}
-
-    /// Covers every event so far while no later one can be concurrent with any of them; empty at
-    /// other times. The objects that change meanwhile get no metadata that would be dropped at
-    /// once.
-    private VectorClock settled = VectorClock.EMPTY;
 
     /// One object for each replica id: states keep the ids that effects bring.
     private final Map<ReplicaId, ReplicaId> names = new HashMap<>(); // never iterated
@@ -136,13 +130,17 @@ public final class WorkingState implements BaseState {
     }
 
     @Override
+    public Slot slot(Location location) {
+        return objects.slot(location.bucket(), location.key());
+    }
+
     public <S extends Crdt<S, O, E>, O, E> S get(Key<S, O, E> key) {
         return objects.get(key);
     }
 
     /// The object as clients see it at a time: the empty one if it has expired.
     public <S extends Crdt<S, O, E>, O, E> S get(Key<S, O, E> key, HybridTime time) {
-        return expiryIndex.keys().isEmpty() ? objects.get(key).at(time) : objects.get(key, time);
+        return objects.get(key, time);
     }
 
     /// Whether clients see the same value of an object in `view` as here at a time.
@@ -154,34 +152,9 @@ public final class WorkingState implements BaseState {
     }
 
     @Override
-    public List<DataType<?, ?, ?>> types(Location location, boolean over, HybridTime time) {
-        return objects.types(location, over, time);
-    }
-
-    @Override
     public Bucket bucket(Bytes bucket, HybridTime time) {
         count(time);
         return objects().bucket(bucket, time);
-    }
-
-    @Override
-    public boolean lives(Location location) {
-        return expiryIndex.keys().has(location);
-    }
-
-    @Override
-    public boolean fieldsLive(Location location) {
-        return expiryIndex.maps().has(location);
-    }
-
-    @Override
-    public boolean isOver(Location location, HybridTime time) {
-        return lives(location) && objects.isOver(location, time);
-    }
-
-    @Override
-    public List<DataType<?, ?, ?>> expiring(Location location) {
-        return objects.expiring(location);
     }
 
     @Override
@@ -211,42 +184,20 @@ public final class WorkingState implements BaseState {
     }
 
     <S extends Crdt<S, O, E>, O, E> void put(Key<S, O, E> key, S state) {
-        noteName(key, objects.put(key, state));
-        index(new Objects.Entry<>(key, state));
-        if (Upgrade.isAnnouncement(key)) {
+        var location = Location.of(key);
+        var before = slot(location);
+        put(location, before, before.with(key.type(), state));
+    }
+
+    /// Replaces the objects at a key, which are `before`. Every change of objects ends here.
+    void put(Location location, Slot before, Slot after) {
+        noteName(location, objects.put(location.bucket(), location.key(), before, after));
+        if (before.isIndexed() || after.isIndexed()) {
+            index(location, before, after);
+        }
+        if (location.bucket().equals(Upgrade.BUCKET)) {
             announced = Optional.empty();
         }
-    }
-
-    /// Replaces an object by the result of this replica's own transaction.
-    <S extends Crdt<S, O, E>, O, E> void install(Key<S, O, E> key, Draft<S, O, E> draft) {
-        draft.effects()
-                .forEach(placed -> noteFields(key, placed.effect(), draft.newest(), draft.state()));
-        put(key, draft.state());
-    }
-
-    /// Replaces an object by the result of one own effect.
-    <S extends Crdt<S, O, E>, O, E> void install(Key<S, O, E> key, E effect, S before, S after) {
-        noteFields(key, effect, before, after);
-        put(key, after);
-    }
-
-    /// The state of an object after an own effect.
-    <S extends Crdt<S, O, E>, O, E> S after(S before, E effect, Stamp stamp) {
-        return settled.isEmpty()
-                ? before.apply(effect, stamp)
-                : before.applySettled(effect, stamp, settled);
-    }
-
-    /// Begins or ends a time without concurrent events.
-    ///
-    /// @param settled covers all events up to the end of that time; empty if it is over
-    public void settle(VectorClock settled) {
-        this.settled = settled;
-    }
-
-    boolean isSettled() {
-        return !settled.isEmpty();
     }
 
     ObjectsBuilder builder() {
@@ -260,12 +211,18 @@ public final class WorkingState implements BaseState {
                 && objects.takesPlainString(key.bucket(), key.key(), update.value());
     }
 
+    /// Applies an update that it [takes][#takesPlainString].
+    public void assign(PlainUpdate update, Stamp stamp) {
+        var key = update.key();
+        noteName(Location.of(key), objects.assign(key.bucket(), key.key(), update.value(), stamp));
+    }
+
     /// @param more change of the number of keys: 1, 0 or -1
-    void noteName(Key<?, ?, ?> key, int more) {
+    private void noteName(Location location, int more) {
         if (more > 0 && !isAlone()) {
-            newNames.appears(NewNames.name(Location.of(key)));
+            newNames.appears(NewNames.name(location));
         } else if (more < 0 && !isAlone()) {
-            newNames.vanishes(NewNames.name(Location.of(key)));
+            newNames.vanishes(NewNames.name(location));
         }
     }
 
@@ -274,8 +231,7 @@ public final class WorkingState implements BaseState {
         return membership.joins().size() == 1;
     }
 
-    private void noteFields(
-            Key<?, ?, ?> key, Object effect, Crdt<?, ?, ?> before, Crdt<?, ?, ?> after) {
+    void noteFields(Key<?, ?, ?> key, Object effect, Crdt<?, ?, ?> before, Crdt<?, ?, ?> after) {
         if (effect instanceof RecursiveResetMap.Effect change && !isAlone()) {
             newNames.noteFields(key, change, (RecursiveResetMap) before, (RecursiveResetMap) after);
         }
@@ -283,19 +239,20 @@ public final class WorkingState implements BaseState {
 
     private void index(Objects all) {
         for (var bucket : all.buckets()) {
-            all.forEachButPlain(bucket, this::index);
+            all.forEachIndexed(
+                    bucket, (key, slot) -> index(new Location(bucket, key), Slot.EMPTY, slot));
         }
     }
 
-    private void index(Objects.Entry<?, ?, ?> object) {
-        unstable.await(object.state().awaitsStability().first(), object.key());
-        expiryIndex.changed(object.key(), object.state(), objects);
-        if (object.state() instanceof Deletions deletions) {
-            if (deletions.value()) {
-                deleted.add(Location.of(object.key()));
-            } else {
-                deleted.remove(Location.of(object.key()));
-            }
+    private void index(Location location, Slot before, Slot after) {
+        if (before.awaitsStability() || after.awaitsStability()) {
+            unstable.changed(location, before, after);
+        }
+        expiryIndex.changed(location, before, after);
+        if (after.hasDeletions() && after.get(Deletions.TYPE).value()) {
+            deleted.add(location);
+        } else if (before.hasDeletions()) {
+            deleted.remove(location);
         }
     }
 
@@ -334,45 +291,60 @@ public final class WorkingState implements BaseState {
         newNames.endTransaction();
         tagged.payload()
                 .once()
-                .ifPresent(once -> answers = with(once, tagged).atMost(window.count()));
+                .ifPresent(once ->
+                        answers = with(once, tagged.first(), tagged.time()).atMost(window.count()));
     }
 
-    private RememberedReplies with(RequestRecord once, Tagged<Transaction> tagged) {
-        var origin = tagged.first().replica();
-        var by = new Dot(names.computeIfAbsent(origin, name -> name), tagged.first().counter());
-        return answers.with(
-                once.request(), new RememberedReplies.Answer(once.answer(), tagged.time(), by));
+    private RememberedReplies with(RequestRecord once, Dot first, HybridTime time) {
+        var by = new Dot(names.computeIfAbsent(first.replica(), name -> name), first.counter());
+        return answers.with(once.request(), new RememberedReplies.Answer(once.answer(), time, by));
     }
 
     /// By how many bytes the remembered replies grow with a transaction.
-    public long growth(Tagged<Transaction> tagged) {
-        return tagged.payload()
-                .once()
-                .map(once -> with(once, tagged).weight() - answers.weight())
-                .orElse(0L);
+    public long growth(RequestRecord once, Dot first, HybridTime time) {
+        return with(once, first, time).weight() - answers.weight();
     }
 
     private void apply(List<Effect<?, ?, ?>> effects, Tagged<Transaction> tagged, HybridTime time) {
         var origin = tagged.first().replica();
         var first = new Dot(names.computeIfAbsent(origin, name -> name), tagged.first().counter());
 
-        for (var effect : effects) {
+        apply(effects, first, tagged.seen(), time);
+    }
 
-            apply(effect, new Stamp(first.plus(effect.offset()), first, tagged.seen(), time));
+    /// Applies effects. Those that follow each other at one key read and write its record once.
+    void apply(List<Effect<?, ?, ?>> effects, Dot first, VectorClock seen, HybridTime time) {
+        var next = 0;
+        while (next < effects.size()) {
+            var location = Location.of(effects.get(next).key());
+            var before = slot(location);
+            var after = before;
+            for (; next < effects.size(); next++) {
+                var effect = effects.get(next);
+                if (!location.is(effect.key().bucket(), effect.key().key())) {
+                    break;
+                }
+                after =
+                        apply(
+                                after,
+                                effect,
+                                new Stamp(first.plus(effect.offset()), first, seen, time));
+            }
+            put(location, before, after);
         }
     }
 
-    private <S extends Crdt<S, O, E>, O, E> void apply(Effect<S, O, E> effect, Stamp stamp) {
-        if (effect.key().type() == Deletions.TYPE) {
-            empty(Location.of(effect.key()), stamp.seen(), stamp.dot().replica(), stamp.time());
-        } else if (isDeleted(effect.key(), stamp)) {
-            skip(effect, stamp);
-            return;
+    private <S extends Crdt<S, O, E>, O, E> Slot apply(
+            Slot slot, Effect<S, O, E> effect, Stamp stamp) {
+        var type = effect.key().type();
+        if (isDeleted(slot, type, stamp)) {
+            skip(slot, effect, stamp);
+            return slot;
         }
-        var before = get(effect.key());
+        var before = slot.get(type);
         var after = before.apply(effect.effect(), stamp);
         noteFields(effect.key(), effect.effect(), before, after);
-        put(effect.key(), after);
+
         lostWrites.ifPresent(noted -> noted.applied(effect.key(), effect.effect(), before, after));
         if (effect.effect() instanceof RecursiveResetMap.Effect.Remove removal
                 && before instanceof RecursiveResetMap map) {
@@ -380,6 +352,15 @@ public final class WorkingState implements BaseState {
             removal.deletions()
                     .forEach(name -> noteDeleted(effect.key(), name, map, deletion, stamp.seen()));
         }
+        var changed = slot.with(type, after);
+        return type == Deletions.TYPE
+                ? emptied(
+                        changed,
+                        Location.of(effect.key()),
+                        stamp.seen(),
+                        stamp.dot().replica(),
+                        stamp.time())
+                : changed;
     }
 
     /// Records that a winning deletion has removed a string in a map.
@@ -404,8 +385,9 @@ public final class WorkingState implements BaseState {
 
     /// Drops an effect because a concurrent deletion wins. Every replica does so, the effect's
     /// origin when the deletion arrives there.
-    private <S extends Crdt<S, O, E>, O, E> void skip(Effect<S, O, E> effect, Stamp stamp) {
-        var deletion = get(Location.of(effect.key()).deletions()).unseen(stamp::saw).orElseThrow();
+    private <S extends Crdt<S, O, E>, O, E> void skip(
+            Slot slot, Effect<S, O, E> effect, Stamp stamp) {
+        var deletion = slot.get(Deletions.TYPE).unseen(stamp::saw).orElseThrow();
         var written = effect.key().type().empty().apply(effect.effect(), stamp);
         lostWrites
                 .filter(noted -> noted.isOwn(stamp.dot()) && written.exists())
@@ -420,25 +402,33 @@ public final class WorkingState implements BaseState {
     }
 
     /// Whether a deletion wins over an effect with this stamp.
-    private boolean isDeleted(Key<?, ?, ?> key, Stamp stamp) {
-        return !deleted.isEmpty()
-                && Slot.expires(key.type())
-                && !get(Location.of(key).deletions()).allSeen(stamp::saw);
+    private static boolean isDeleted(Slot slot, DataType<?, ?, ?> type, Stamp stamp) {
+        return slot.hasDeletions()
+                && Slot.expires(type)
+                && !slot.get(Deletions.TYPE).allSeen(stamp::saw);
     }
 
     /// Resets all objects at a key that can be reset.
     ///
     /// @param seen the events that the deletion, which `by` made at `time`, has seen
     void empty(Location location, VectorClock seen, ReplicaId by, HybridTime time) {
-        for (var type : expiring(location)) {
-            empty(new Key<>(location.bucket(), location.key(), type), seen, by, time);
-        }
+        var before = slot(location);
+        put(location, before, emptied(before, location, seen, by, time));
     }
 
-    private <S extends Crdt<S, O, E>, O, E> void empty(
-            Key<S, O, E> key, VectorClock seen, ReplicaId by, HybridTime time) {
-        lostWrites.ifPresent(noted -> noted.deleted(key, get(key), seen, by, time));
-        put(key, key.type().empty());
+    private Slot emptied(
+            Slot slot, Location location, VectorClock seen, ReplicaId by, HybridTime time) {
+        var rest = slot;
+        for (var type : slot.expiring()) {
+            rest = without(rest, location.object(type), seen, by, time);
+        }
+        return rest;
+    }
+
+    private <S extends Crdt<S, O, E>, O, E> Slot without(
+            Slot slot, Key<S, O, E> key, VectorClock seen, ReplicaId by, HybridTime time) {
+        lostWrites.ifPresent(noted -> noted.deleted(key, slot.get(key.type()), seen, by, time));
+        return slot.with(key.type(), key.type().empty());
     }
 
     /// Merges the state of another replica, unless the data would exceed its limit.
@@ -528,7 +518,11 @@ public final class WorkingState implements BaseState {
     }
 
     private <S extends Crdt<S, O, E>, O, E> void stabilize(Key<S, O, E> key, VectorClock stable) {
-        put(key, get(key).stabilize(stable));
+        var before = slot(Location.of(key));
+        put(
+                Location.of(key),
+                before,
+                before.with(key.type(), before.get(key.type()).stabilize(stable)));
     }
 
     /// Updates the number of keys that have not expired at a time.

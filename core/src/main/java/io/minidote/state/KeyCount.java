@@ -31,10 +31,6 @@ public record KeyCount(int keys, int expiring, long dues) implements Weighed {
         return new KeyCount(keys + other.keys, expiring + other.expiring, dues + other.dues);
     }
 
-    KeyCount minus(KeyCount other) {
-        return new KeyCount(keys - other.keys, expiring - other.expiring, dues - other.dues);
-    }
-
     /// Average remaining time to live of the keys that expire, in milliseconds.
     ///
     /// @param millis the current time, since 1970

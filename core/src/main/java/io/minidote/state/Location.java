@@ -1,6 +1,8 @@
 package io.minidote.state;
 
 import io.minidote.base.Bytes;
+import io.minidote.crdt.Crdt;
+import io.minidote.crdt.DataType;
 import io.minidote.crdt.Deletions;
 import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Key;
@@ -13,6 +15,14 @@ public record Location(Bytes bucket, Bytes key) {
 
     public static Location of(Key<?, ?, ?> key) {
         return new Location(key.bucket(), key.key());
+    }
+
+    public boolean is(Bytes bucket, Bytes key) {
+        return this.key.equals(key) && this.bucket.equals(bucket);
+    }
+
+    public <S extends Crdt<S, O, E>, O, E> Key<S, O, E> object(DataType<S, O, E> type) {
+        return new Key<>(bucket, key, type);
     }
 
     /// The object with the time to live.

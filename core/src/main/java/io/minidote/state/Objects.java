@@ -7,12 +7,10 @@ import io.minidote.clock.CausalReader;
 import io.minidote.clock.HybridTime;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
-import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.StringValue;
 import io.minidote.store.KeyMap;
 import io.minidote.store.Layout;
-import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -140,12 +138,12 @@ public final class Objects implements Weighed {
 
     /// The object's state, expired or not; the type's empty one if there is none.
     public <S extends Crdt<S, O, E>, O, E> S get(Key<S, O, E> key) {
-        return Slot.get(slot(key.bucket(), key.key()), key.type());
+        return slot(key.bucket(), key.key()).get(key.type());
     }
 
     /// The object as clients see it at a time: empty if it has expired.
     public <S extends Crdt<S, O, E>, O, E> S get(Key<S, O, E> key, HybridTime time) {
-        return Slot.get(slot(key.bucket(), key.key()), key.type(), time);
+        return slot(key.bucket(), key.key()).get(key.type(), time);
     }
 
     /// The string at a key if it is plain: a single assignment, and the only object of the key, so
@@ -162,22 +160,22 @@ public final class Objects implements Weighed {
     /// The objects at one key, for several queries after one search.
     public static final class Found {
 
-        private final Optional<Slot> slot;
+        private final Slot slot;
         private final HybridTime time;
 
-        private Found(Optional<Slot> slot, HybridTime time) {
+        private Found(Slot slot, HybridTime time) {
             this.slot = slot;
             this.time = time;
         }
 
         /// See [Objects#types].
         public List<DataType<?, ?, ?>> types() {
-            return Objects.types(slot, Slot.isOver(slot, time), time);
+            return slot.types(time);
         }
 
         /// See [Objects#get].
         public <S extends Crdt<S, O, E>, O, E> S get(DataType<S, O, E> type) {
-            return Slot.get(slot, type, time);
+            return slot.get(type, time);
         }
     }
 
@@ -190,55 +188,12 @@ public final class Objects implements Weighed {
     /// [io.minidote.crdt.DataTypes]. The expiry of the key is not one of them.
     public List<DataType<?, ?, ?>> types(Bytes bucket, Bytes key, HybridTime time) {
         var slot = slot(bucket, key);
-        return types(slot, Slot.isOver(slot, time), time);
-    }
-
-    /// The same for callers that know whether the key has expired.
-    public List<DataType<?, ?, ?>> types(Location location, boolean over, HybridTime time) {
-        return types(slot(location.bucket(), location.key()), over, time);
-    }
-
-    static List<DataType<?, ?, ?>> types(Optional<Slot> slot, boolean over, HybridTime time) {
-        var types = List.<DataType<?, ?, ?>>of();
-        for (var each = slot; each.isPresent(); each = each.get().more()) {
-            var type = each.get().type();
-            if (type != Expiry.TYPE
-                    && each.get().state().at(time).exists()
-                    && !(over && Slot.expires(type))) {
-                types = and(types, type);
-            }
-        }
-        return types;
+        return slot.types(time);
     }
 
     /// Whether the key has expired at a time.
     public boolean isOver(Location location, HybridTime time) {
-        return Slot.isOver(slot(location.bucket(), location.key()), time);
-    }
-
-    /// The types of the objects at a key that expire.
-    public List<DataType<?, ?, ?>> expiring(Location location) {
-        return expiring(slot(location.bucket(), location.key()));
-    }
-
-    static List<DataType<?, ?, ?>> expiring(Optional<Slot> slot) {
-        var types = new ArrayList<DataType<?, ?, ?>>();
-        for (var each = slot; each.isPresent(); each = each.get().more()) {
-            if (Slot.expires(each.get().type())) {
-                types.add(each.get().type());
-            }
-        }
-        return types;
-    }
-
-    private static List<DataType<?, ?, ?>> and(
-            List<DataType<?, ?, ?>> types, DataType<?, ?, ?> last) {
-        if (types.isEmpty()) {
-            return List.of(last); // nearly always
-        }
-        var all = new ArrayList<>(types);
-        all.add(last);
-        return all;
+        return slot(location.bucket(), location.key()).isOver(time);
     }
 
     /// Number of keys of a bucket, including those that only hold metadata until it is stable.
@@ -256,8 +211,7 @@ public final class Objects implements Weighed {
     public void forEachKey(Bytes bucket, HybridTime time, Consumer<Bytes> action) {
         keys(bucket)
                 .forEach((key, slot) -> {
-                    var there = Optional.of(slot);
-                    if (!types(there, Slot.isOver(there, time), time).isEmpty()) {
+                    if (slot.showsAny(time)) {
                         action.accept(key);
                     }
                 });
@@ -272,7 +226,7 @@ public final class Objects implements Weighed {
 
         @Override
         public boolean has(Bytes key) {
-            return Slot.count(keys.find(key), time) != KeyCount.NONE;
+            return keys.find(key).orElse(Slot.EMPTY).showsAny(time);
         }
 
         @Override
@@ -280,9 +234,8 @@ public final class Objects implements Weighed {
             return keys.walk(
                     place,
                     count,
-                    (key, first) -> {
-                        var slot = Optional.of(first);
-                        var types = types(slot, Slot.isOver(slot, time), time);
+                    (key, slot) -> {
+                        var types = slot.types(time);
                         if (!types.isEmpty()) {
                             action.accept(key, types);
                         }
@@ -301,18 +254,14 @@ public final class Objects implements Weighed {
         return () -> new Entries(bucket, keys(bucket).entries().iterator());
     }
 
-    /// Passes every object of a bucket to `action`, but may leave out those that neither expire nor
-    /// have metadata that can be dropped.
-    public void forEachButPlain(Bytes bucket, Consumer<Entry<?, ?, ?>> action) {
+    /// Passes the keys of a bucket that [are indexed][Slot#isIndexed] to `action`.
+    public void forEachIndexed(Bytes bucket, BiConsumer<Bytes, Slot> action) {
         keys(bucket)
-                .forEachUnmarked((key, first) ->
-                        first.forEach(
-                                slot -> action.accept(entry(bucket, key, slot.type(), slot))));
-    }
-
-    static <S extends Crdt<S, O, E>, O, E> Entry<S, O, E> entry(
-            Bytes bucket, Bytes key, DataType<S, O, E> type, Slot slot) {
-        return new Entry<>(new Key<>(bucket, key, type), Slot.get(Optional.of(slot), type));
+                .forEachUnmarked((key, slot) -> {
+                    if (slot.isIndexed()) {
+                        action.accept(key, slot);
+                    }
+                });
     }
 
     private static final class Entries implements Iterator<Entry<?, ?, ?>> {
@@ -320,7 +269,8 @@ public final class Objects implements Weighed {
         private final Bytes bucket;
         private final Iterator<Map.Entry<Bytes, Slot>> keys;
         private Bytes key = Bytes.EMPTY;
-        private Optional<Slot> slot = Optional.empty();
+        private Slot slot = Slot.EMPTY;
+        private int index;
 
         Entries(Bytes bucket, Iterator<Map.Entry<Bytes, Slot>> keys) {
             this.bucket = bucket;
@@ -329,23 +279,18 @@ public final class Objects implements Weighed {
 
         @Override
         public boolean hasNext() {
-            return slot.isPresent() || keys.hasNext();
+            return index < slot.size() || keys.hasNext();
         }
 
         @Override
         public Entry<?, ?, ?> next() {
-            if (slot.isEmpty()) {
+            if (index == slot.size()) {
                 var next = keys.next();
                 key = next.getKey();
-                slot = Optional.of(next.getValue());
+                slot = next.getValue();
+                index = 0;
             }
-            var entry = entry(slot.orElseThrow().type());
-            slot = slot.orElseThrow().more();
-            return entry;
-        }
-
-        private <S extends Crdt<S, O, E>, O, E> Entry<S, O, E> entry(DataType<S, O, E> type) {
-            return new Entry<>(new Key<>(bucket, key, type), Slot.get(slot, type));
+            return slot.entry(bucket, key, slot.type(index++));
         }
     }
 
@@ -378,13 +323,12 @@ public final class Objects implements Weighed {
         }
 
         @Override
-        public void accept(Bytes key, Slot first) {
-            first.forEach(slot -> accept(key, slot.type(), Optional.of(slot)));
+        public void accept(Bytes key, Slot slot) {
+            slot.forEach(bucket, key, entry -> accept(entry));
         }
 
-        private <S extends Crdt<S, O, E>, O, E> void accept(
-                Bytes key, DataType<S, O, E> type, Optional<Slot> slot) {
-            sink.accept(new Key<>(bucket, key, type), Slot.get(slot, type));
+        private <S extends Crdt<S, O, E>, O, E> void accept(Entry<S, O, E> entry) {
+            sink.accept(entry.key(), entry.state());
         }
 
         @Override
@@ -398,8 +342,9 @@ public final class Objects implements Weighed {
         }
     }
 
-    private Optional<Slot> slot(Bytes bucket, Bytes key) {
-        return keys(bucket).find(key);
+    /// The objects at a key, expired or not.
+    public Slot slot(Bytes bucket, Bytes key) {
+        return keys(bucket).find(key).orElse(Slot.EMPTY);
     }
 
     private KeyMap<Slot> keys(Bytes bucket) {

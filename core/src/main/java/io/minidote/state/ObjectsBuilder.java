@@ -5,10 +5,8 @@ import io.minidote.base.PersistentMap;
 import io.minidote.base.Weighed;
 import io.minidote.clock.HybridTime;
 import io.minidote.crdt.Crdt;
-import io.minidote.crdt.DataType;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.Stamp;
-import io.minidote.crdt.StringValue;
 import io.minidote.membership.Upgrade;
 import io.minidote.store.KeyMap;
 import io.minidote.store.Layout;
@@ -17,13 +15,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 
 /// Builds new versions of the objects, for the one writer. A result of [#build] never changes.
 public final class ObjectsBuilder implements Weighed {
 
     static final SlotForm FORM = new SlotForm();
-
-    private static final KeyMap.Editor<Slot> NOT_OPEN = KeyMap.<Slot>empty().edit(FORM);
 
     /// Maximum number of keys that are loaded at a time.
     private static final int MOST_EXPECTED = 64;
@@ -51,8 +48,11 @@ public final class ObjectsBuilder implements Weighed {
 
     private HybridTime counted;
 
-    /// Number of new keys in the [#latest] bucket that [#counts] lacks. None of them expires.
+    /// The changes of the [KeyCount] of the [#latest] bucket that [#counts] lacks.
     private int uncounted;
+
+    private int uncountedExpiring;
+    private long uncountedDues;
 
     /// The places of the keys that [#expect] has announced.
     private final int[] expected = new int[MOST_EXPECTED];
@@ -132,17 +132,11 @@ public final class ObjectsBuilder implements Weighed {
     }
 
     public <S extends Crdt<S, O, E>, O, E> S get(Key<S, O, E> key) {
-        return Slot.get(slot(key.bucket(), key.key()), key.type());
+        return slot(key.bucket(), key.key()).get(key.type());
     }
 
     public <S extends Crdt<S, O, E>, O, E> S get(Key<S, O, E> key, HybridTime time) {
-        return Slot.get(slot(key.bucket(), key.key()), key.type(), time);
-    }
-
-    public List<DataType<?, ?, ?>> types(Location location, boolean over, HybridTime time) {
-        return !over && latest(location.bucket()).mark(location.key()) == SlotForm.PLAIN_STRING
-                ? List.of(StringValue.TYPE)
-                : Objects.types(slot(location.bucket(), location.key()), over, time);
+        return slot(key.bucket(), key.key()).get(key.type(), time);
     }
 
     /// Whether [#assign] has the same result at a key as applying an assignment, as far as a cheap
@@ -214,28 +208,35 @@ public final class ObjectsBuilder implements Weighed {
         return keys.size() - before;
     }
 
-    public boolean isOver(Location location, HybridTime time) {
-        return Slot.isOver(slot(location.bucket(), location.key()), time);
-    }
-
-    public List<DataType<?, ?, ?>> expiring(Location location) {
-        return Objects.expiring(slot(location.bucket(), location.key()));
-    }
-
     /// @return change of the number of keys: 1, 0 or -1
     public <S extends Crdt<S, O, E>, O, E> int put(Key<S, O, E> key, S state) {
-        var bucket = touch(key.bucket());
-        var before = bucket.size();
-        weight -= weight(key.bucket(), before, bucket);
-        var old = bucket.find(key.key());
-        var young = Slot.with(old, key.type(), state);
-        young.ifPresentOrElse(slot -> bucket.put(key.key(), slot), () -> bucket.remove(key.key()));
-        weight += weight(key.bucket(), bucket.size(), bucket);
-        if (!key.bucket().equals(Upgrade.BUCKET)) {
-            weight += Slot.indexWeight(young) - Slot.indexWeight(old);
+        var old = slot(key.bucket(), key.key());
+        return put(key.bucket(), key.key(), old, old.with(key.type(), state));
+    }
+
+    /// Replaces the objects at a key, which are `old`.
+    ///
+    /// @return change of the number of keys: 1, 0 or -1
+    public int put(Bytes name, Bytes key, Slot old, Slot young) {
+        var keys = touch(name);
+        var before = keys.size();
+        weight -= weight(name, before, keys);
+        if (young.isEmpty()) {
+            keys.remove(key);
+        } else {
+            keys.put(key, young);
         }
-        count(key.bucket(), Slot.count(old, counted), Slot.count(young, counted));
-        return bucket.size() - before;
+        weight += weight(name, keys.size(), keys);
+        if (latest.orElseThrow().isWeighed()) {
+            weight += young.indexWeight() - old.indexWeight();
+        }
+        count(old.count(counted), young.count(counted));
+        return keys.size() - before;
+    }
+
+    /// Passes the keys with a [place][PersistentMap#place] to `action`, which must change nothing.
+    public void forEachAt(Bytes bucket, int place, BiConsumer<Bytes, Slot> action) {
+        touch(bucket).forEachAt(place, action);
     }
 
     /// Announces a key that is about to be used. [#fetch] loads the announced keys of one bucket.
@@ -259,17 +260,23 @@ public final class ObjectsBuilder implements Weighed {
         expectedCount = 0;
     }
 
-    private void count(Bytes bucket, KeyCount before, KeyCount after) {
-        if (!before.equals(after)) {
-            var all = counts.getOrDefault(bucket, KeyCount.NONE).minus(before).plus(after);
-            counts = all.equals(KeyCount.NONE) ? counts.without(bucket) : counts.with(bucket, all);
-        }
+    /// Counts the change of a key of the [#latest] bucket.
+    private void count(KeyCount before, KeyCount after) {
+        uncounted += after.keys() - before.keys();
+        uncountedExpiring += after.expiring() - before.expiring();
+        uncountedDues += after.dues() - before.dues();
     }
 
     private void countLatest() {
-        if (uncounted > 0) {
-            count(latest.orElseThrow().name(), KeyCount.NONE, new KeyCount(uncounted, 0, 0));
+        if (uncounted != 0 || uncountedExpiring != 0 || uncountedDues != 0) {
+            var bucket = latest.orElseThrow().name();
+            var all =
+                    counts.getOrDefault(bucket, KeyCount.NONE)
+                            .plus(new KeyCount(uncounted, uncountedExpiring, uncountedDues));
+            counts = all.equals(KeyCount.NONE) ? counts.without(bucket) : counts.with(bucket, all);
             uncounted = 0;
+            uncountedExpiring = 0;
+            uncountedDues = 0;
         }
     }
 
@@ -278,8 +285,8 @@ public final class ObjectsBuilder implements Weighed {
     /// @param changed the keys that clients may see differently since the last time, each once
     public void countAt(HybridTime time, Iterable<Location> changed) {
         for (var location : changed) {
-            var slot = slot(location.bucket(), location.key());
-            count(location.bucket(), Slot.count(slot, counted), Slot.count(slot, time));
+            var slot = touch(location.bucket()).find(location.key()).orElse(Slot.EMPTY);
+            count(slot.count(counted), slot.count(time));
         }
         counted = time;
     }
@@ -303,29 +310,23 @@ public final class ObjectsBuilder implements Weighed {
         return latest.get().keys();
     }
 
-    /// The bucket if it was used last; otherwise one that knows nothing about any key.
-    private KeyMap.Editor<Slot> latest(Bytes bucket) {
-        return latest.isPresent() && latest.get().name().equals(bucket)
-                ? latest.get().keys()
-                : NOT_OPEN;
-    }
-
-    private Optional<Slot> slot(Bytes bucket, Bytes key) {
+    /// The objects at a key, expired or not.
+    public Slot slot(Bytes bucket, Bytes key) {
         if (latest.isPresent() && latest.get().name().equals(bucket)) {
-            return latest.get().keys().find(key);
+            return latest.get().keys().find(key).orElse(Slot.EMPTY);
         }
         if (absent.isPresent() && absent.get() == bucket) {
-            return Optional.empty();
+            return Slot.EMPTY;
         }
         var open = touched.get(bucket);
         if (open != null) {
-            return open.find(key);
+            return open.find(key).orElse(Slot.EMPTY);
         }
         var keys = buckets.getOrDefault(bucket, KeyMap.empty());
         if (keys.isEmpty()) {
             absent = Optional.of(bucket);
         }
-        return keys.find(key);
+        return keys.find(key).orElse(Slot.EMPTY);
     }
 
     /// All objects as they are now.
@@ -365,6 +366,7 @@ public final class ObjectsBuilder implements Weighed {
 
     /// Reverts all changes since [#mark].
     public void undo() {
+        countLatest();
         built = marked.orElseThrow();
         changing.values().forEach(KeyMap.Editor::undo);
         touched.clear();
@@ -373,7 +375,6 @@ public final class ObjectsBuilder implements Weighed {
         buckets = built.all().builder();
         weight = built.weight();
         counts = built.counts;
-        uncounted = 0;
         counted = built.counted;
         settle();
     }

@@ -11,7 +11,6 @@ import io.minidote.crdt.StringValue;
 import io.minidote.store.RecordBatch;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Consumer;
 
 /// The checked objects that follow each other in a chunk of a snapshot, all of one bucket. Small
@@ -53,8 +52,9 @@ public final class SavedObjects {
 
     /// Passes the object of a record to `action`.
     void decode(int record, Consumer<Objects.Entry<?, ?, ?>> action) {
-        var slot = ObjectsBuilder.FORM.read(records.value(record));
-        action.accept(Objects.entry(bucket, records.key(record), slot.type(), slot));
+        ObjectsBuilder.FORM
+                .read(records.value(record))
+                .forEach(bucket, records.key(record), action);
     }
 
     /// Reads and checks the key and the state of the next object.
@@ -84,7 +84,7 @@ public final class SavedObjects {
 
     private <S extends Crdt<S, O, E>, O, E> void read(Key<S, O, E> key, CausalReader in) {
         var decoded = Objects.Entry.read(key, in);
-        var slot = new Slot(key.type(), decoded.state(), Optional.empty());
+        var slot = Slot.EMPTY.with(key.type(), decoded.state());
         var mark = ObjectsBuilder.FORM.mark(slot);
         var length = key.key().length();
         kept.clear();

@@ -1,5 +1,7 @@
 package io.minidote.state;
 
+import io.minidote.base.Bytes;
+import io.minidote.base.PersistentMap;
 import io.minidote.base.Weighed;
 import io.minidote.clock.HybridTime;
 import io.minidote.crdt.Crdt;
@@ -7,144 +9,308 @@ import io.minidote.crdt.DataType;
 import io.minidote.crdt.DataTypes;
 import io.minidote.crdt.Deletions;
 import io.minidote.crdt.Expiry;
+import io.minidote.crdt.Key;
 import io.minidote.crdt.RecursiveResetMap;
 import io.minidote.crdt.StringValue;
-import java.util.Optional;
-import java.util.OptionalLong;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
-/// The objects of one key: at most one of each type, and nearly always just one.
-///
-/// @param type the object's type
-/// @param state its state, never the type's empty one
-/// @param more the objects of types that come later in [DataTypes]
-public record Slot(DataType<?, ?, ?> type, Crdt<?, ?, ?> state, Optional<Slot> more)
-        implements Weighed {
+/// The objects of one key: at most one of each type, and nearly always just one and perhaps its
+/// expiry. An immutable value.
+public final class Slot implements Weighed {
 
-    /// The weight of an entry in the index of remembered deletions.
-    private static final long DELETED = 100;
+    public static final Slot EMPTY = new Slot(new Object[0]);
 
-    /// The weight of an entry in the index of keys that expire.
-    private static final long EXPIRES = 200;
+    /// The indexes of the working state that a slot may be in.
+    private static final int UNSTABLE = 1;
 
-    /// The weight of both entries in the index of maps whose fields expire.
-    private static final long HAS_EXPIRING_FIELDS = 2 * EXPIRES;
+    private static final int DELETED = 2;
+    private static final int EXPIRING_FIELDS = 4;
+    private static final int EXPIRING = 8;
 
-    /// The weight of an entry in the index of objects that wait for a dot to become stable.
-    private static final long AWAITS_STABILITY = 160;
+    /// Set in [#indexes] once they are known.
+    private static final int KNOWN = 16;
 
-    @Override
-    public long weight() {
-        var weight = weight(state);
-        for (var each = more; each.isPresent(); each = each.get().more()) {
-            weight += Weighed.object(4) + weight(each.get().state());
+    /// The weights of the entries in these indexes.
+    private static final long UNSTABLE_WEIGHT = 160;
+
+    private static final long DELETED_WEIGHT = 100;
+    private static final long EXPIRING_FIELDS_WEIGHT = 400;
+    private static final long EXPIRING_WEIGHT = 24;
+
+    private static final List<DataType<?, ?, ?>> LASTING =
+            DataTypes.ALL.stream()
+                    .<DataType<?, ?, ?>>map(DataTypes.Entry::type)
+                    .filter(type -> type.reset().isEmpty())
+                    .toList();
+
+    /// Types in the order of [DataTypes], each followed by its state, which is never the empty one.
+    private final Object[] objects;
+
+    private final Expiry expiry;
+    private final long deadline;
+
+    /// Computed at the first use. Threads that race compute the same.
+    private int indexes;
+
+    Slot(Object[] objects) {
+        this.objects = objects;
+        expiry = find(Expiry.TYPE) instanceof Expiry lives ? lives : Expiry.EMPTY;
+        deadline = expiry == Expiry.EMPTY ? Long.MAX_VALUE : expiry.end(get(StringValue.TYPE));
+    }
+
+    /// The number of objects.
+    public int size() {
+        return objects.length >> 1;
+    }
+
+    public boolean isEmpty() {
+        return objects.length == 0;
+    }
+
+    public DataType<?, ?, ?> type(int index) {
+        return (DataType<?, ?, ?>) objects[2 * index];
+    }
+
+    public Crdt<?, ?, ?> state(int index) {
+        return (Crdt<?, ?, ?>) objects[2 * index + 1];
+    }
+
+    private @Nullable Object find(DataType<?, ?, ?> type) {
+        for (var i = 0; i < objects.length; i += 2) {
+            if (objects[i] == type) {
+                return objects[i + 1];
+            }
         }
-        return weight;
+        return null;
     }
 
-    /// The weight that an object adds to its slot.
-    private static long weight(Crdt<?, ?, ?> state) {
-        return Weighed.object(12) + state.weight();
-    }
-
-    /// The weight of the index entries that find the objects of a key when they expire or become
-    /// stable. These are outside the slot, regardless of the slot's form in memory.
-    static long indexWeight(Optional<Slot> slot) {
-        var weight = 0L;
-        for (var each = slot; each.isPresent(); each = each.get().more()) {
-            weight += indexWeight(each.get().state());
-        }
-        return weight;
-    }
-
-    private static long indexWeight(Crdt<?, ?, ?> state) {
-        return (state.awaitsStability().isEmpty() ? 0 : AWAITS_STABILITY)
-                + (state instanceof Expiry ? EXPIRES : 0)
-                + (state instanceof Deletions ? DELETED : 0)
-                + (state instanceof RecursiveResetMap map && map.expires()
-                        ? HAS_EXPIRING_FIELDS
-                        : 0);
-    }
-
-    /// The weight of an object with its index entries.
-    static long wholeWeight(Crdt<?, ?, ?> state) {
-        return weight(state) + indexWeight(state);
-    }
-
+    /// The object of a type, expired or not; the empty one if there is none.
     @SuppressWarnings("unchecked") // a slot pairs each type with a state of that type
-    static <S extends Crdt<S, O, E>, O, E> S get(Optional<Slot> slot, DataType<S, O, E> type) {
-        for (var each = slot; each.isPresent(); each = each.get().more()) {
-            if (each.get().type() == type) {
-                return (S) each.get().state();
-            }
-        }
-        return type.empty();
+    public <S extends Crdt<S, O, E>, O, E> S get(DataType<S, O, E> type) {
+        var state = find(type);
+        return state == null ? type.empty() : (S) state;
     }
 
-    /// The object as clients see it at a time: empty if it has expired.
-    static <S extends Crdt<S, O, E>, O, E> S get(
-            Optional<Slot> slot, DataType<S, O, E> type, HybridTime time) {
-        return isOver(slot, time) && expires(type) ? type.empty() : seen(slot, type).at(time);
-    }
-
-    /// The object as clients see it: of several lives of a key only the one that counts.
+    /// The object as clients see it at a time: empty if it has expired, and of several lives only
+    /// the one that counts.
     @SuppressWarnings("unchecked") // an expiry is of the type of expiries
-    static <S extends Crdt<S, O, E>, O, E> S seen(Optional<Slot> slot, DataType<S, O, E> type) {
-        return type == Expiry.TYPE ? (S) life(slot) : get(slot, type);
-    }
-
-    private static Expiry life(Optional<Slot> slot) {
-        var lives = get(slot, Expiry.TYPE);
-        return lives.lives().isEmpty() ? lives : lives.beside(get(slot, StringValue.TYPE));
-    }
-
-    /// Whether the key has expired at a time.
-    static boolean isOver(Optional<Slot> slot, HybridTime time) {
-        return life(slot).isOver(time);
-    }
-
-    /// The number of visible keys that a slot adds at a time.
-    static KeyCount count(Optional<Slot> slot, HybridTime time) {
-        if (slot.isPresent()
-                && slot.get().more().isEmpty()
-                && slot.get().type() != Expiry.TYPE) { // nearly always, and twice for each update
-            return slot.get().state().at(time).exists() ? KeyCount.lasting() : KeyCount.NONE;
+    public <S extends Crdt<S, O, E>, O, E> S get(DataType<S, O, E> type, HybridTime time) {
+        if (isOver(time) && expires(type)) {
+            return type.empty();
         }
-        var over = isOver(slot, time);
-        for (var each = slot; each.isPresent(); each = each.get().more()) {
-            var type = each.get().type();
-            if (type != Expiry.TYPE
-                    && !(over && expires(type))
-                    && each.get().state().at(time).exists()) {
-                var due = over ? OptionalLong.empty() : life(slot).due();
-                return due.isPresent() ? KeyCount.until(due.getAsLong()) : KeyCount.lasting();
-            }
-        }
-        return KeyCount.NONE;
-    }
-
-    /// Whether objects of this type expire. Those that cannot be reset do not.
-    public static boolean expires(DataType<?, ?, ?> type) {
-        return type.reset().isPresent();
+        return type == Expiry.TYPE ? (S) expiry.beside(get(StringValue.TYPE)) : get(type).at(time);
     }
 
     /// The slot with `state` in it; without the type if the state is its empty one.
-    static <S extends Crdt<S, O, E>, O, E> Optional<Slot> with(
-            Optional<Slot> slot, DataType<S, O, E> type, S state) {
-        var here = slot.isPresent() && slot.get().type() == type;
-        if (here
-                || slot.isEmpty()
-                || DataTypes.number(type) < DataTypes.number(slot.get().type())) {
-            var more = here ? slot.get().more() : slot;
-            return state.equals(type.empty()) ? more : Optional.of(new Slot(type, state, more));
+    public <S extends Crdt<S, O, E>, O, E> Slot with(DataType<S, O, E> type, S state) {
+        var had = find(type) != null;
+        var has = state.exists() || !state.equals(type.empty());
+        var at = 0;
+        while (at < objects.length
+                && (had
+                        ? objects[at] != type
+                        : DataTypes.number(type(at / 2)) < DataTypes.number(type))) {
+            at += 2;
         }
-        var first = slot.get();
-        return Optional.of(new Slot(first.type(), first.state(), with(first.more(), type, state)));
+        var shift = (has ? 2 : 0) - (had ? 2 : 0);
+        var changed = new Object[objects.length + shift];
+        for (var i = 0; i < changed.length; i++) {
+            changed[i] =
+                    i < at
+                            ? objects[i]
+                            : has && i == at
+                                    ? type
+                                    : has && i == at + 1 ? state : objects[i - shift];
+        }
+        return changed.length == 0 ? EMPTY : new Slot(changed);
     }
 
-    void forEach(Consumer<Slot> action) {
-        for (var each = Optional.of(this); each.isPresent(); each = each.get().more()) {
-            action.accept(each.get());
+    // --- expiry
+
+    /// Whether objects of this type expire. Those that cannot be reset do not.
+    public static boolean expires(DataType<?, ?, ?> type) {
+        return !LASTING.contains(type);
+    }
+
+    /// Whether it has an expiry, even one that does not count or has no end.
+    public boolean lives() {
+        return expiry != Expiry.EMPTY;
+    }
+
+    /// The end of the life that counts, in milliseconds since 1970; [Long#MAX_VALUE] if there is
+    /// none.
+    public long deadline() {
+        return deadline;
+    }
+
+    /// Whether the key has expired at a time.
+    public boolean isOver(HybridTime time) {
+        return deadline <= time.millis();
+    }
+
+    /// The types of the objects that expire.
+    public List<DataType<?, ?, ?>> expiring() {
+        var types = new ArrayList<DataType<?, ?, ?>>(size());
+        for (var i = 0; i < size(); i++) {
+            if (expires(type(i))) {
+                types.add(type(i));
+            }
         }
+        return types;
+    }
+
+    // --- what clients see
+
+    /// Whether clients see an object. The expiry does not count as one.
+    ///
+    /// @param over whether the key has expired
+    /// @param time decides which fields of a map have expired
+    public boolean shows(int index, boolean over, HybridTime time) {
+        return objects[2 * index] != Expiry.TYPE
+                && !(over && expires(type(index)))
+                && state(index).at(time).exists();
+    }
+
+    /// Whether it [#shows] any object.
+    public boolean showsAny(boolean over, HybridTime time) {
+        for (var i = 0; i < size(); i++) {
+            if (shows(i, over, time)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    public boolean showsAny(HybridTime time) {
+        return showsAny(isOver(time), time);
+    }
+
+    /// The types of the objects that it [#shows].
+    public List<DataType<?, ?, ?>> types(boolean over, HybridTime time) {
+        var types = List.<DataType<?, ?, ?>>of();
+        for (var i = 0; i < size(); i++) {
+            if (shows(i, over, time)) {
+                types = and(types, type(i));
+            }
+        }
+        return types;
+    }
+
+    public List<DataType<?, ?, ?>> types(HybridTime time) {
+        return types(isOver(time), time);
+    }
+
+    /// Types with one more, in the order of [DataTypes].
+    public static List<DataType<?, ?, ?>> and(
+            List<DataType<?, ?, ?>> types, DataType<?, ?, ?> more) {
+        if (types.isEmpty()) {
+            return List.of(more); // nearly always
+        }
+        var all = new ArrayList<>(types);
+        all.add(more);
+        all.sort(Comparator.comparingInt(DataTypes::number));
+        return all;
+    }
+
+    /// The number of visible keys that it adds at a time.
+    KeyCount count(HybridTime time) {
+        if (!showsAny(time)) {
+            return KeyCount.NONE;
+        }
+        return deadline == Long.MAX_VALUE || isOver(time)
+                ? KeyCount.lasting()
+                : KeyCount.until(deadline);
+    }
+
+    // --- indexes and weight
+
+    /// Whether an object waits for a dot to become stable.
+    public boolean awaitsStability() {
+        return (indexes() & UNSTABLE) != 0;
+    }
+
+    public boolean hasDeletions() {
+        return (indexes() & DELETED) != 0;
+    }
+
+    /// Whether a field of its map has an expiry.
+    public boolean fieldsLive() {
+        return (indexes() & EXPIRING_FIELDS) != 0;
+    }
+
+    /// Whether it is in any index of the working state.
+    public boolean isIndexed() {
+        return indexes() != KNOWN;
+    }
+
+    private int indexes() {
+        var all = indexes;
+        if (all == 0) {
+            all = KNOWN;
+            for (var i = 0; i < size(); i++) {
+                all |= indexes(state(i));
+            }
+            indexes = all;
+        }
+        return all;
+    }
+
+    private static int indexes(Crdt<?, ?, ?> state) {
+        return (state.awaitsStability().isEmpty() ? 0 : UNSTABLE)
+                | (state instanceof Expiry ? EXPIRING : 0)
+                | (state instanceof Deletions ? DELETED : 0)
+                | (state instanceof RecursiveResetMap map && map.expires() ? EXPIRING_FIELDS : 0);
+    }
+
+    /// The weight of its index entries. These are outside the slot, regardless of its form in
+    /// memory.
+    long indexWeight() {
+        return indexWeight(indexes());
+    }
+
+    private static long indexWeight(int indexes) {
+        return ((indexes & UNSTABLE) == 0 ? 0 : UNSTABLE_WEIGHT)
+                + ((indexes & EXPIRING) == 0 ? 0 : EXPIRING_WEIGHT)
+                + ((indexes & DELETED) == 0 ? 0 : DELETED_WEIGHT)
+                + ((indexes & EXPIRING_FIELDS) == 0 ? 0 : EXPIRING_FIELDS_WEIGHT);
+    }
+
+    @Override
+    public long weight() {
+        var weight = around(size());
+        for (var i = 0; i < size(); i++) {
+            weight += state(i).weight();
+        }
+        return weight;
+    }
+
+    private static long around(int objects) {
+        return Weighed.object(20) + Weighed.array(8 * objects);
+    }
+
+    /// Its weight as objects, with its key and its index entries; 0 if it is empty.
+    public long weight(Bytes key) {
+        return isEmpty() ? 0 : PersistentMap.weight(key, this) + indexWeight();
+    }
+
+    /// The weight of a slot with one object, and of its index entries.
+    static long wholeWeight(Crdt<?, ?, ?> state) {
+        return around(1) + state.weight() + indexWeight(indexes(state));
+    }
+
+    /// Passes each object to `action`.
+    void forEach(Bytes bucket, Bytes key, Consumer<Objects.Entry<?, ?, ?>> action) {
+        for (var i = 0; i < size(); i++) {
+            action.accept(entry(bucket, key, type(i)));
+        }
+    }
+
+    <S extends Crdt<S, O, E>, O, E> Objects.Entry<S, O, E> entry(
+            Bytes bucket, Bytes key, DataType<S, O, E> type) {
+        return new Objects.Entry<>(new Key<>(bucket, key, type), get(type));
     }
 }

@@ -10,6 +10,7 @@ import io.minidote.crdt.DataTypes;
 import io.minidote.crdt.Stamp;
 import io.minidote.crdt.StringValue;
 import io.minidote.store.Form;
+import java.util.Arrays;
 import java.util.Optional;
 
 /// The objects of a key as bytes: the number of each type and the state as that type writes it.
@@ -29,13 +30,13 @@ final class SlotForm implements Form<Slot> {
 
     @Override
     public int mark(Slot slot) {
-        if (slot.more().isPresent()) {
+        if (slot.size() > 1 || slot.isIndexed()) {
             return 0;
         }
-        if (slot.state() instanceof StringValue string && string.isPlain()) {
+        if (slot.state(0) instanceof StringValue string && string.isPlain()) {
             return PLAIN_STRING;
         }
-        return Slot.indexWeight(Optional.of(slot)) == 0 && slot.state().exists() ? UNINDEXED : 0;
+        return slot.state(0).exists() ? UNINDEXED : 0;
     }
 
     /// Writes a slot with the plain string that results from an assignment.
@@ -46,8 +47,8 @@ final class SlotForm implements Form<Slot> {
 
     @Override
     public boolean write(Slot slot, CausalWriter out) {
-        for (var each = Optional.of(slot); each.isPresent(); each = each.get().more()) {
-            if (!write(each.get().type(), each.get().state(), out)) {
+        for (var i = 0; i < slot.size(); i++) {
+            if (!write(slot.type(i), slot.state(i), out)) {
                 return false;
             }
         }
@@ -82,6 +83,17 @@ final class SlotForm implements Form<Slot> {
     public Slot read(CausalReader in) {
         var type = readType(in);
         var state = type.readKept(in);
-        return new Slot(type, state, in.remaining() > 0 ? Optional.of(read(in)) : Optional.empty());
+        if (in.remaining() == 0) {
+            return new Slot(new Object[] {type, state});
+        }
+        var next = readType(in);
+        var objects = new Object[] {type, state, next, next.readKept(in)};
+        while (in.remaining() > 0) {
+            next = readType(in);
+            objects = Arrays.copyOf(objects, objects.length + 2);
+            objects[objects.length - 2] = next;
+            objects[objects.length - 1] = next.readKept(in);
+        }
+        return new Slot(objects);
     }
 }

@@ -135,6 +135,19 @@ public interface KeyMap<V extends Weighed> extends Weighed {
 
         void remove(Bytes key);
 
+        /// Passes the entries of one place to `action`, which must not change the content.
+        default void forEachAt(int place, BiConsumer<? super Bytes, ? super V> action) {
+            var _ =
+                    build().walk(
+                                    Integer.toUnsignedLong(place),
+                                    1,
+                                    (key, value) -> {
+                                        if ((int) PersistentMap.place(key) == place) {
+                                            action.accept(key, value);
+                                        }
+                                    });
+        }
+
         /// The [mark][Form#mark] of a key's value; [#NO_VALUE] if there is no value, and 0 if it
         /// has no mark or only [#find] can tell.
         default int mark(Bytes key) {

@@ -31,7 +31,7 @@ final class Records {
     /// The value is in the record: see [Form].
     static final int BYTES = 1;
 
-    /// The record has the number of the value among [#boxes].
+    /// The record has the number of the value among the [Boxes].
     static final int BOXED = 2;
 
     /// The record has the number of an immutable map, for several keys with one place or for a long
@@ -42,9 +42,6 @@ final class Records {
     static final int GONE = 4;
 
     final Blocks blocks;
-
-    /// Values that are kept as objects.
-    final Boxes boxes = new Boxes();
 
     Records(Layout layout) {
         blocks = new Blocks(layout);
@@ -260,14 +257,6 @@ final class Records {
         chunk.putLong(at + Long.BYTES, second(record.previous(), keyLength, value.length()));
         value.copyTo(chunk, at + HEADER + keyLength);
         return true;
-    }
-
-    /// Frees a record's block, and its box if it has one.
-    void free(int record, int kind, boolean isBoxed) {
-        if (isBoxed) {
-            boxes.remove(number(record));
-        }
-        blocks.free(record, kind);
     }
 
     boolean isBoxed(int record) {

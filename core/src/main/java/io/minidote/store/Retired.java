@@ -18,8 +18,6 @@ final class Retired {
     /// The key of the record was removed, not given another value.
     private static final int ENDED = 1;
 
-    private static final int BOXED = 2;
-
     /// Numbers of an entry: record and successor; version of the successor, kind of block, flags.
     private static final int PARTS = 2;
 
@@ -71,13 +69,8 @@ final class Retired {
     /// @param successor the record that replaces it, or 0
     void add(int record, int successor, long version) {
         var ended = successor != 0 && records.form(successor) == Records.GONE ? ENDED : 0;
-        var boxed = records.isBoxed(record) ? BOXED : 0;
-        add(
-                record,
-                records.kind(record) << 8 | ended | boxed,
-                records.version(record),
-                successor,
-                version);
+
+        add(record, records.kind(record) << 8 | ended, records.version(record), successor, version);
     }
 
     /// The same if the values of both records are bytes.
@@ -249,7 +242,7 @@ final class Retired {
 
     private void free(long names, long facts) {
         if (record(names) != 0) {
-            records.free(record(names), kind(facts), (facts & BOXED) != 0);
+            records.blocks.free(record(names), kind(facts));
         }
     }
 }

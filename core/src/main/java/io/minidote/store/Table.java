@@ -8,6 +8,7 @@ import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
 import io.minidote.clock.ReplicaNumbers;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.IntConsumer;
 
 /// All versions of a large bucket in one hash table, whose entries are bytes outside the heap.
@@ -24,9 +25,6 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
     /// The memory of a slot, at the average load of a segment.
     private static final int SLOT = 12;
 
-    /// Represents the absence of a key; compared by identity.
-    private static final Bytes NO_KEY = Bytes.of("none");
-
     /// A table with no more memory stays in the processor's cache while it is used. Replaced
     /// records count: a thousand busy keys move through megabytes.
     private static final long CACHED = 256 << 10;
@@ -39,6 +37,7 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
     private final Form<V> form;
     private final ReplicaNumbers replicas = new ReplicaNumbers();
     private final Records records;
+    private final Boxes boxes = new Boxes();
     private final Places places = new Places();
     private final Views views = new Views();
     private final Retired retired;
@@ -65,11 +64,6 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
 
     /// The bytes that [#moreOldBytes] has reported.
     private long toldOldBytes;
-
-    /// The key looked up last, because a transaction looks it up several times.
-    private Bytes latestKey = NO_KEY;
-
-    private Optional<V> latest = Optional.empty();
 
     /// The place that was located last, and the newest record there: an update uses its key several
     /// times. The key itself is not kept. A reference stored into an old object passes a barrier of
@@ -101,7 +95,7 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
         records = new Records(layout);
         retired = new Retired(records, places, views);
         reader = new TableReader<>(form, replicas, records, places, retired);
-        built = new TableView<>(this, 0, 0, 0);
+        built = new TableView<>(this, 0, boxes.build(), 0, 0);
         views.add(built, 0); // also a reader of the empty table needs its version
     }
 
@@ -123,11 +117,15 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
 
     @Override
     public Optional<V> find(Bytes key) {
-        if (key != latestKey) {
-            latest = reader.read(locate(key), key);
-            latestKey = key;
+        return reader.read(locate(key), boxes.newest(), key);
+    }
+
+    @Override
+    public void forEachAt(int place, BiConsumer<? super Bytes, ? super V> action) {
+        var record = places.find(place);
+        if (reader.count(record, boxes.newest()) > 0) {
+            reader.show(record, boxes.newest(), action);
         }
-        return latest;
     }
 
     /// The newest record at the place of a key, or 0. Sets [#place], [#newest] and [#header].
@@ -159,34 +157,36 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
         if (isAlone(locate(key), key)) {
             putAlone(key, value);
         } else {
-            putAll(reader.all(newest).with(key, value));
+            putAll(reader.all(newest, boxes.newest()).with(key, value));
         }
-        latestKey = key;
-        latest = Optional.of(value);
     }
 
     /// Whether a key is the only one of its place, or would be.
     private boolean isAlone(int newest, Bytes key) {
         return key.length() <= Records.LONGEST_KEY
                 && (newest == 0
-                        || switch (records.form(newest)) {
+                        || switch (header.form()) {
                             case Records.GONE -> true;
                             case Records.SEVERAL -> false;
-                            default -> records.hasKey(newest, key);
+                            default -> records.hasKey(header, key);
                         });
     }
 
     /// Puts the only key of the located place.
     private void putAlone(Bytes key, V value) {
         this.value.clear();
-        if (!form.write(value, this.value) || !records.fits(key.length(), this.value.length())) {
-            reader.noteUnmarked(place);
-            var box = records.boxes.add(value);
-            replace(records.create(version, Records.BOXED, newest, key, box));
-            changes++;
-        } else {
+        if (form.write(value, this.value) && records.fits(key.length(), this.value.length())) {
             writeBytes(key, form.mark(value));
+            return;
         }
+        if (header.form() == Records.BOXED) {
+            weight += value.weight() - reader.boxed(newest, boxes.newest()).weight();
+            boxes.set(records.number(newest), value);
+        } else {
+            reader.noteUnmarked(place);
+            replace(records.create(version, Records.BOXED, newest, key, boxes.add(value)));
+        }
+        changes++;
     }
 
     /// Stores [#value] in a record of this key.
@@ -221,7 +221,7 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
             var kind = header.kind();
             weight -= Blocks.bytes(kind);
             if (isUnknown) {
-                records.free(newest, kind, false);
+                records.blocks.free(newest, kind);
             } else {
                 retired.addBytes(newest, kind, from, record, version);
             }
@@ -252,9 +252,6 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
         } else {
             putAlone(key, form.read(new CausalReader(value.toBytes(), replicas)));
         }
-        if (latestKey != NO_KEY) { // see place
-            latestKey = NO_KEY;
-        }
     }
 
     @Override
@@ -266,7 +263,6 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
             changes += loader.count();
             weight += loader.bytes() + (long) SLOT * loader.count();
             isLocated = false;
-            latestKey = NO_KEY;
             return;
         }
         for (var i = 0; i < batch.size(); i++) {
@@ -288,7 +284,7 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
             putAlone(all.at(0).getKey(), all.at(0).getValue());
         } else {
             reader.noteUnmarked(place);
-            var box = records.boxes.add(all);
+            var box = boxes.add(all);
             replace(records.create(version, Records.SEVERAL, newest, Bytes.EMPTY, box));
             changes++;
         }
@@ -301,23 +297,24 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
 
     @Override
     public void remove(Bytes key) {
-        if (reader.read(locate(key), key).isPresent()) {
-            if (isAlone(newest, key)) {
+        if (isAlone(locate(key), key)) {
+            if (header.form() != Records.GONE) {
                 end();
-            } else {
-                putAll(reader.all(newest).without(key));
             }
+        } else if (find(key).isPresent()) {
+            putAll(reader.all(newest, boxes.newest()).without(key));
         }
-        latestKey = key;
-        latest = Optional.empty();
     }
 
     /// Replaces the newest record of the located place.
     private void replace(int record) {
         weight += weight(record) - weight(newest);
-        size += reader.count(record) - reader.count(newest);
+        size += reader.count(record, boxes.newest()) - reader.count(newest, boxes.newest());
         if (newest != 0) {
             retired.add(newest, record, version);
+            if (records.isBoxed(newest)) {
+                boxes.remove(records.number(newest));
+            }
         }
         link(record);
     }
@@ -336,8 +333,8 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
         return switch (record == 0 ? Records.GONE : records.form(record)) {
             case Records.GONE -> 0;
             case Records.BYTES -> own;
-            case Records.BOXED -> own + reader.boxed(record).weight();
-            default -> own + reader.several(record).weight();
+            case Records.BOXED -> own + reader.boxed(record, boxes.newest()).weight();
+            default -> own + reader.several(record, boxes.newest()).weight();
         };
     }
 
@@ -355,7 +352,7 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
     public TableView<V> build() {
         hasViews = true;
         if (changes > 0) {
-            built = new TableView<>(this, version, size, weight);
+            built = new TableView<>(this, version, boxes.build(), size, weight);
             views.add(built, version);
             version++;
             if (marked.isEmpty()) {
@@ -398,10 +395,10 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
             retired.add(record, 0, version);
         }
         built = marked.orElseThrow();
+        boxes.returnTo(built.boxes());
         size = built.size();
         weight = built.weight();
         changes = 0;
-        latestKey = NO_KEY;
         isLocated = false;
         settle();
     }

@@ -41,8 +41,8 @@ final class TableReader<V extends Weighed> {
         this.retired = retired;
     }
 
-    Optional<V> find(Bytes key, long version) {
-        return read(asOf(Places.place(key), version), key);
+    Optional<V> find(Bytes key, long version, Boxes.Version boxes) {
+        return read(asOf(Places.place(key), version), boxes, key);
     }
 
     /// See [KeyMap#bytes].
@@ -79,13 +79,15 @@ final class TableReader<V extends Weighed> {
         return 0;
     }
 
-    Optional<V> read(int record, Bytes key) {
+    Optional<V> read(int record, Boxes.Version boxes, Bytes key) {
         return switch (record == 0 ? Records.GONE : records.form(record)) {
             case Records.BYTES ->
                     records.hasKey(record, key) ? Optional.of(decode(record)) : Optional.empty();
             case Records.BOXED ->
-                    records.hasKey(record, key) ? Optional.of(boxed(record)) : Optional.empty();
-            case Records.SEVERAL -> several(record).find(key);
+                    records.hasKey(record, key)
+                            ? Optional.of(boxed(record, boxes))
+                            : Optional.empty();
+            case Records.SEVERAL -> several(record, boxes).find(key);
             default -> Optional.empty();
         };
     }
@@ -95,44 +97,50 @@ final class TableReader<V extends Weighed> {
     }
 
     @SuppressWarnings("unchecked") // only values are boxed alone
-    V boxed(int record) {
-        return (V) records.boxes.get(records.number(record));
+    V boxed(int record, Boxes.Version boxes) {
+        return (V) boxes.get(records.number(record));
     }
 
     @SuppressWarnings("unchecked") // only maps are boxed for several keys
-    PersistentMap<Bytes, V> several(int record) {
-        return (PersistentMap<Bytes, V>) records.boxes.get(records.number(record));
+    PersistentMap<Bytes, V> several(int record, Boxes.Version boxes) {
+        return (PersistentMap<Bytes, V>) boxes.get(records.number(record));
     }
 
     /// The entries of one place.
-    PersistentMap<Bytes, V> all(int record) {
+    PersistentMap<Bytes, V> all(int record, Boxes.Version boxes) {
         return switch (record == 0 ? Records.GONE : records.form(record)) {
             case Records.BYTES ->
                     PersistentMap.<Bytes, V>empty().with(records.key(record), decode(record));
             case Records.BOXED ->
-                    PersistentMap.<Bytes, V>empty().with(records.key(record), boxed(record));
-            case Records.SEVERAL -> several(record);
+                    PersistentMap.<Bytes, V>empty().with(records.key(record), boxed(record, boxes));
+            case Records.SEVERAL -> several(record, boxes);
             default -> PersistentMap.empty();
         };
     }
 
-    long walk(long version, long from, int count, BiConsumer<? super Bytes, ? super V> action) {
+    long walk(
+            long version,
+            Boxes.Version boxes,
+            long from,
+            int count,
+            BiConsumer<? super Bytes, ? super V> action) {
         PersistentMap.checkWalk(count);
         if (!PersistentMap.isPlace(from)) {
             return PersistentMap.START;
         }
-        var walk = new Walk(version, count, action);
+        var walk = new Walk(version, boxes, count, action);
         places.walk((int) from, walk);
         return walk.next;
     }
 
     /// See [KeyMap#forEachUnmarked].
-    void forEachUnmarked(long version, BiConsumer<? super Bytes, ? super V> action) {
+    void forEachUnmarked(
+            long version, Boxes.Version boxes, BiConsumer<? super Bytes, ? super V> action) {
         Places.Visitor visitor =
                 place -> {
                     var record = asOf(place, version);
-                    if (count(record) > 0 && records.mark(record) == 0) {
-                        show(record, action);
+                    if (count(record, boxes) > 0 && records.mark(record) == 0) {
+                        show(record, boxes, action);
                     }
                     return true;
                 };
@@ -146,23 +154,29 @@ final class TableReader<V extends Weighed> {
         }
     }
 
-    private void show(int record, BiConsumer<? super Bytes, ? super V> action) {
+    void show(int record, Boxes.Version boxes, BiConsumer<? super Bytes, ? super V> action) {
         switch (records.form(record)) {
             case Records.BYTES -> action.accept(records.key(record), decode(record));
-            case Records.BOXED -> action.accept(records.key(record), boxed(record));
-            default -> several(record).forEach(action);
+            case Records.BOXED -> action.accept(records.key(record), boxed(record, boxes));
+            default -> several(record, boxes).forEach(action);
         }
     }
 
     private final class Walk implements Places.Visitor {
 
         private final long version;
+        private final Boxes.Version boxes;
         private final BiConsumer<? super Bytes, ? super V> action;
         private int left;
         private long next = PersistentMap.START;
 
-        Walk(long version, int count, BiConsumer<? super Bytes, ? super V> action) {
+        Walk(
+                long version,
+                Boxes.Version boxes,
+                int count,
+                BiConsumer<? super Bytes, ? super V> action) {
             this.version = version;
+            this.boxes = boxes;
             this.left = count;
             this.action = action;
         }
@@ -170,7 +184,7 @@ final class TableReader<V extends Weighed> {
         @Override
         public boolean visit(int place) {
             var record = asOf(place, version);
-            var count = count(record);
+            var count = count(record, boxes);
             if (count == 0) {
                 return true;
             }
@@ -179,14 +193,14 @@ final class TableReader<V extends Weighed> {
                 return false;
             }
             left -= count;
-            show(record, action);
+            show(record, boxes, action);
             return true;
         }
     }
 
     /// See [KeyMap#send].
-    long send(long version, long from, KeyMap.Sink<V> sink) {
-        var sending = new Sending(version, sink);
+    long send(long version, Boxes.Version boxes, long from, KeyMap.Sink<V> sink) {
+        var sending = new Sending(version, boxes, sink);
         places.walk((int) from, sending);
         fetched = sending.loaded;
         return sending.next;
@@ -195,12 +209,14 @@ final class TableReader<V extends Weighed> {
     private final class Sending implements Places.Visitor {
 
         private final long version;
+        private final Boxes.Version boxes;
         private final KeyMap.Sink<V> sink;
         private long next = PersistentMap.START;
         private long loaded;
 
-        Sending(long version, KeyMap.Sink<V> sink) {
+        Sending(long version, Boxes.Version boxes, KeyMap.Sink<V> sink) {
             this.version = version;
+            this.boxes = boxes;
             this.sink = sink;
         }
 
@@ -212,26 +228,26 @@ final class TableReader<V extends Weighed> {
         @Override
         public boolean visit(int place) {
             var record = asOf(place, version);
-            if (count(record) > 0) {
+            if (count(record, boxes) > 0) {
                 if (sink.isFull()) {
                     next = Integer.toUnsignedLong(place);
                     return false;
                 }
-                send(record, sink);
+                send(record, boxes, sink);
             }
             return true;
         }
     }
 
-    private void send(int record, KeyMap.Sink<V> sink) {
+    private void send(int record, Boxes.Version boxes, KeyMap.Sink<V> sink) {
         switch (records.form(record)) {
             case Records.BYTES ->
                     sink.accept(
                             records.key(record),
                             new CausalReader(records.value(record), replicas),
                             records.mark(record));
-            case Records.BOXED -> sink.accept(records.key(record), boxed(record));
-            default -> several(record).forEach(sink::accept);
+            case Records.BOXED -> sink.accept(records.key(record), boxed(record, boxes));
+            default -> several(record, boxes).forEach(sink::accept);
         }
     }
 
@@ -251,10 +267,10 @@ final class TableReader<V extends Weighed> {
     }
 
     /// Number of keys in a record.
-    int count(int record) {
+    int count(int record, Boxes.Version boxes) {
         return switch (record == 0 ? Records.GONE : records.form(record)) {
             case Records.GONE -> 0;
-            case Records.SEVERAL -> several(record).size();
+            case Records.SEVERAL -> several(record, boxes).size();
             default -> 1;
         };
     }

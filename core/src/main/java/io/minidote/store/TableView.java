@@ -13,12 +13,14 @@ final class TableView<V extends Weighed> implements KeyMap<V> {
 
     private final Table<V> table;
     private final long version;
+    private final Boxes.Version boxes;
     private final int size;
     private final long weight;
 
-    TableView(Table<V> table, long version, int size, long weight) {
+    TableView(Table<V> table, long version, Boxes.Version boxes, int size, long weight) {
         this.table = table;
         this.version = version;
+        this.boxes = boxes;
         this.size = size;
         this.weight = weight;
     }
@@ -27,10 +29,14 @@ final class TableView<V extends Weighed> implements KeyMap<V> {
         return version;
     }
 
+    Boxes.Version boxes() {
+        return boxes;
+    }
+
     @Override
     public Optional<V> find(Bytes key) {
         try {
-            return table.reader().find(key, version);
+            return table.reader().find(key, version, boxes);
         } finally {
             Reference.reachabilityFence(this);
         }
@@ -67,7 +73,7 @@ final class TableView<V extends Weighed> implements KeyMap<V> {
     @Override
     public long walk(long place, int count, BiConsumer<? super Bytes, ? super V> action) {
         try {
-            return table.reader().walk(version, place, count, action);
+            return table.reader().walk(version, boxes, place, count, action);
         } finally {
             Reference.reachabilityFence(this);
         }
@@ -76,7 +82,7 @@ final class TableView<V extends Weighed> implements KeyMap<V> {
     @Override
     public void forEachUnmarked(BiConsumer<? super Bytes, ? super V> action) {
         try {
-            table.reader().forEachUnmarked(version, action);
+            table.reader().forEachUnmarked(version, boxes, action);
         } finally {
             Reference.reachabilityFence(this);
         }
@@ -85,7 +91,7 @@ final class TableView<V extends Weighed> implements KeyMap<V> {
     @Override
     public long send(long place, Sink<V> sink) {
         try {
-            return table.reader().send(version, place, sink);
+            return table.reader().send(version, boxes, place, sink);
         } finally {
             Reference.reachabilityFence(this);
         }

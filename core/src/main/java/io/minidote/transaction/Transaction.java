@@ -58,7 +58,7 @@ public sealed interface Transaction {
             List<Announcement> announced)
             implements Transaction {
         public Changes {
-            effects = effects instanceof EncodedEffects ? effects : List.copyOf(effects);
+            effects = List.copyOf(effects);
             announced = List.copyOf(announced);
         }
 

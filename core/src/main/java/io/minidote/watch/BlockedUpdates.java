@@ -1,13 +1,12 @@
 package io.minidote.watch;
 
-import io.minidote.broadcast.Tagged;
 import io.minidote.crdt.EntryStream;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.StreamEffect;
 import io.minidote.replica.CallId;
 import io.minidote.replica.Intent;
 import io.minidote.state.Location;
-import io.minidote.transaction.Transaction;
+import io.minidote.transaction.Effect;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -117,11 +116,11 @@ public final class BlockedUpdates {
 
     // --- changes
 
-    public void delivered(Tagged<Transaction> tagged) {
+    public void delivered(List<Effect<?, ?, ?>> effects) {
         if (updates.isEmpty()) {
             return;
         }
-        for (var effect : tagged.payload().effects()) {
+        for (var effect : effects) {
             var location = Location.of(effect.key());
             if (expected.containsKey(location)
                     && !(effect.effect() instanceof StreamEffect change && change.isPoll())) {

@@ -1,26 +1,27 @@
 package io.minidote.watch;
 
 import io.minidote.broadcast.Tagged;
+import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.VectorClock;
-import io.minidote.crdt.Key;
+import io.minidote.crdt.Crdt;
 import io.minidote.crdt.RecursiveResetMap;
+import io.minidote.execution.TransactionBuilder;
 import io.minidote.execution.WorkingState;
 import io.minidote.membership.Upgrade;
 import io.minidote.replica.Action;
 import io.minidote.replica.KeyChange;
 import io.minidote.state.Location;
+import io.minidote.state.Slot;
 import io.minidote.state.View;
 import io.minidote.transaction.Effect;
 import io.minidote.transaction.Transaction;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -39,10 +40,13 @@ public final class KeyChangeFeed {
     private boolean wanted;
 
     /// The keys of the current transaction, and whether clients saw anything there before.
-    private final Map<Location, Boolean> before = new LinkedHashMap<>();
+    private record Changing(Slot before, List<Effect<?, ?, ?>> effects) {}
 
-    /// Those of the keys at which it changes more than expired fields.
-    private final Set<Location> changed = new HashSet<>(); // never iterated
+    /// The keys of the transaction that is being applied.
+    private final Map<Location, Changing> before = new LinkedHashMap<>();
+
+    /// The time of that transaction.
+    private HybridTime now = HybridTime.ZERO;
 
     /// The time up to which expiries are reported.
     private HybridTime reported = HybridTime.ZERO;
@@ -70,55 +74,88 @@ public final class KeyChangeFeed {
         return wanted;
     }
 
-    /// A transaction is about to be applied.
-    ///
-    /// @param alike the objects that will look unchanged to clients
-    public void before(Tagged<Transaction> tagged, List<Key<?, ?, ?>> alike) {
+    /// Changes are about to be applied. They may remove expired content from the index.
+    public void before(Dot first) {
         if (wanted) {
-            before.clear();
-            changed.clear();
-            var now = clock.get();
-            // The transaction may remove expired content from the index.
-            var last = tagged.last();
-            add(view -> view.clock().contains(last), expiredUpTo(now));
-            for (var effect : tagged.payload().effects()) {
-                if (!alike.contains(effect.key()) && !Upgrade.isAnnouncement(effect.key())) {
-                    before.computeIfAbsent(
-                            Location.of(effect.key()), location -> isSeen(location, now));
-                    if (!removesHiddenFields(effect, now)) {
-                        changed.add(Location.of(effect.key()));
-                    }
+            now = clock.get();
+            add(first, expiredUpTo(now));
+        }
+    }
+
+    /// A request of this replica has been applied.
+    public void after(Dot first, TransactionBuilder request) {
+        if (wanted) {
+            var notices = new ArrayList<KeyChange>(1);
+            for (var key = request.firstKey(); key != null; key = key.next()) {
+                if (key.isChanged()) {
+                    note(
+                            first,
+                            key.location(),
+                            new Changing(key.before(), key.effects()),
+                            key.after(),
+                            notices);
                 }
+            }
+            add(first, notices);
+        }
+    }
+
+    /// A whole transaction is about to be applied.
+    public void before(Tagged<Transaction> tagged) {
+        if (wanted) {
+            before(tagged.first());
+            for (var effect : tagged.payload().effects()) {
+                before.computeIfAbsent(
+                                Location.of(effect.key()),
+                                location -> new Changing(state.slot(location), new ArrayList<>(2)))
+                        .effects()
+                        .add(effect);
             }
         }
     }
 
     /// The transaction has been applied.
     public void after(Tagged<Transaction> tagged) {
-        if (before.isEmpty()) {
+        if (!before.isEmpty()) {
+            var notices = new ArrayList<KeyChange>();
+            before.forEach((location, change) ->
+                    note(tagged.first(), location, change, state.slot(location), notices));
+            before.clear();
+            add(tagged.first(), notices);
+        }
+    }
+
+    private void note(
+            Dot first, Location location, Changing change, Slot after, List<KeyChange> notices) {
+        var was = change.before().showsAny(now);
+        var is = after.showsAny(now);
+        if (!was && !is || location.bucket().equals(Upgrade.BUCKET)) {
             return;
         }
-        var now = clock.get();
-        var effects = new LinkedHashMap<Location, List<Effect<?, ?, ?>>>();
-        for (var effect : tagged.payload().effects()) {
-            effects.computeIfAbsent(Location.of(effect.key()), _ -> new ArrayList<>()).add(effect);
-        }
-        var notices = new ArrayList<KeyChange>();
-        before.forEach((location, was) -> {
-            var is = isSeen(location, now);
-            var here = effects.getOrDefault(location, List.of());
-            var isAlike =
-                    !changed.contains(location)
-                            && here.stream().allMatch(each -> removesHiddenFields(each, now));
-            if ((was || is) && !isAlike) {
+        for (var effect : change.effects()) {
+            if (isVisible(effect, change.before(), after)) {
                 notices.add(
                         new KeyChange.Changed(
-                                tagged.first(), location.bucket(), location.key(), was, is, here));
+                                first,
+                                location.bucket(),
+                                location.key(),
+                                was,
+                                is,
+                                change.effects()));
+                return;
             }
-        });
-        before.clear();
-        var last = tagged.last();
-        add(view -> view.clock().contains(last), notices);
+        }
+    }
+
+    private <S extends Crdt<S, O, E>, O, E> boolean isVisible(
+            Effect<S, O, E> effect, Slot before, Slot after) {
+        var type = effect.key().type();
+        return !type.leavesAsItIs(() -> before.get(type), effect.effect())
+                && !(removesHiddenFields(effect, before) && removesHiddenFields(effect, after));
+    }
+
+    private void add(Dot first, List<KeyChange> notices) {
+        add(view -> view.clock().contains(first), notices);
     }
 
     /// The state of another replica has been merged.
@@ -136,17 +173,13 @@ public final class KeyChangeFeed {
         }
     }
 
-    private boolean isSeen(Location location, HybridTime now) {
-        return !state.types(location, state.isOver(location, now), now).isEmpty();
-    }
-
     /// Whether an effect removes only fields that clients don't see.
-    private boolean removesHiddenFields(Effect<?, ?, ?> effect, HybridTime now) {
+    private boolean removesHiddenFields(Effect<?, ?, ?> effect, Slot slot) {
         if (!(effect.effect() instanceof RecursiveResetMap.Effect.Remove removal)
                 || !removal.deletions().isEmpty()) {
             return false;
         }
-        var map = state.get(Location.of(effect.key()).map(), now);
+        var map = slot.get(RecursiveResetMap.TYPE, now);
         return removal.resets().stream().noneMatch(reset -> map.get(reset.field()).exists());
     }
 
@@ -168,16 +201,17 @@ public final class KeyChangeFeed {
         }
         var notices = new ArrayList<KeyChange>();
         for (var location : index.keys().between(since.millis(), time.millis())) {
-            if (!state.types(location, false, since).isEmpty()) {
+            if (state.slot(location).showsAny(false, since)) {
                 notices.add(new KeyChange.Expired(location.bucket(), location.key()));
             }
         }
         for (var location : index.maps().hiddenBy(time.millis())) {
-            var due = state.get(location.map()).dueAfter(since.millis()).orElse(View.NEVER);
-            if (due <= time.millis() && isSeen(location, since) && !state.isOver(location, time)) {
+            var slot = state.slot(location);
+            var due = slot.get(RecursiveResetMap.TYPE).dueAfter(since.millis()).orElse(View.NEVER);
+            if (due <= time.millis() && slot.showsAny(since) && !slot.isOver(time)) {
                 notices.add(
                         new KeyChange.FieldsExpired(
-                                location.bucket(), location.key(), isSeen(location, time)));
+                                location.bucket(), location.key(), slot.showsAny(time)));
             }
         }
         return notices;
@@ -185,8 +219,12 @@ public final class KeyChangeFeed {
 
     /// Reports the changes that a new view shows.
     public void published(View view, Consumer<Action> out) {
+        var notices = new ArrayList<KeyChange>();
         while (!coming.isEmpty() && coming.element().isIn().test(view)) {
-            out.accept(new Action.Notify(coming.remove().notices()));
+            notices.addAll(coming.remove().notices());
+        }
+        if (!notices.isEmpty()) {
+            out.accept(new Action.Notify(notices));
         }
     }
 }

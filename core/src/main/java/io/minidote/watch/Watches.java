@@ -80,14 +80,13 @@ public final class Watches {
 
     // --- changes
 
-    /// A transaction without messages has been delivered.
-    public void delivered(Dot first, Dot last, ChangedObjects objects) {
-        coming.add(new WatchStep.Delivered(last, first.counter() - 1, objects));
-    }
-
     /// @param alike the objects that look unchanged to clients
     public void delivered(Tagged<Transaction> tagged, List<Key<?, ?, ?>> alike) {
-        coming.add(step(tagged, alike));
+        delivered(tagged, step(tagged, alike).objects());
+    }
+
+    public void delivered(Tagged<Transaction> tagged, ChangedObjects objects) {
+        coming.add(new WatchStep.Delivered(tagged.last(), tagged.first().counter() - 1, objects));
         var announced = tagged.payload().announced();
         if (!announced.isEmpty()) {
             coming.add(new WatchStep.Announced(tagged.last(), announced));

@@ -12,11 +12,13 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.OriginTotals;
+import io.minidote.crdt.Stamp;
 import io.minidote.crdt.StringValue;
 import io.minidote.transaction.Effect;
 import io.minidote.transaction.Transaction;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class GrowingFrameTest {
@@ -30,7 +32,13 @@ class GrowingFrameTest {
     private final CausalWriter out = new CausalWriter(16);
 
     private GrowingFrame begin() {
-        return new GrowingFrame(new Dot(A, 5), AFTER, TIME, BEFORE, out);
+        return new GrowingFrame(
+                new Stamp(new Dot(A, 5), new Dot(A, 5), AFTER, TIME), AFTER, BEFORE, out);
+    }
+
+    private static boolean add(GrowingFrame frame, Effect<?, ?, ?> effect, int most) {
+        var length = frame.add(List.of(effect), Optional.empty(), List.of(), most);
+        return length <= most && length == frame.end().bytes().length();
     }
 
     /// An assignment that names a replica which other effects don't name.
@@ -54,7 +62,7 @@ class GrowingFrameTest {
             var effects = new ArrayList<Effect<?, ?, ?>>();
             for (var i = 0; i < count; i++) {
                 effects.add(assign(i, i));
-                assertThat(frame.add(effects.getLast(), 1 << 20)).isTrue();
+                assertThat(add(frame, effects.getLast(), 1 << 20)).isTrue();
             }
             assertThat(frame.end().bytes()).isEqualTo(whole(effects));
         }
@@ -65,9 +73,9 @@ class GrowingFrameTest {
         var frame = begin();
         var effects = new ArrayList<Effect<?, ?, ?>>();
         for (var i = 0; i < 20; i++) {
-            assertThat(frame.add(assign(i, 2_000), 2_000)).isFalse();
+            assertThat(add(frame, assign(i, 2_000), 2_000)).isFalse();
             effects.add(assign(i, 3));
-            assertThat(frame.add(effects.getLast(), 2_000)).isTrue();
+            assertThat(add(frame, effects.getLast(), 2_000)).isTrue();
         }
         assertThat(frame.end().bytes()).isEqualTo(whole(effects));
     }

@@ -68,7 +68,9 @@ class DraftTest {
         assertThat(draft.view().value()).isEqualTo(8L);
         assertThat(draft.state().value()).isEqualTo(3L);
         assertThat(draft.effects())
-                .containsExactly(new Draft.Placed<>(0, new Effect.Increment(3, true)));
+                .containsExactly(
+                        new Draft.Placed<>(
+                                0, new Effect.Increment(3, true), new Effect.Increment(3, false)));
     }
 
     @Test

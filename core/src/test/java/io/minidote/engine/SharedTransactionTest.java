@@ -8,7 +8,6 @@ import io.minidote.crdt.AddWinsSet;
 import io.minidote.crdt.BoundedCounter;
 import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Key;
-import io.minidote.crdt.PlainUpdate;
 import io.minidote.crdt.StringValue;
 import io.minidote.engine.Cluster.Asked;
 import io.minidote.engine.Cluster.Machine;
@@ -21,8 +20,6 @@ import io.minidote.replica.Watched;
 import io.minidote.replica.Writing;
 import io.minidote.state.Digest;
 import io.minidote.state.Location;
-import io.minidote.store.Layout;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -169,14 +166,14 @@ class SharedTransactionTest {
     }
 
     @Test
-    void watchesAreToldOfEachUpdate() {
+    void aWatchDoesNotEndTheSharing() {
         var cluster = Cluster.running("a");
         var a = cluster.machine("a");
         a.ask(id ->
                 new Input.Watch(
                         id, VectorClock.EMPTY, cluster.now, List.of(new Watched.OfBucket(BUCKET))));
         var updates = updates(cluster, increment("x"), increment("y"));
-        assertThat(transactions(a, updates)).containsExactly(1, 1);
+        assertThat(transactions(a, updates)).containsExactly(2);
     }
 
     @Test
@@ -263,56 +260,6 @@ class SharedTransactionTest {
         assertThat(Digest.of(a.view, b.clock())).isEqualTo(Digest.of(b, b.clock()));
         a.restart();
         assertThat(Digest.of(a.view, b.clock())).isEqualTo(Digest.of(b, b.clock()));
-    }
-
-    /// A batch with one plain update, which adds its run to a list.
-    private record Noting(String key, List<Object> runs) implements Batch {
-        @Override
-        public int size() {
-            return 1;
-        }
-
-        @Override
-        public Intent intent(int index) {
-            return Change.all(List.of(assign(key, "1")));
-        }
-
-        @Override
-        public Optional<PlainUpdate> plain(int index) {
-            return Optional.of(PlainUpdate.assign(BUCKET, Bytes.of(key), Bytes.of(1)));
-        }
-
-        @Override
-        public boolean beginPlain(Writing writing, Object run) {
-            runs.add(run);
-            return true;
-        }
-
-        Input input() {
-            return new Input.Updates(new Asked(key), VectorClock.EMPTY, Instant.MAX, this);
-        }
-    }
-
-    @Test
-    void aRunOfPlainFormsEndsWithAnIntentAndWithTheStep() {
-        var cluster = new Cluster("a");
-        cluster.layout = Layout.TINY;
-        cluster.wipe("a", 2);
-        cluster.settle();
-        var a = cluster.machine("a");
-        for (var i = 0; i < KEYS; i++) {
-            a.update(assign("k" + i, "1")); // plain forms need a table
-        }
-        var runs = new ArrayList<Object>();
-        a.step(
-                new Noting("k0", runs).input(),
-                new Noting("k1", runs).input(),
-                update(cluster, "intent", increment("k2")),
-                new Noting("k3", runs).input());
-        a.step(new Noting("k4", runs).input());
-
-        assertThat(runs.get(1)).isSameAs(runs.get(0));
-        assertThat(runs.subList(1, runs.size())).hasSize(3).doesNotHaveDuplicates();
     }
 
     /// Updates that come as one request have the results of single ones.

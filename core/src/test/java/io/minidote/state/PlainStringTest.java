@@ -76,7 +76,8 @@ class PlainStringTest {
         }
         assertThat(plain).as("as most strings are").isGreaterThan(200);
         var others = new HashSet<Key<?, ?, ?>>();
-        all.forEachButPlain(BUCKET, entry -> others.add(entry.key()));
+        all.forEachIndexed(
+                BUCKET, (key, slot) -> slot.forEach(BUCKET, key, entry -> others.add(entry.key())));
         var leftOut = 0;
         for (var entry : all.entries(BUCKET)) {
             if (!others.contains(entry.key())) {

@@ -17,7 +17,6 @@ class PublicationTest {
                         List.of(
                                 Blocks.class.getDeclaredField("chunks"),
                                 Blocks.class.getDeclaredField("count"),
-                                Boxes.class.getDeclaredField("objects"),
                                 ReplicaNumbers.class.getDeclaredField("replicas"),
                                 Retired.class.getDeclaredField("reuses"),
                                 UnmarkedPlaces.class.getDeclaredField("places"),

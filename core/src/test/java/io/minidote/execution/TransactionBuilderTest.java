@@ -30,14 +30,14 @@ import io.minidote.transaction.Transaction;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Random;
 import java.util.function.Function;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The short path of a transaction has the same result as the general one, for any intent.
-class OneChangeTest {
+/// A request leaves the same objects at its origin as its effects at other replicas, also if it
+/// changes its transaction on the way.
+class TransactionBuilderTest {
 
     private static final ReplicaId SELF = new ReplicaId("a", 1);
     private static final Bytes BUCKET = Bytes.of("shop");
@@ -117,7 +117,7 @@ class OneChangeTest {
 
     private TransactionBuilder drafting(HybridTime time) {
         return new TransactionBuilder(
-                state, _ -> false, Optional.empty(), next(), clock, time, time, time);
+                state, _ -> false, null, new Stamp(next(), next(), clock, time), time, time);
     }
 
     private Dot next() {
@@ -130,13 +130,13 @@ class OneChangeTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3})
-    void bothPathsHaveTheSameResult(int seed) {
+    void originAndPeerHaveTheSameResult(int seed) {
         compare(seed);
     }
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3})
-    void bothPathsHaveTheSameResultWithObjectsAsBytes(int seed) {
+    void originAndPeerHaveTheSameResultWithObjectsAsBytes(int seed) {
         var objects = Objects.in(Layout.TINY).build();
         var view =
                 new View(
@@ -161,7 +161,6 @@ class OneChangeTest {
 
     private void compare(int seed) {
         var random = new Random(seed);
-        var shorts = 0;
         for (var i = 0; i < 3_000; i++) {
             millis += random.nextInt(20);
             var time = HybridTime.at(Instant.ofEpochMilli(millis));
@@ -171,25 +170,42 @@ class OneChangeTest {
             }
             var general = drafting(time);
             var stamp = new Stamp(next(), next(), clock, time);
-            var change = new OneChange(state, stamp, time, () -> drafting(time));
-            assertThat(run(change, steps)).isEqualTo(run(general, steps));
+            var early =
+                    new Stamp(
+                            next(),
+                            new Dot(SELF, 1),
+                            VectorClock.EMPTY,
+                            new HybridTime(time.packed() - 1));
+            var change = new TransactionBuilder(state, _ -> false, null, early, time, time);
+            change.share(
+                    new TransactionBuilder.Sharing() {
+                        @Override
+                        public boolean isUsed(Bytes key) {
+                            return key.equals(Bytes.of("k0"));
+                        }
+
+                        @Override
+                        public Stamp next() {
+                            return stamp;
+                        }
+                    });
+            var _ = run(change, steps);
+            var _ = run(general, steps);
+            change.separate();
             var effects = general.end();
             assertThat(change.end()).isEqualTo(effects);
-            assertThat(change.growthAtMost()).isGreaterThanOrEqualTo(general.growth());
             assertThat(change.growth()).isEqualTo(general.growth());
             assertThat(change.removes()).isEqualTo(general.removes());
             assertThat(change.lacking()).isEqualTo(general.lacking());
-            shorts += change.hasBuilder() ? 0 : 1;
             if (!effects.isEmpty()) {
                 var dots = effects.getLast().offset() + 1;
                 var changes = (Transaction) new Transaction.Changes(effects);
                 var tagged = new Tagged<>(next(), dots, clock, clock, time, changes);
-                (random.nextBoolean() ? change : general).install(state, tagged);
+                (random.nextBoolean() ? change : general).install(state);
                 clock = clock.with(tagged.last());
                 twin.apply(tagged);
                 assertThat(content(state)).as("after %s", effects).isEqualTo(content(twin));
             }
         }
-        assertThat(shorts).isBetween(300, 2_900);
     }
 }

@@ -1,0 +1,205 @@
+package io.minidote.base;
+
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
+
+/// Pairs of numbers in ascending order, in a B-tree without an object for each. A pair may occur
+/// several times. Not thread-safe.
+public final class SortedPairs {
+
+    /// Maximum pairs of a node.
+    private static final int MOST = 64;
+
+    private static final Node[] LEAF = {};
+
+    @FunctionalInterface
+    public interface Visitor {
+        /// @return whether to continue
+        boolean visit(long first, long second);
+    }
+
+    /// In a branch, each pair but the first is a lower bound of its child. Nodes are never joined:
+    /// their arrays shrink, and empty ones are removed.
+    private static final class Node {
+        long[] pairs;
+        Node[] children;
+        int size;
+
+        Node(long[] pairs, Node[] children) {
+            this.pairs = pairs;
+            this.children = children;
+            size = pairs.length / 2;
+        }
+
+        /// The index of the last pair that is not greater; in a leaf -1 if there is none.
+        int floor(long first, long second) {
+            var low = children == LEAF ? 0 : 1;
+            var high = size;
+            var middle = high - 1; // new pairs are mostly the greatest
+            while (low < high) {
+                var other = pairs[2 * middle];
+                if (other < first || other == first && pairs[2 * middle + 1] <= second) {
+                    low = middle + 1;
+                } else {
+                    high = middle;
+                }
+                middle = low + high >>> 1;
+            }
+            return low - 1;
+        }
+
+        boolean has(int index, long first, long second) {
+            return index >= 0 && pairs[2 * index] == first && pairs[2 * index + 1] == second;
+        }
+
+        void insert(int index, long first, long second) {
+            if (2 * size == pairs.length) {
+                pairs = Arrays.copyOf(pairs, 2 * Math.min(MOST, size + MOST / 4));
+            }
+            System.arraycopy(pairs, 2 * index, pairs, 2 * index + 2, 2 * (size++ - index));
+            pairs[2 * index] = first;
+            pairs[2 * index + 1] = second;
+        }
+
+        void delete(int index) {
+            System.arraycopy(pairs, 2 * index + 2, pairs, 2 * index, 2 * (--size - index));
+            if (children != LEAF) {
+                var fewer = Arrays.copyOf(children, size);
+                System.arraycopy(children, index + 1, fewer, index, size - index);
+                children = fewer;
+            }
+            if (6 * size < pairs.length) {
+                pairs = Arrays.copyOf(pairs, 2 * size);
+            }
+        }
+
+        /// Divides a full child.
+        void split(int index) {
+            var left = children[index];
+            var isLeaf = left.children == LEAF;
+            var right =
+                    new Node(
+                            Arrays.copyOfRange(left.pairs, MOST, 2 * MOST),
+                            isLeaf ? LEAF : Arrays.copyOfRange(left.children, MOST / 2, MOST));
+            children = Arrays.copyOf(children, size + 1);
+            System.arraycopy(children, index + 1, children, index + 2, size - index - 1);
+            children[index] =
+                    new Node(
+                            Arrays.copyOf(left.pairs, MOST),
+                            isLeaf ? LEAF : Arrays.copyOf(left.children, MOST / 2));
+            children[index + 1] = right;
+            insert(index + 1, right.pairs[0], right.pairs[1]);
+        }
+
+        boolean remove(long first, long second) {
+            var index = floor(first, second);
+            var isRemoved =
+                    children == LEAF
+                            ? has(index, first, second)
+                            : children[index].remove(first, second);
+            if (isRemoved && (children == LEAF || children[index].size == 0)) {
+                delete(index);
+            }
+            return isRemoved;
+        }
+
+        boolean walk(long from, Visitor visitor) {
+            for (var i = Math.max(0, floor(from, Long.MIN_VALUE)); i < size; i++) {
+                var continues =
+                        children == LEAF
+                                ? pairs[2 * i] < from
+                                        || visitor.visit(pairs[2 * i], pairs[2 * i + 1])
+                                : children[i].walk(from, visitor);
+                if (!continues) {
+                    return false;
+                }
+            }
+            return true;
+        }
+    }
+
+    private record Pair(long first, long second) {}
+
+    private Node root = new Node(new long[0], LEAF);
+
+    /// How often a pair occurs beyond the first time.
+    private final Map<Pair, Integer> repeated = new HashMap<>(); // never iterated
+
+    public boolean isEmpty() {
+        return root.size == 0;
+    }
+
+    public void clear() {
+        root = new Node(new long[0], LEAF);
+        repeated.clear();
+    }
+
+    public void add(long first, long second) {
+        if (root.size == MOST) {
+            root = new Node(new long[2], new Node[] {root});
+        }
+        var node = root;
+        while (node.children != LEAF) {
+            var index = node.floor(first, second);
+            if (node.children[index].size == MOST) {
+                node.split(index);
+                index = node.floor(first, second);
+            }
+            node = node.children[index];
+        }
+        var index = node.floor(first, second);
+        if (node.has(index, first, second)) {
+            repeated.merge(new Pair(first, second), 1, Integer::sum);
+        } else {
+            node.insert(index + 1, first, second);
+        }
+    }
+
+    /// Removes one occurrence of a pair, and returns whether there was one.
+    public boolean remove(long first, long second) {
+        if (!repeated.isEmpty() && repeated.containsKey(new Pair(first, second))) {
+            repeated.computeIfPresent(
+                    new Pair(first, second), (_, count) -> count > 1 ? count - 1 : null);
+            return true;
+        }
+        var isRemoved = root.remove(first, second);
+        while (root.children.length == 1) {
+            root = root.children[0];
+        }
+        return isRemoved;
+    }
+
+    /// Visits each different pair whose first number is at least `from`. The visitor must not
+    /// change them.
+    public void walk(long from, Visitor visitor) {
+        var _ = root.walk(from, visitor);
+    }
+
+    /// Removes the pairs whose first number is at most `upTo`, as long as the visitor continues.
+    public void drain(long upTo, Visitor visitor) {
+        while (!isEmpty()) {
+            var node = root;
+            while (node.children != LEAF) {
+                node = node.children[0];
+            }
+            var first = node.pairs[0];
+            var second = node.pairs[1];
+            if (first > upTo || !remove(first, second) || !visitor.visit(first, second)) {
+                return;
+            }
+        }
+    }
+
+    /// The least first number from `from` on; [Long#MAX_VALUE] if there is none.
+    public long ceiling(long from) {
+        var found = new long[] {Long.MAX_VALUE};
+        walk(
+                from,
+                (first, _) -> {
+                    found[0] = first;
+                    return false;
+                });
+        return found[0];
+    }
+}

@@ -1,0 +1,237 @@
+package io.minidote.execution;
+
+import io.minidote.base.Bytes;
+import io.minidote.broadcast.Frame;
+import io.minidote.clock.VectorClock;
+import io.minidote.crdt.BoundedCounter;
+import io.minidote.crdt.Crdt;
+import io.minidote.crdt.DataType;
+import io.minidote.crdt.Draft;
+import io.minidote.crdt.Prepared;
+import io.minidote.crdt.Stamp;
+import io.minidote.state.Location;
+import io.minidote.state.View;
+import io.minidote.transaction.Effect;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
+
+/// The keys of one request: prepares each operation on the draft of its object, and gives each
+/// change its place in the transaction.
+final class OpenKeys implements IntFunction<Stamp> {
+
+    private static final String TOO_MANY =
+            "a transaction has at most " + Frame.MAX_DOTS + " changes";
+
+    /// Up to this number, keys are searched one by one.
+    private static final int FEW = 8;
+
+    /// Beyond this number, keys that are only read are not kept: a script may read the whole
+    /// database.
+    private static final int MOST_READ = 256;
+
+    private static final Comparator<Effect<?, ?, ?>> BY_PLACE =
+            Comparator.comparingInt(Effect::offset);
+
+    private final BaseState base;
+
+    /// The view of an interactive transaction; null if the request sees the newest state.
+    private final @Nullable View view;
+
+    private Stamp start;
+
+    /// See [Crdt#applySettled]; empty if there may be concurrent events.
+    VectorClock settled = VectorClock.EMPTY;
+
+    /// The kept keys, in the order of first use.
+    @Nullable OpenKey first;
+
+    private @Nullable OpenKey last;
+    private int size;
+    private Map<Location, OpenKey> index = Collections.emptyMap(); // never iterated
+
+    /// The key that was used last, which is nearly always the next one, too.
+    private @Nullable OpenKey latest;
+
+    /// The missing rights of each bounded counter from which an operation tried to spend too much.
+    Map<Location, Long> lacking = Collections.emptyMap();
+
+    /// The place of the next change.
+    int next;
+
+    /// @param start the stamp of the first change
+    OpenKeys(BaseState base, @Nullable View view, Stamp start) {
+        this.base = base;
+        this.view = view;
+        this.start = start;
+        next = offset(start);
+    }
+
+    private static int offset(Stamp stamp) {
+        return (int) (stamp.dot().counter() - stamp.first().counter());
+    }
+
+    Stamp start() {
+        return start;
+    }
+
+    /// Drops all drafts, and continues in another transaction.
+    void restart(Stamp start) {
+        this.start = start;
+        next = offset(start);
+        for (var key = first; key != null; key = key.next) {
+            key.drafts = null;
+            key.isBegun = false;
+        }
+    }
+
+    /// The stamp of a place.
+    @Override
+    public Stamp apply(int offset) {
+        return offset == offset(start)
+                ? start
+                : new Stamp(start.first().plus(offset), start.first(), start.seen(), start.time());
+    }
+
+    OpenKey open(Bytes bucket, Bytes name) {
+        var key = latest;
+        if (key == null || !key.location.is(bucket, name)) {
+            key = find(new Location(bucket, name));
+            latest = key;
+        }
+        return key;
+    }
+
+    private OpenKey find(Location location) {
+        var key = size > FEW ? index.get(location) : first;
+        while (key != null && !key.location.is(location.bucket(), location.key())) {
+            key = key.next;
+        }
+        if (key == null) {
+            var newest = base.slot(location);
+            key =
+                    new OpenKey(
+                            location,
+                            newest,
+                            view == null
+                                    ? newest
+                                    : view.objects().slot(location.bucket(), location.key()));
+            if (keepsAll()) {
+                keep(key);
+            }
+        }
+        return key;
+    }
+
+    /// Whether it keeps the keys that are only read, too.
+    boolean keepsAll() {
+        return size < MOST_READ;
+    }
+
+    private void keep(OpenKey key) {
+        key.isKept = true;
+        if (last == null) {
+            first = key;
+        } else {
+            last.next = key;
+        }
+        last = key;
+        size++;
+        if (size == FEW + 1) {
+            index = new HashMap<>();
+            for (var each = first; each != null; each = each.next) {
+                index.put(each.location, each);
+            }
+        } else if (size > FEW) {
+            index.put(key.location, key);
+        }
+    }
+
+    /// The draft of an object; it is begun if there is none.
+    <S extends Crdt<S, O, E>, O, E> Draft<S, O, E> draft(OpenKey key, DataType<S, O, E> type) {
+        var draft = key.draft(type);
+        if (draft == null) {
+            draft =
+                    new Draft<>(
+                            key.seen.get(type),
+                            key.newest.get(type),
+                            start.dot().replica(),
+                            this,
+                            settled,
+                            base.level());
+            key.drafts = new OpenKey.Drafted<>(key.location.object(type), draft, key.drafts);
+            if (!key.isKept) {
+                keep(key);
+            }
+        }
+        return draft;
+    }
+
+    /// Prepares an operation as the next change.
+    <S extends Crdt<S, O, E>, O, E> Prepared<E> change(
+            OpenKey key, DataType<S, O, E> type, O operation) {
+        if (next == Frame.MAX_DOTS) {
+            return Prepared.refused(TOO_MANY);
+        }
+        var among = type.among(operation, base::remaining);
+        if (!(among instanceof Prepared.Effect<O>(var named))) {
+            return among instanceof Prepared.Refused<O>(var why)
+                    ? Prepared.refused(why)
+                    : Prepared.nothing();
+        }
+        var prepared = draft(key, type).update(named, next);
+        if (prepared instanceof Prepared.Effect<E>) {
+            next++;
+        } else if (prepared instanceof Prepared.Refused<E>
+                && named instanceof BoundedCounter.Operation.Decrement(var n)) {
+            noteLacking(key, n);
+        }
+        return prepared;
+    }
+
+    private void noteLacking(OpenKey key, long wanted) {
+        var more = wanted - key.state(BoundedCounter.TYPE).spendable(start.dot().replica());
+        if (more > 0) {
+            lacking = new LinkedHashMap<>(lacking);
+            lacking.merge(key.location, more, Math::max);
+        }
+    }
+
+    /// Prepares several operations on one object as the next changes: each has an effect, or none
+    /// has.
+    <S extends Crdt<S, O, E>, O, E> Prepared<E> changeAll(
+            OpenKey key, DataType<S, O, E> type, List<O> steps) {
+        if (next + steps.size() > Frame.MAX_DOTS) {
+            return Prepared.refused(TOO_MANY);
+        }
+        var prepared = draft(key, type).update(steps, next);
+        next += prepared instanceof Prepared.Effect<E> ? steps.size() : 0;
+        return prepared;
+    }
+
+    /// Closes the keys, and returns their effects in the order of places.
+    List<Effect<?, ?, ?>> close() {
+        var effects = new ArrayList<Effect<?, ?, ?>>(next - offset(start));
+        for (var key = first; key != null; key = key.next) {
+            key.close(settled);
+            key.addEffects(effects);
+        }
+        return sorted(effects);
+    }
+
+    static List<Effect<?, ?, ?>> sorted(List<Effect<?, ?, ?>> effects) {
+        for (var i = 1; i < effects.size(); i++) {
+            if (effects.get(i - 1).offset() > effects.get(i).offset()) {
+                effects.sort(BY_PLACE);
+                break;
+            }
+        }
+        return effects;
+    }
+}
