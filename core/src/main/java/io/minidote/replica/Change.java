@@ -54,10 +54,5 @@ public record Change<S extends Crdt<S, O, E>, O, E>(Key<S, O, E> key, O operatio
                     ? Optional.empty()
                     : Optional.of(Location.of(changes.getFirst().key()));
         }
-
-        @Override
-        public boolean isAboutOneKey() {
-            return changes.size() == 1;
-        }
     }
 }

@@ -33,12 +33,6 @@ public interface Intent {
         return Optional.empty();
     }
 
-    /// Whether it looks at and changes nothing but its first key. Such updates may share one
-    /// transaction.
-    default boolean isAboutOneKey() {
-        return false;
-    }
-
     /// Whether it is certain to change nothing.
     default boolean onlyLooks() {
         return false;
@@ -81,8 +75,8 @@ public interface Intent {
                 this);
     }
 
-    /// The same request with another function. It keeps [#bytes], [#request], [#firstKey] and
-    /// [#isAboutOneKey]; [#onlyLooks] and [#isBrief] are false.
+    /// The same request with another function. It keeps [#bytes], [#request] and [#firstKey];
+    /// [#onlyLooks] and [#isBrief] are false.
     default Intent instead(Function<Writing, Outcome> doing) {
         return new Labelled(doing, bytes(), request(), this);
     }

@@ -23,9 +23,4 @@ record Labelled(
     public Optional<Location> firstKey() {
         return like.firstKey();
     }
-
-    @Override
-    public boolean isAboutOneKey() {
-        return like.isAboutOneKey();
-    }
 }

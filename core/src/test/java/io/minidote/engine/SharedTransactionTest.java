@@ -136,11 +136,6 @@ class SharedTransactionTest {
                     }
 
                     @Override
-                    public boolean isAboutOneKey() {
-                        return true;
-                    }
-
-                    @Override
                     public boolean onlyLooks() {
                         return true;
                     }

@@ -45,11 +45,6 @@ record GuardedIntent(Intent intent) implements Intent {
     }
 
     @Override
-    public boolean isAboutOneKey() {
-        return intent.isAboutOneKey();
-    }
-
-    @Override
     public boolean onlyLooks() {
         return intent.onlyLooks();
     }

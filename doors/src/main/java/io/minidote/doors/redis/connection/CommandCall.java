@@ -117,11 +117,6 @@ final class CommandCall extends Call {
     }
 
     @Override
-    public boolean isAboutOneKey() {
-        return route.isAboutOneKey();
-    }
-
-    @Override
     public boolean onlyLooks() {
         return onlyLooks;
     }

@@ -94,10 +94,6 @@ record Route(
         return false;
     }
 
-    boolean isAboutOneKey() {
-        return isBrief && command.keys() == Command.Keys.ONE;
-    }
-
     boolean changesUsers() {
         return command.manner() == Command.Manner.MANAGES_USERS;
     }
