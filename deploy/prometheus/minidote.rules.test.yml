@@ -17,7 +17,22 @@ tests:
         values: '90x20'
       - series: 'minidote_memory_max_bytes{job="minidote", instance="a"}'
         values: '100x20'
+      - series: 'minidote_memory_bytes{job="minidote", instance="cache", kind="data"}'
+        values: '100x20'
+      - series: 'minidote_memory_max_bytes{job="minidote", instance="cache"}'
+        values: '100x20'
+      - series: 'minidote_memory_evicts{job="minidote", instance="cache"}'
+        values: '1x20'
+      - series: 'minidote_memory_holds_back_peers{job="minidote", instance="a"}'
+        values: '1x20'
     alert_rule_test:
+      - eval_time: 2m
+        alertname: MinidoteNoMemoryForPeers
+        exp_alerts:
+          - exp_labels: {severity: critical, job: minidote, instance: a}
+            exp_annotations:
+              summary: 'a has no memory for the updates of its peers'
+              description: 'It falls behind. Remove data there, raise memory.max, or set maxmemory-policy.'
       - eval_time: 3m
         alertname: MinidoteMemberUnreachable
         exp_alerts: []

@@ -57,12 +57,20 @@ groups:
           description: 'New connections fail after its end. Replace the file, for example by minidote-certificates --renew.'
 
       - alert: MinidoteMemoryNearlyFull
-        expr: minidote_memory_bytes{kind="data"} / ignoring(kind) minidote_memory_max_bytes > 0.85
+        expr: minidote_memory_bytes{kind="data"} / ignoring(kind) minidote_memory_max_bytes > 0.85 unless minidote_memory_evicts == 1
         for: 10m
         labels: {severity: warning}
         annotations:
           summary: 'The data of {{ $labels.instance }} takes {{ $value | humanizePercentage }} of memory.max'
           description: 'Beyond it updates are refused. Remove data, or raise memory.max and the heap.'
+
+      - alert: MinidoteNoMemoryForPeers
+        expr: minidote_memory_holds_back_peers == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: '{{ $labels.instance }} has no memory for the updates of its peers'
+          description: 'It falls behind. Remove data there, raise memory.max, or set maxmemory-policy.'
 
       - alert: MinidoteMemberUnreachable
         expr: minidote_link_up == 0

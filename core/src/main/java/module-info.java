@@ -9,6 +9,7 @@ module io.minidote.core {
     exports io.minidote.codec;
     exports io.minidote.crdt;
     exports io.minidote.engine;
+    exports io.minidote.eviction;
     exports io.minidote.execution;
     exports io.minidote.membership;
     exports io.minidote.replica;

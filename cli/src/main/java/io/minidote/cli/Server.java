@@ -42,7 +42,6 @@ final class Server implements AutoCloseable {
     private static final List<Setting<?>> TUNED =
             List.of(
                     Setting.NOTIFY_KEYSPACE_EVENTS,
-                    Setting.MAXMEMORY_POLICY,
                     Setting.SENTINEL_MASTERS,
                     Setting.SLOWLOG_LOG_SLOWER_THAN,
                     Setting.SLOWLOG_MAX_LEN,

@@ -7,6 +7,7 @@ import io.minidote.broadcast.Frame;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.broadcast.PeerMessage.Phase;
 import io.minidote.clock.ReplicaId;
+import io.minidote.clock.VectorClock;
 import io.minidote.replica.Action;
 import io.minidote.state.SavedState;
 import io.minidote.state.View;
@@ -19,6 +20,7 @@ final class RemoteApplier {
     private final ReplicaContext context;
     private final RemovalHandler removalHandler;
     private final PeerReports peerReports;
+    private final Evictor evictor;
     private final BriefFrames briefs;
     private long dropped;
     private long malformed;
@@ -28,7 +30,15 @@ final class RemoteApplier {
 
     private boolean memoryFull;
 
-    RemoteApplier(ReplicaContext context, RemovalHandler removalHandler, PeerReports peerReports) {
+    /// The clock of the latest state, if there was no memory to merge it.
+    private VectorClock refusedState = VectorClock.EMPTY;
+
+    RemoteApplier(
+            ReplicaContext context,
+            RemovalHandler removalHandler,
+            PeerReports peerReports,
+            Evictor evictor) {
+        this.evictor = evictor;
         this.context = context;
         this.removalHandler = removalHandler;
         this.peerReports = peerReports;
@@ -41,6 +51,13 @@ final class RemoteApplier {
 
     long droppedForMemory() {
         return droppedForMemory;
+    }
+
+    /// Whether updates of peers wait for memory here.
+    boolean lacksMemory() {
+        return memoryFull && !evictor.admitsPeers()
+                || !context.delivered().covers(refusedState)
+                || context.stateFetcher.lacksMemory();
     }
 
     long malformed() {
@@ -67,6 +84,7 @@ final class RemoteApplier {
 
     private void reportReceived(ReplicaId from, ReplicaId origin, boolean end, boolean fresh) {
         briefs.retry();
+        evictor.afterPeers();
         context.antiEntropy().received(from, origin, end, fresh, context.broadcast.taken());
     }
 
@@ -115,7 +133,7 @@ final class RemoteApplier {
     /// Whether there is memory for updates of other replicas. Logs a message when that changes.
     private boolean hasMemory() {
         var memory = context.settings.memory();
-        var has = memory.fits(context.state.weight());
+        var has = evictor.admitsPeers();
         if (has == memoryFull) {
             memoryFull = !has;
             context.note(
@@ -151,7 +169,7 @@ final class RemoteApplier {
             removalHandler.admitted(context.membership().excusedBy(donor), tagged.after());
         }
         context.beforeApply(tagged);
-        context.state.apply(tagged);
+        evictor.apply(tagged);
         context.hybridClock.follow(tagged.time(), context.machineClocks.now());
         context.applied(tagged, delivery.frame());
     }
@@ -189,7 +207,8 @@ final class RemoteApplier {
                 || !mayTake(view, donor)) {
             return;
         }
-        var tooMuch = context.state.merge(context.delivered(), view, context.settings.memory());
+        var tooMuch = context.state.merge(context.delivered(), view, evictor.limitOfMerge());
+        refusedState = tooMuch.isPresent() ? view.clock() : VectorClock.EMPTY;
         if (tooMuch.isPresent()) {
             context.note(
                     "the state of %s is not taken over: the data would weigh %d bytes, more than %s: remove data here, or raise memory.max"
@@ -212,6 +231,7 @@ final class RemoteApplier {
         context.outbox.emit(new Action.Adopt(context.saved()));
         context.note("took over the state of " + donor);
         context.broadcast.resume(this::deliver);
+        evictor.merged();
     }
 
     /// A state may bring events of a leaving member only if the same events would be accepted from

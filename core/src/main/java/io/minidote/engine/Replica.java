@@ -93,7 +93,7 @@ public final class Replica {
         upgradeHandler = new UpgradeHandler(context, writer);
         joinHandler = new JoinHandler(context, writer, removalHandler, peerReports, upgradeHandler);
         identityHandler = new IdentityHandler(context, writer);
-        remoteApplier = new RemoteApplier(context, removalHandler, peerReports);
+        remoteApplier = new RemoteApplier(context, removalHandler, peerReports, writer.evictor);
         expiryCollector = new ExpiryCollector(context, writer);
         acknowledgements = new Acknowledgements(context);
     }
@@ -321,6 +321,7 @@ public final class Replica {
                 && acknowledgements.waiting() == 0
                 && clientRequests.isIdle(soon)
                 && expiryCollector.isIdle(soon)
+                && writer.evictor.isIdle()
                 && !peerReports.hasNews();
     }
 
@@ -338,6 +339,7 @@ public final class Replica {
         context.antiEntropy().tick(context.steadyTime, context.broadcast.taken(), pulls);
         peerReports.tick();
         expiryCollector.tick();
+        writer.evictor.tick();
         rightsHandler.tick();
     }
 
@@ -496,7 +498,10 @@ public final class Replica {
                         context.settings.memory().max(),
                         context.settings.memory().reserve(),
                         writer.outOfMemory(),
-                        remoteApplier.droppedForMemory()),
+                        remoteApplier.droppedForMemory(),
+                        remoteApplier.lacksMemory(),
+                        context.settings.eviction().policy(),
+                        context.settings.eviction().evicted()),
                 new Status.States(
                         context.stateFetcher.transfer(),
                         context.donor.transfers(),

@@ -209,9 +209,8 @@ final class SharedTransaction implements TransactionBuilder.Sharing {
         if (open == null
                 || used.contains(key.key())
                 || !context.state.takesPlainString(update)
-                || !context.settings
-                        .memory()
-                        .admits(context.state.weight(), Objects.plainWeight(key, update.value()))) {
+                || context.state.weight() + Objects.plainWeight(key, update.value())
+                        > writer.evictor.limit()) {
             return false;
         }
         var stamp = open.frame().next();

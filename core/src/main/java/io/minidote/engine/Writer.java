@@ -60,6 +60,7 @@ final class Writer {
     private final ReplicaContext context;
     private final Deque<Committing> committing = new ArrayDeque<>();
     private final SharedTransaction shared;
+    final Evictor evictor;
 
     /// The rest of a batch for which the log may have no room in this step, and the updates behind
     /// it. Each returns whether it is done.
@@ -76,6 +77,7 @@ final class Writer {
     Writer(ReplicaContext context) {
         this.context = context;
         shared = new SharedTransaction(context, this);
+        evictor = new Evictor(context, this);
     }
 
     long outOfMemory() {
@@ -266,10 +268,14 @@ final class Writer {
             context.reply(id, new Response.Refused(LEAVING));
             return Optional.empty();
         }
+        evictor.beforeRequest();
         var builder = shared.draft(view);
         var outcome = intent.on(builder);
         if (outcome instanceof Intent.Outcome.Done(var result)) {
             commit(id, builder, request, result);
+            if (!intent.onlyLooks()) {
+                evictor.afterRequest(builder);
+            }
         } else if (outcome instanceof Intent.Outcome.Refused(var why)) {
             context.reply(id, new Response.Refused(why));
         }
@@ -323,14 +329,12 @@ final class Writer {
         if (!mayWrite(effects)) {
             return new Response.Refused(notYet());
         }
-        if (!hasMemory(
-                builder,
+        var reply =
                 once.isEmpty()
                         ? 0
-                        : context.state.growth(
-                                once.get(), nextDot(), context.hybridClock.last()))) {
-            return new Response.OutOfMemory(
-                    context.state.weight(), context.settings.memory().max());
+                        : context.state.growth(once.get(), nextDot(), context.hybridClock.last());
+        if (!evictor.admits(builder, builder.growth() + reply)) {
+            return evictor.refusal();
         }
         if (!context.identityCheck.isPassed()) {
             return new Response.Loading(context.progress());
@@ -390,16 +394,19 @@ final class Writer {
     }
 
     /// Commits changes that no client has requested as one transaction, or as many as fit.
-    private <T> void commitUnasked(List<T> what, BiConsumer<TransactionBuilder, List<T>> change) {
+    ///
+    /// @return the number of the first ones that were committed
+    <T> int commitUnasked(List<T> what, BiConsumer<TransactionBuilder, List<T>> change) {
         shared.end();
         var builder = shared.draft(null);
         change.accept(builder, what);
         var _ = builder.end();
         var refusal = install(builder, Optional.empty());
         shared.end();
-        if (refusal != null && what.size() > 1) {
-            commitUnasked(what.subList(0, what.size() / 2), change);
+        if (refusal == null) {
+            return builder.effects().isEmpty() ? 0 : what.size();
         }
+        return what.size() > 1 ? commitUnasked(what.subList(0, what.size() / 2), change) : 0;
     }
 
     /// Ends the demand for rights of the counters from which a transaction has spent.
@@ -469,14 +476,6 @@ final class Writer {
     String notYet() {
         return "this needs every member to run the newer release: waiting for "
                 + context.state.upgrade().awaited();
-    }
-
-    /// @param besides how much the data grows by the remembered reply
-    private boolean hasMemory(TransactionBuilder draft, long besides) {
-        var memory = context.settings.memory();
-        var weight = context.state.weight();
-        var growth = draft.growth() + besides;
-        return memory.admits(weight, growth) || memory.fits(weight + growth) && draft.removes();
     }
 
     /// Refuses a transaction that is too long for a member: it would drop it, and with it all that

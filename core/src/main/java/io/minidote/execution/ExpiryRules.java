@@ -40,7 +40,7 @@ final class ExpiryRules {
     /// has expired by then.
     private final HybridTime told;
 
-    /// Whether the request only removes expired content.
+    /// Whether the request only removes expired or evicted content.
     private boolean collects;
 
     ExpiryRules(
@@ -185,6 +185,15 @@ final class ExpiryRules {
                             new RecursiveResetMap.Operation.Remove(gone));
             forgetIfEmpty(key);
         });
+    }
+
+    /// Removes all content of a key, and leaves no life behind.
+    void evict(OpenKey key) {
+        collects = true;
+        key.isBegun = true;
+        for (var type : key.seen.expiring()) {
+            reset(key, type);
+        }
     }
 
     /// Removes the rest at a key at which clients see nothing. A time to live that this request has

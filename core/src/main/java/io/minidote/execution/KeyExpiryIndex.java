@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /// An index of the keys that expire, in the order of their times. Keys without an expiry are
@@ -176,16 +177,32 @@ public final class KeyExpiryIndex {
         return find(LEFT_OVER, millis, most);
     }
 
-    /// Keys that share a place are found together, with the earliest of them.
+    /// The keys of some buckets with a time from `from` to `upTo`: the deferred ones, then the
+    /// earliest others.
+    public List<Location> withDeferred(long from, long upTo, int most, Predicate<Bytes> wanted) {
+        if (names.values().stream().noneMatch(wanted)) {
+            return List.of();
+        }
+        var found = find(deferred, from, upTo, most, wanted);
+        found.addAll(find(entries, from, upTo, most - found.size(), wanted));
+        return found;
+    }
+
     private List<Location> find(long from, long upTo, int most) {
+        return find(entries, from, upTo, most, _ -> true);
+    }
+
+    /// Keys that share a place are found together, with the earliest of them.
+    private List<Location> find(
+            SortedPairs among, long from, long upTo, int most, Predicate<Bytes> wanted) {
         var found = new ArrayList<Location>();
         var visited = new LongSet();
-        entries.walk(
+        among.walk(
                 from,
                 (time, address) -> {
-                    if (time <= upTo && !visited.contains(address)) {
+                    var bucket = requireNonNull(names.get(address >>> Integer.SIZE));
+                    if (time <= upTo && wanted.test(bucket) && !visited.contains(address)) {
                         visited.add(address);
-                        var bucket = requireNonNull(names.get(address >>> Integer.SIZE));
                         objects.get()
                                 .forEachAt(
                                         bucket,

@@ -58,6 +58,8 @@ public final class TransactionBuilder implements Writing {
     /// A request with more changes gets its own transaction, so that it never repeats many.
     private static final int MOST_SHARED = 12;
 
+    private static final long LARGE = 1 << 20;
+
     /// An operation so far, and those before it.
     private record Step<S extends Crdt<S, O, E>, O, E>(
             Key<S, O, E> key, O operation, int count, @Nullable Step<?, ?, ?> before) {
@@ -253,6 +255,21 @@ public final class TransactionBuilder implements Writing {
         rules.collect(expired);
     }
 
+    /// Removes a key and its time to live. It must not share its transaction.
+    public void evict(Location location) {
+        var key = keys.open(location.bucket(), location.key());
+        if (isLarge(key.newest) && isUpgraded()) {
+            var _ = delete(key, Deletions.TYPE, Deletions.Operation.DELETE);
+        }
+        rules.evict(key);
+    }
+
+    /// Whether a key is evicted by a winning deletion, which takes constant time and leaves no
+    /// metadata of its elements.
+    public static boolean isLarge(Slot slot) {
+        return slot.weight() > LARGE;
+    }
+
     /// Adds the changes of an update of a forgotten replica.
     ///
     /// @return the reasons by the place of each effect that must not be reissued; if there are any,
@@ -359,15 +376,11 @@ public final class TransactionBuilder implements Writing {
     /// Whether it only removes content.
     public boolean removes() {
         for (var i = 0; i < effects.size(); i++) {
-            if (!removes(effects.get(i))) {
+            if (!effects.get(i).removes()) {
                 return false;
             }
         }
         return true;
-    }
-
-    private static <S extends Crdt<S, O, E>, O, E> boolean removes(Effect<S, O, E> effect) {
-        return effect.key().type().removes(effect.effect());
     }
 
     /// Applies the request here. If it has a winning deletion, the result differs from the drafts.

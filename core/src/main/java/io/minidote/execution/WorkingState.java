@@ -495,6 +495,12 @@ public final class WorkingState implements BaseState {
         return objects.weight() != before;
     }
 
+    /// The same for the objects at one key.
+    public void forgetUndone(Location key, Set<ReplicaId> origins, VectorClock known) {
+        slot(key).expiring().forEach(type -> forgetUndone(key.object(type), origins, known));
+        newNames.endTransaction();
+    }
+
     private <S extends Crdt<S, O, E>, O, E> void forgetUndone(
             Key<S, O, E> key, Set<ReplicaId> origins, VectorClock known) {
         var before = get(key);

@@ -21,13 +21,15 @@ public sealed interface KeyChange {
     /// @param before whether there was anything to see before the transaction
     /// @param after whether there is after it
     /// @param effects what it did there, in its order
+    /// @param isEvicted whether this replica has evicted the key
     record Changed(
             Dot first,
             Bytes bucket,
             Bytes key,
             boolean before,
             boolean after,
-            List<Effect<?, ?, ?>> effects)
+            List<Effect<?, ?, ?>> effects,
+            boolean isEvicted)
             implements OfKey {
         public Changed {
             effects = List.copyOf(effects);

@@ -3,6 +3,7 @@ package io.minidote.replica;
 import io.minidote.broadcast.Topic;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Key;
+import io.minidote.eviction.Eviction;
 import io.minidote.state.PointInTime;
 import io.minidote.state.Scope;
 import io.minidote.state.View;
@@ -25,6 +26,9 @@ public interface ReplicaAccess {
     /// The time where the replica runs: no earlier than any view was made, as long as no other
     /// clock is ahead of this one.
     Instant now();
+
+    /// The eviction settings. A door reports there the keys that its clients read.
+    Eviction eviction();
 
     /// Whether clients are served; if not, the progress in words.
     Serving serving();

@@ -1,6 +1,7 @@
 package io.minidote.replica;
 
 import io.minidote.broadcast.Limits;
+import io.minidote.eviction.Eviction;
 import io.minidote.membership.Release;
 import io.minidote.membership.Seeds;
 import io.minidote.state.DedupWindow;
@@ -27,6 +28,7 @@ import java.util.TreeSet;
 /// @param watches `limit.watches` and `limit.watch-history`
 /// @param expiring `expiry.delay` and `limit.expired`: the removal of expired content
 /// @param release the assumption about the releases of the members
+/// @param eviction `maxmemory-policy` and the use of keys, which change while the replica runs
 public record Settings(
         List<String> peers,
         Seeds seeds,
@@ -42,7 +44,8 @@ public record Settings(
         DedupWindow dedup,
         WatchLimits watches,
         ExpirySettings expiring,
-        Release release) {
+        Release release,
+        Eviction eviction) {
 
     public Settings {
         peers = List.copyOf(new TreeSet<>(peers));
@@ -73,7 +76,8 @@ public record Settings(
                 DedupWindow.USUAL,
                 WatchLimits.USUAL,
                 ExpirySettings.USUAL,
-                Release.ASSUMED);
+                Release.ASSUMED,
+                new Eviction());
     }
 
     public Settings with(MemoryLimit memory) {
@@ -92,7 +96,8 @@ public record Settings(
                 dedup,
                 watches,
                 expiring,
-                release);
+                release,
+                eviction);
     }
 
     public Settings with(DedupWindow dedup) {
@@ -111,7 +116,8 @@ public record Settings(
                 dedup,
                 watches,
                 expiring,
-                release);
+                release,
+                eviction);
     }
 
     public Settings with(WatchLimits watches) {
@@ -130,7 +136,8 @@ public record Settings(
                 dedup,
                 watches,
                 expiring,
-                release);
+                release,
+                eviction);
     }
 
     public Settings with(Release release) {
@@ -149,7 +156,8 @@ public record Settings(
                 dedup,
                 watches,
                 expiring,
-                release);
+                release,
+                eviction);
     }
 
     /// The same settings after the data of a forgotten replica was archived.
@@ -169,6 +177,7 @@ public record Settings(
                 dedup,
                 watches,
                 expiring,
-                release);
+                release,
+                eviction);
     }
 }

@@ -5,6 +5,7 @@ import io.minidote.broadcast.PeerMessage.Phase;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
+import io.minidote.eviction.EvictionPolicy;
 import io.minidote.membership.Member;
 import io.minidote.membership.Membership;
 import io.minidote.membership.Upgrade;
@@ -74,8 +75,18 @@ public record Status(
     /// @param refusedUpdates number of clients' updates that were refused for lack of memory
     /// @param droppedFrames number of peers' frames that were dropped for lack of memory, and
     ///   requested again
+    /// @param holdsBackPeers whether updates of peers are being dropped for lack of memory
+    /// @param policy `maxmemory-policy`
+    /// @param evictedKeys number of keys that this node has evicted
     public record Memory(
-            long used, long max, long reserve, long refusedUpdates, long droppedFrames) {}
+            long used,
+            long max,
+            long reserve,
+            long refusedUpdates,
+            long droppedFrames,
+            boolean holdsBackPeers,
+            EvictionPolicy policy,
+            long evictedKeys) {}
 
     /// Transfers of whole states to replicas that lack updates which the logs no longer have.
     /// Numbers and bytes are those since the start.

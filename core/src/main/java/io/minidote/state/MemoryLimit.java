@@ -26,14 +26,6 @@ public record MemoryLimit(long max, long reserve, long old) {
         }
     }
 
-    /// Whether a change by a client is admitted. A change that only removes needs no check.
-    ///
-    /// @param weight of the data before the change
-    /// @param growth of the data by the change
-    public boolean admits(long weight, long growth) {
-        return growth <= 0 || weight + growth <= max;
-    }
-
     /// Whether the data may have this weight, including updates of other replicas and the metadata
     /// that removals leave.
     public boolean fits(long weight) {

@@ -347,7 +347,8 @@ public final class Objects implements Weighed {
         return keys(bucket).find(key).orElse(Slot.EMPTY);
     }
 
-    private KeyMap<Slot> keys(Bytes bucket) {
+    /// All keys of a bucket, including those that clients don't see.
+    public KeyMap<Slot> keys(Bytes bucket) {
         return all().getOrDefault(bucket, KeyMap.empty());
     }
 

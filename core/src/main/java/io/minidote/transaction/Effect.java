@@ -12,4 +12,9 @@ public record Effect<S extends Crdt<S, O, E>, O, E>(int offset, Key<S, O, E> key
     public int level() {
         return key.type().effectLevel(effect);
     }
+
+    /// Whether it only removes content.
+    public boolean removes() {
+        return key.type().removes(effect);
+    }
 }

@@ -112,6 +112,11 @@ public final class StateFetcher {
         return whole;
     }
 
+    /// Whether the last state did not fit.
+    public boolean lacksMemory() {
+        return refusal.isPresent();
+    }
+
     /// Whether a state is being fetched.
     public boolean isBusy() {
         return current.isPresent();

@@ -38,6 +38,7 @@ public final class KeyChangeFeed {
     private final WorkingState state;
     private final Supplier<HybridTime> clock;
     private boolean wanted;
+    private boolean isEvicting;
 
     /// The keys of the current transaction, and whether clients saw anything there before.
     private record Changing(Slot before, List<Effect<?, ?, ?>> effects) {}
@@ -72,6 +73,11 @@ public final class KeyChangeFeed {
     /// Whether there are listeners.
     public boolean isWanted() {
         return wanted;
+    }
+
+    /// Begins or ends changes by which this replica evicts keys.
+    public void evicting(boolean isEvicting) {
+        this.isEvicting = isEvicting;
     }
 
     /// Changes are about to be applied. They may remove expired content from the index.
@@ -141,7 +147,8 @@ public final class KeyChangeFeed {
                                 location.key(),
                                 was,
                                 is,
-                                change.effects()));
+                                change.effects(),
+                                isEvicting));
                 return;
             }
         }

@@ -102,7 +102,7 @@ final class Cluster {
         /// How much its clock is ahead of the others'.
         Duration ahead = Duration.ZERO;
 
-        private final Settings settings;
+        final Settings settings;
         private long lives;
 
         Machine(ReplicaId id) {
@@ -132,7 +132,8 @@ final class Cluster {
                     dedup,
                     watches,
                     expiring,
-                    releases.getOrDefault(id.name(), settings.release()));
+                    releases.getOrDefault(id.name(), settings.release()),
+                    settings.eviction());
         }
 
         void restart() {

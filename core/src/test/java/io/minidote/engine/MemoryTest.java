@@ -10,6 +10,7 @@ import io.minidote.crdt.ResettableCounter;
 import io.minidote.crdt.StringValue;
 import io.minidote.engine.Cluster.Asked;
 import io.minidote.engine.Cluster.Machine;
+import io.minidote.eviction.EvictionPolicy;
 import io.minidote.replica.Change;
 import io.minidote.replica.Input;
 import io.minidote.replica.Response;
@@ -95,7 +96,16 @@ class MemoryTest {
                         });
         assertThat(a.view.objects().weight()).isLessThanOrEqualTo(MAX);
         assertThat(memory(a))
-                .isEqualTo(new Status.Memory(a.view.objects().weight(), MAX, RESERVE, 2, 0));
+                .isEqualTo(
+                        new Status.Memory(
+                                a.view.objects().weight(),
+                                MAX,
+                                RESERVE,
+                                2,
+                                0,
+                                false,
+                                EvictionPolicy.NOEVICTION,
+                                0));
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.minidote.http;
 
 import io.minidote.broadcast.AntiEntropy.PeerState;
 import io.minidote.clock.VectorClock;
+import io.minidote.eviction.EvictionPolicy;
 import io.minidote.link.LinkStatus;
 import io.minidote.membership.Member;
 import io.minidote.membership.Member.Standing;
@@ -270,6 +271,18 @@ final class NodeMetrics implements MultiCollector {
                 "minidote_memory_max_bytes",
                 "Memory that the data may take (memory.max).",
                 replica.memory().max());
+        metrics.gauge(
+                "minidote_memory_holds_back_peers",
+                "1 while there is no memory for the updates of peers.",
+                replica.memory().holdsBackPeers() ? 1 : 0);
+        metrics.gauge(
+                "minidote_memory_evicts",
+                "1 if maxmemory-policy evicts keys when memory is full.",
+                replica.memory().policy() == EvictionPolicy.NOEVICTION ? 0 : 1);
+        metrics.counter(
+                "minidote_evicted_keys",
+                "Keys that this node has evicted.",
+                replica.memory().evictedKeys());
     }
 
     private static void transfers(NodeStatistics node, Snapshots metrics) {

@@ -88,6 +88,7 @@ final class ReplicaRequests {
     ///
     /// @param moment a time or a clock; empty for the newest view
     View viewOf(List<Key<?, ?, ?>> objects, Call call, String moment) {
+        objects.forEach(key -> replica.eviction().used(key.bucket(), key.key()));
         objects.forEach(object -> Gate.demandOpen(object.bucket()));
         var newest = view(call, Gate.READ, Gate.uses(objects, true, false));
         if (moment.isEmpty()) {

@@ -235,8 +235,14 @@ public final class Minidote extends Database implements AutoCloseable {
         throw NotDone.because(response);
     }
 
-    private static Values values(List<Key<?, ?, ?>> keys, View view, VectorClock clock) {
+    /// Records a read for the eviction policy.
+    void used(Key<?, ?, ?> key) {
+        node.eviction().used(key.bucket(), key.key());
+    }
+
+    private Values values(List<Key<?, ?, ?>> keys, View view, VectorClock clock) {
         var values = new ArrayList<Object>();
+        keys.forEach(this::used);
         keys.forEach(key -> values.add(value(key, view)));
         return new Values(values, view.membership().abridged(view.clock()).join(clock));
     }

@@ -34,6 +34,7 @@ public final class Session extends Database {
     public <S extends Crdt<S, O, E>, O, E> S read(Key<S, O, E> key) {
         var view = database.view(clock());
         saw(view.clock());
+        database.used(key);
         return view.read(key);
     }
 

@@ -2,6 +2,7 @@ package io.minidote.node;
 
 import io.minidote.base.Excerpt;
 import io.minidote.broadcast.Limits;
+import io.minidote.eviction.Eviction;
 import io.minidote.link.LinkOptions;
 import io.minidote.link.PeerAddress;
 import io.minidote.link.Place;
@@ -488,7 +489,7 @@ public final class Configuration {
     }
 
     /// @param freshCluster random, not 0
-    Settings replica(long freshCluster) {
+    Settings replica(long freshCluster, Eviction eviction) {
         return new Settings(
                 peers().stream().map(PeerAddress::name).toList(),
                 new Seeds(text(Setting.JOIN), get(Setting.JOIN_EXPECT)),
@@ -504,7 +505,8 @@ public final class Configuration {
                 new DedupWindow(get(Setting.DEDUP_WINDOW_TIME), get(Setting.DEDUP_WINDOW_COUNT)),
                 new WatchLimits(get(Setting.LIMIT_WATCHES), get(Setting.LIMIT_WATCH_HISTORY)),
                 new ExpirySettings(get(Setting.EXPIRY_DELAY), get(Setting.LIMIT_EXPIRED)),
-                Release.ANNOUNCED);
+                Release.ANNOUNCED,
+                eviction);
     }
 
     /// What a view of an earlier moment may weigh.
@@ -529,7 +531,7 @@ public final class Configuration {
                 get(Setting.LOG_SEGMENT_BYTES).intValue(), sync(), salt, InstantSource.system());
     }
 
-    RuntimeOptions runtime() {
+    RuntimeOptions runtime(Eviction eviction) {
         return new RuntimeOptions(
                 get(Setting.NODE_NAME),
                 get(Setting.FOUND),
@@ -544,7 +546,7 @@ public final class Configuration {
                 earlierView(),
                 get(Setting.LIMIT_QUEUE_BYTES),
                 get(Setting.SHUTDOWN_TIMEOUT),
-                this::replica,
+                fresh -> replica(fresh, eviction),
                 this::logOptions);
     }
 

@@ -160,7 +160,7 @@ interface DoorSettings {
                             "volatile-random",
                             "volatile-ttl"),
                     "noeviction",
-                    "which keys of the Redis databases are evicted when the data comes near"
+                    "which keys of the Redis databases are evicted when the data reaches"
                             + " memory.max. CONFIG SET changes it until the node stops");
 
     Setting<Boolean> CLUSTER_ENABLED =

@@ -6,6 +6,7 @@ import io.minidote.broadcast.Topic;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Key;
+import io.minidote.eviction.Eviction;
 import io.minidote.link.Link;
 import io.minidote.link.LinkOptions;
 import io.minidote.link.MemoryNetwork;
@@ -66,6 +67,7 @@ public final class Node implements ReplicaAccess, AutoCloseable {
     private static final Duration PRESENT = Duration.ofSeconds(1);
 
     private final SteadyClock clock = new SteadyClock();
+    private final Eviction eviction = new Eviction();
     private final Instant opened = clock.now();
     private final Subscribers subscribers = new Subscribers(Incarnation.nonZero(), this::send);
 
@@ -180,6 +182,11 @@ public final class Node implements ReplicaAccess, AutoCloseable {
     public View view() {
         var here = runtime;
         return here == null ? View.EMPTY : here.view();
+    }
+
+    @Override
+    public Eviction eviction() {
+        return eviction;
     }
 
     @Override

@@ -3,6 +3,8 @@ package io.minidote.node;
 import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.codec.PeerCodec;
+import io.minidote.eviction.Eviction;
+import io.minidote.eviction.EvictionPolicy;
 import io.minidote.link.CuttableLink;
 import io.minidote.link.Link;
 import io.minidote.link.LinkOptions;
@@ -75,18 +77,15 @@ final class NodeRuntime implements AutoCloseable {
                 new Mailbox(
                         configuration.get(Setting.LIMIT_QUEUE),
                         configuration.get(Setting.LIMIT_INBOX));
-        var first = Incarnation.recover(1, storage, configuration.runtime(), LOG::info);
+        var eviction = node.eviction();
+        eviction.policy(
+                EvictionPolicy.of(configuration.get(Setting.MAXMEMORY_POLICY)).orElseThrow());
+        eviction.cover(Eviction.databases(configuration.get(Setting.DATABASES)));
+        var options = configuration.runtime(eviction);
+        var first = Incarnation.recover(1, storage, options, LOG::info);
         reissuer = new UpdateReissuer(storage, node);
-        loop =
-                new Loop(
-                        configuration.runtime(),
-                        storage,
-                        link,
-                        clock,
-                        mailbox,
-                        first,
-                        reissuer::begin);
-        earlierViews = new EarlierViews(configuration.runtime(), loop);
+        loop = new Loop(options, storage, link, clock, mailbox, first, reissuer::begin);
+        earlierViews = new EarlierViews(options, loop);
         receiver = new PeerReceiver(this, knownPeers);
         thread =
                 Thread.ofPlatform()

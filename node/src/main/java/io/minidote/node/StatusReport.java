@@ -225,6 +225,9 @@ record StatusReport(
         values.put("reserve", memory.reserve());
         values.put("updates_refused", memory.refusedUpdates());
         values.put("frames_dropped", memory.droppedFrames());
+        values.put("holds_back_peers", memory.holdsBackPeers());
+        values.put("policy", memory.policy().toString());
+        values.put("keys_evicted", memory.evictedKeys());
         return values;
     }
 

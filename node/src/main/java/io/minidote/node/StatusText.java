@@ -1,6 +1,7 @@
 package io.minidote.node;
 
 import io.minidote.clock.ReplicaId;
+import io.minidote.eviction.EvictionPolicy;
 import io.minidote.membership.Member;
 import io.minidote.membership.Member.Standing;
 import io.minidote.replica.ReplicaAccess.Serving;
@@ -167,6 +168,17 @@ final class StatusText {
                                                 .formatted(
                                                         Readable.count(memory.refusedUpdates()),
                                                         Readable.count(memory.droppedFrames()))));
+        if (memory.policy() != EvictionPolicy.NOEVICTION) {
+            facts.put(
+                    "eviction",
+                    "%s; %s keys evicted"
+                            .formatted(memory.policy(), Readable.count(memory.evictedKeys())));
+        }
+        if (memory.holdsBackPeers()) {
+            facts.put(
+                    "full",
+                    "no room for the updates of peers: remove data here, raise memory.max, or set maxmemory-policy");
+        }
         facts.put(
                 "log",
                 "%s transactions, %s since the start; %s on disk, from %s ago on, in %s%s"

@@ -27,6 +27,7 @@ final class ChunkReserve implements Chunks {
     private static final int TAKEN_FOR_ONE = 8;
 
     private final BlockingQueue<ByteBuffer> ready = new ArrayBlockingQueue<>(MOST);
+    private final Chunks source = new OutsideChunks(Chunks.OUTSIDE);
     private final AtomicBoolean isFilling = new AtomicBoolean();
 
     private final ThreadPoolExecutor filler =
@@ -47,7 +48,7 @@ final class ChunkReserve implements Chunks {
     @Override
     public ByteBuffer take(int bytes) {
         if (bytes != SIZE) {
-            return Chunks.OUTSIDE.take(bytes);
+            return source.take(bytes);
         }
         var next = ready.poll();
         taken.incrementAndGet();
@@ -55,7 +56,7 @@ final class ChunkReserve implements Chunks {
         if (2 * ready.size() < wanted() && isFilling.compareAndSet(false, true)) {
             filler.execute(this::fill);
         }
-        return next == null ? Chunks.OUTSIDE.take(bytes) : next;
+        return next == null ? source.take(bytes) : next;
     }
 
     private int wanted() {
@@ -64,6 +65,6 @@ final class ChunkReserve implements Chunks {
 
     private void fill() {
         isFilling.set(false);
-        while (ready.size() < wanted() && ready.offer(Chunks.OUTSIDE.take(SIZE))) {}
+        while (ready.size() < wanted() && ready.offer(source.take(SIZE))) {}
     }
 }

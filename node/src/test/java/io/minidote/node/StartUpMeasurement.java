@@ -4,6 +4,7 @@ import io.minidote.base.Bytes;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.StringValue;
+import io.minidote.eviction.Eviction;
 import io.minidote.link.MemoryNetwork;
 import io.minidote.replica.Change;
 import io.minidote.replica.Response;
@@ -86,7 +87,8 @@ class StartUpMeasurement {
 
     private static void start(Path data) throws IOException {
         try (var storage = new NodeStorage.OnDisk(DataDirectory.open(data, "a", 1))) {
-            var incarnation = Incarnation.recover(1, storage, CONFIGURATION.runtime(), _ -> {});
+            var incarnation =
+                    Incarnation.recover(1, storage, CONFIGURATION.runtime(new Eviction()), _ -> {});
             incarnation.log().close();
         }
     }

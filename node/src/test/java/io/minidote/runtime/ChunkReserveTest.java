@@ -31,4 +31,18 @@ class ChunkReserveTest {
     void otherSizesAreNotInReserve() {
         assertThat(new ChunkReserve().take(1 << 14).capacity()).isEqualTo(1 << 14);
     }
+
+    @Test
+    void aRefusalOfMemoryOutsideTheHeapIsRemembered() {
+        var asked = new int[1];
+        var chunks =
+                new OutsideChunks(bytes ->
+                        ++asked[0] <= 2
+                                ? ByteBuffer.allocateDirect(bytes)
+                                : ByteBuffer.allocate(bytes));
+        for (var i = 0; i < 10; i++) {
+            assertThat(chunks.take(64).isDirect()).isEqualTo(i < 2);
+        }
+        assertThat(asked[0]).isEqualTo(3);
+    }
 }

@@ -38,6 +38,7 @@ class EvictionTest {
     }
 
     private RedisDoor open(String name) throws IOException {
+        replicas.node(name).eviction().lowerLimit(MEMORY);
         return RedisDoor.open(
                 RedisDoorOptions.at(0).withMemory(MEMORY),
                 replicas.node(name),
@@ -147,5 +148,55 @@ class EvictionTest {
         choose("allkeys-random", a);
         fill(a, "more", 0, 200);
         assertThat(weight("a")).isLessThan(60 << 10);
+    }
+
+    @Test
+    void aFullCacheTakesEveryKindOfWrite() throws IOException {
+        choose("allkeys-lru", a, b);
+        fill(a, "k", 0, 1_100);
+        assertThat(a.ask("SET", "large", VALUE.repeat(300))).isEqualTo("+OK");
+        a.ask("MULTI");
+        a.ask("SET", "queued", VALUE.repeat(100));
+        assertThat(a.ask("EXEC")).isEqualTo("[+OK]");
+        assertThat(a.ask("SETBIT", "bits", "800000", "1")).isEqualTo(":0");
+        assertThat(
+                        a.ask(
+                                "EVAL",
+                                "return redis.call('SET', KEYS[1], ('x'):rep(100000))",
+                                "1",
+                                "made"))
+                .isEqualTo("+OK");
+        assertThat(b.ask("EXISTS", "large", "queued", "bits", "made")).isEqualTo(":4");
+        assertThat(weight("a")).isLessThanOrEqualTo(MEMORY);
+    }
+
+    @Test
+    void aFullQueueCanBeDrainedWithoutAPolicy() throws IOException {
+        a.ask("XGROUP", "CREATE", "jobs", "workers", "0", "MKSTREAM");
+        a.ask("XADD", "jobs", "1-1", "data", VALUE);
+        fill(a, "k", 0, 2);
+        a.ask("CONFIG", "SET", "maxmemory", "1");
+        assertThat(a.ask("XADD", "jobs", "*", "data", VALUE)).startsWith("-OOM ");
+        assertThat(a.ask("XREADGROUP", "GROUP", "workers", "w", "STREAMS", "jobs", ">"))
+                .contains("1-1");
+        assertThat(a.ask("XCLAIM", "jobs", "workers", "other", "0", "1-1", "JUSTID"))
+                .contains("1-1");
+        assertThat(a.ask("XACK", "jobs", "workers", "1-1")).isEqualTo(":1");
+        assertThat(a.ask("EXPIRE", "k1", "100")).isEqualTo(":1");
+        assertThat(a.ask("EVAL", "return redis.call('XLEN', KEYS[1])", "1", "jobs"))
+                .isEqualTo(":1");
+        assertThat(a.ask("EVAL", "return redis.call('DEL', KEYS[1])", "1", "k0")).isEqualTo(":1");
+    }
+
+    @Test
+    void anEvictionIsAKeyEvent() throws IOException {
+        a.ask("CONFIG", "SET", "notify-keyspace-events", "AK");
+        a.ask("SET", "old", VALUE.repeat(600), "EX", "100");
+        choose("allkeys-lru", a);
+        try (var listener = new RespClient(here.address())) {
+            listener.ask("SUBSCRIBE", "__keyspace@0__:old");
+            a.ask("SET", "new", VALUE.repeat(600));
+            assertThat(listener.answer()).contains("evicted");
+        }
     }
 }

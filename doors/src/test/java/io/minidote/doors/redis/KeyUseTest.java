@@ -9,6 +9,7 @@ import io.minidote.doors.redis.options.Admin;
 import io.minidote.doors.redis.options.NodeInfo;
 import io.minidote.doors.redis.options.RedisDoorOptions;
 import io.minidote.doors.redis.statistics.KeyUse;
+import io.minidote.eviction.Eviction;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -28,7 +29,7 @@ class KeyUseTest {
 
     @Test
     void aKeyIsIdleSinceItWasLastUsed() {
-        var uses = new KeyUse(at(100));
+        var uses = new KeyUse(at(100), new Eviction());
         var door = door();
         for (var line : new String[] {"MGET a b", "TTL c"}) {
             var words = words(line);

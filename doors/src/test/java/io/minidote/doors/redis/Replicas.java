@@ -8,6 +8,7 @@ import io.minidote.codec.StateChunks;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.PlainUpdate;
 import io.minidote.engine.Replica;
+import io.minidote.eviction.Eviction;
 import io.minidote.execution.PointInTimeReplay;
 import io.minidote.replica.Action;
 import io.minidote.replica.Batch;
@@ -188,6 +189,7 @@ public final class Replicas {
         private final AtomicInteger plainUpdates = new AtomicInteger();
 
         private final Replica replica;
+        private final Eviction eviction;
         private final List<Frame> log = new ArrayList<>();
         private long appended;
 
@@ -212,6 +214,7 @@ public final class Replicas {
 
         private Node(String name, List<String> peers, SavedState saved) {
             var settings = Settings.of(peers, 7).with(new MemoryLimit(MEMORY, MEMORY));
+            eviction = settings.eviction();
             replica = new Replica(new ReplicaId(name, 1), settings, saved);
             run(this, new Input.Room(1L << 40));
         }
@@ -251,6 +254,11 @@ public final class Replicas {
         @Override
         public View view() {
             return view;
+        }
+
+        @Override
+        public Eviction eviction() {
+            return eviction;
         }
 
         @Override

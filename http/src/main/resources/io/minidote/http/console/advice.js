@@ -32,7 +32,9 @@ function* troubles(status) {
     yield ['bad', 'The disk is full: updates are refused', 'Remove data, which still works, or give the disk more room.'];
   }
   const share = status.memory.used / status.memory.max;
-  if (share > 0.75) {
+  if (status.memory.holds_back_peers) {
+    yield ['bad', 'There is no memory for the updates of peers', 'Remove data here, raise memory.max, or set maxmemory-policy.'];
+  } else if (share > 0.75 && (status.memory.policy ?? 'noeviction') === 'noeviction') {
     yield [share > 0.95 ? 'bad' : 'warn', `The data takes ${Math.round(100 * share)} % of the memory that it may`,
       `Beyond ${bytes(status.memory.max)} updates are refused. Remove data, or raise memory.max.`];
   }

@@ -19,11 +19,15 @@ final class Run {
     /// Whether the nodes pause between two pushes to their peers, as busy ones do.
     final boolean isPaced;
 
+    /// Whether the nodes are full caches.
+    final boolean isCache;
+
     Run(List<Checker> checkers, boolean isMixed) {
-        this(checkers, isMixed, false);
+        this(checkers, isMixed, false, false);
     }
 
-    Run(List<Checker> checkers, boolean isMixed, boolean isPaced) {
+    Run(List<Checker> checkers, boolean isMixed, boolean isPaced, boolean isCache) {
+        this.isCache = isCache;
         this.isPaced = isPaced;
         this.isMixed = isMixed;
         this.checkers = checkers;

@@ -7,6 +7,7 @@ import io.minidote.broadcast.Limits;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.codec.StateChunks;
+import io.minidote.eviction.Eviction;
 import io.minidote.membership.Release;
 import io.minidote.membership.Seeds;
 import io.minidote.replica.Action;
@@ -175,7 +176,8 @@ final class RunningNode {
                         DEDUP,
                         WATCHES,
                         EXPIRING,
-                        node.release());
+                        node.release(),
+                        node.run().isCache ? CacheClient.eviction(salt) : new Eviction());
         var subject = maker.make(node.self(), settings, saved);
         var heads = new HashMap<>(saved.heads());
         var log =

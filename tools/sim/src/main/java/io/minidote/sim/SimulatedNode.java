@@ -169,7 +169,7 @@ final class SimulatedNode {
     }
 
     MemoryLimit memory() {
-        return memory;
+        return run.isCache ? CacheClient.MEMORY : memory;
     }
 
     DriftingClock clock() {

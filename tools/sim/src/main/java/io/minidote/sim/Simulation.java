@@ -42,6 +42,9 @@ public final class Simulation {
     /// exact runs of lower seeds.
     static final long PACED_FROM = 10_000_000;
 
+    /// From there on, the last of this number of seeds has full caches, and only a [CacheClient].
+    static final int CACHE_EVERY = 11;
+
     private static final String NO_PROMISE = "no promise, but";
 
     private final SimulationOptions options;
@@ -53,6 +56,7 @@ public final class Simulation {
     private final Operator operator;
     private final CounterClient buyer;
     private final ExpiryClient expiryClient;
+    private final CacheClient cacheClient;
     private final FaultInjector faultInjector;
     private long events;
 
@@ -61,7 +65,13 @@ public final class Simulation {
         var chance = new Chance(options.seed());
         var damage = new Chance(~options.seed());
         var isPaced = options.seed() >= PACED_FROM && options.seed() % 3 == 0;
-        run = new Run(checkers, options.seed() % MIXED_EVERY == 0, isPaced);
+        run =
+                new Run(
+                        checkers,
+                        options.seed() % MIXED_EVERY == 0,
+                        isPaced,
+                        options.seed() >= PACED_FROM
+                                && (options.seed() - PACED_FROM) % CACHE_EVERY == CACHE_EVERY - 1);
         var network = new Network(run, chance.split(), damage.split(), maker);
         nodes = new Nodes(options.replicas(), run, network, chance.split(), maker);
         operator = new Operator(run, nodes, chance.split());
@@ -89,6 +99,7 @@ public final class Simulation {
                         run,
                         new Chance(options.seed() + 3).split(),
                         new DriftingClock(run.agenda, 0, Duration.ZERO));
+        cacheClient = new CacheClient(nodes, run, new Chance(options.seed() + 5).split());
         var ofFollowers = new Chance(options.seed() + 4).split();
         var memories = new Follower.Memories();
         for (var follower = 1; follower <= FOLLOWERS; follower++) {
@@ -132,16 +143,25 @@ public final class Simulation {
                 promise, String.valueOf(broken), run.trace.lastSteps(), broken);
     }
 
-    private void live() {
-        while (events < options.steps()) {
-            next();
-        }
-        faultInjector.stop();
+    private void stopClients() {
         sessions.forEach(Session::stop);
         takers.forEach(QueueConsumer::stop);
         followers.forEach(Follower::stop);
         buyer.stop();
         expiryClient.stop();
+    }
+
+    private void live() {
+        if (run.isCache) {
+            stopClients();
+            cacheClient.act();
+        }
+        while (events < options.steps()) {
+            next();
+        }
+        faultInjector.stop();
+        stopClients();
+        cacheClient.stop();
         var until = run.agenda.micros() + QUIET_MICROS;
         do {
             while (run.agenda.micros() < until && !quiet()) {

@@ -231,7 +231,8 @@ class BrokenStorageTest {
                                         settings.dedup(),
                                         settings.watches(),
                                         settings.expiring(),
-                                        settings.release()),
+                                        settings.release(),
+                                        settings.eviction()),
                                 saved));
     }
 

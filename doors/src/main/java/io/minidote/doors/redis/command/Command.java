@@ -80,12 +80,10 @@ public record Command(
 
         // Every request asks for these, and a search of the flags takes as long as decoding a word.
         private final boolean blocks;
-        private final boolean adds;
 
         Manner(String... flags) {
             this.flags = List.of(flags);
             blocks = this.flags.contains(BLOCKING);
-            adds = this.flags.contains("denyoom");
         }
 
         public List<String> flags() {
@@ -296,11 +294,6 @@ public record Command(
     /// Whether it may block its client until an element arrives.
     public boolean waits() {
         return manner.blocks;
-    }
-
-    /// Whether it may need more memory.
-    public boolean adds() {
-        return manner.adds || runsScripts();
     }
 
     /// Whether it needs little time and memory, whatever the data.

@@ -220,14 +220,12 @@ public final class ClientTransaction {
             read(said);
             return;
         }
-        var intent =
-                said.adds() ? client.door().eviction().makingRoom(true, said.last(), said) : said;
         if (said.talks()) {
-            updates.updateAlone(said.bytes(), intent, said::talk);
+            updates.updateAlone(said.bytes(), said, said::talk);
         } else if (kept.isPresent()) {
-            updates.update(said.bytes(), intent, kept);
+            updates.update(said.bytes(), said, kept);
         } else {
-            updates.add(said, intent);
+            updates.add(said, said);
         }
     }
 

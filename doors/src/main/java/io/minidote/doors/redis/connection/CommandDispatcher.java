@@ -195,12 +195,7 @@ public final class CommandDispatcher {
                                 request.bucket(),
                                 new Bytes[] {request.word(0), request.word(1), request.word(2)})
                         : Optional.empty();
-        var intent =
-                door.eviction()
-                        .makingRoom(
-                                command.adds(),
-                                request,
-                                door.keyEvents().attributed(command, request, call));
+        var intent = door.keyEvents().attributed(command, request, call);
         if (call.mayBlock() && (kept.isPresent() || !updates.triesInBatch())) {
             updates.updateOrBlock(request.weight(), intent, kept);
         } else if (kept.isPresent()) {

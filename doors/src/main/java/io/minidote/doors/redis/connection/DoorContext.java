@@ -12,7 +12,6 @@ import io.minidote.doors.redis.command.ConsumerPolls;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.data.Deleting;
 import io.minidote.doors.redis.data.Hints;
-import io.minidote.doors.redis.eviction.Eviction;
 import io.minidote.doors.redis.options.Admin;
 import io.minidote.doors.redis.options.NodeInfo;
 import io.minidote.doors.redis.options.RedisDoorOptions;
@@ -29,6 +28,7 @@ import io.minidote.doors.redis.statistics.KeyUse;
 import io.minidote.doors.redis.statistics.Monitors;
 import io.minidote.doors.redis.statistics.Rates;
 import io.minidote.doors.users.Users;
+import io.minidote.eviction.Eviction;
 import io.minidote.replica.ReplicaAccess;
 import io.netty.channel.Channel;
 import java.net.InetSocketAddress;
@@ -65,7 +65,7 @@ public final class DoorContext implements ScriptContext {
     private final Counters counters = new Counters();
     private final Rates rates = new Rates(counters);
     private final Monitors monitors = new Monitors();
-    private final KeyUse use = new KeyUse(System.nanoTime());
+    private final KeyUse use;
     private final CommandStats commandStats;
     private final Pause pause = new Pause();
     private final Subscriptions subscriptions;
@@ -110,6 +110,8 @@ public final class DoorContext implements ScriptContext {
             CommandTable commands) {
         this.options = options;
         this.replica = replica;
+        eviction = replica.eviction();
+        use = new KeyUse(System.nanoTime(), eviction);
         this.admin = admin;
         this.nodeInfo = nodeInfo;
         this.commands = commands;
@@ -127,7 +129,6 @@ public final class DoorContext implements ScriptContext {
         subscriptions = new Subscriptions(replica);
         keyEvents = new KeyEvents(replica, subscriptions);
         invalidations = new Invalidations(replica, options.limits().input());
-        eviction = new Eviction(replica, use, keyEvents, options.databases(), options.memory());
     }
 
     /// The door that received a request.
@@ -365,7 +366,7 @@ public final class DoorContext implements ScriptContext {
 
     @Override
     public int frequency(Bytes bucket, Bytes key) {
-        return use.frequency(bucket, key, System.nanoTime());
+        return eviction.frequency(bucket, key);
     }
 
     @Override

@@ -45,7 +45,6 @@ final class Multi extends Call {
     private long weight;
     private boolean spoilt;
     private boolean changes;
-    private boolean adds;
     private boolean talks;
     private boolean changesUsers;
     private boolean isBrief = true;
@@ -109,7 +108,6 @@ final class Multi extends Call {
         if (!spoilt) {
             queue.add(new Queued(route, request));
             changes |= route.isOnData() && !route.isRead();
-            adds |= command.adds();
             talks |= route.talking().isPresent();
             changesUsers |= route.changesUsers();
             isBrief &= route.isBrief();
@@ -152,18 +150,8 @@ final class Multi extends Call {
         this.watched = watched;
     }
 
-    /// Whether a command may need more memory.
-    boolean adds() {
-        return adds;
-    }
-
     List<Request> requests() {
         return queue.stream().map(Queued::request).toList();
-    }
-
-    /// The last command, which represents the whole queue.
-    Request last() {
-        return queue.getLast().request();
     }
 
     /// Determines for which reader the keys of each command are remembered.

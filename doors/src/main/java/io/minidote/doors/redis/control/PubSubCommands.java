@@ -14,6 +14,7 @@ import io.minidote.doors.redis.protocol.Glob;
 import io.minidote.doors.redis.pubsub.ClientSubscriptions;
 import io.minidote.doors.redis.pubsub.Subscriptions;
 import io.minidote.doors.redis.pubsub.Subscriptions.Where;
+import io.minidote.eviction.EvictedKeys;
 import io.minidote.replica.Writing;
 import io.minidote.transaction.Announcement;
 import java.util.ArrayList;
@@ -140,7 +141,7 @@ public final class PubSubCommands {
     }
 
     private static Answer publish(Writing writing, Request request, Bytes channel) {
-        if (channel.equals(Subscriptions.EVICTED)) {
+        if (channel.equals(EvictedKeys.CHANNEL)) {
             return Answer.error("replicas tell each other of evicted keys in this channel");
         }
         writing.announce(new Announcement(channel, request.word(2)));

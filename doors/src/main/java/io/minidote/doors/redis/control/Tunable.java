@@ -2,10 +2,10 @@ package io.minidote.doors.redis.control;
 
 import io.minidote.base.Bytes;
 import io.minidote.doors.redis.connection.DoorContext;
-import io.minidote.doors.redis.eviction.EvictionPolicy;
 import io.minidote.doors.redis.pubsub.KeyEvents;
 import io.minidote.doors.redis.statistics.CommandStats;
 import io.minidote.doors.redis.statistics.SlowLog;
+import io.minidote.eviction.EvictionPolicy;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -57,8 +57,8 @@ public record Tunable(
                                     bytes(text).isPresent()
                                             ? Optional.empty()
                                             : Optional.of("argument must be a memory value"),
-                            door -> Long.toString(door.eviction().max()),
-                            (door, text) -> door.eviction().max(bytes(text).orElseThrow())),
+                            door -> Long.toString(door.eviction().limit(door.options().memory())),
+                            (door, text) -> door.eviction().lowerLimit(bytes(text).orElseThrow())),
                     new Tunable(
                             "timeout",
                             (_, text) -> wrong(text, 0, Integer.MAX_VALUE),

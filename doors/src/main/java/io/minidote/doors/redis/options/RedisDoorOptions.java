@@ -25,7 +25,7 @@ import java.util.function.LongSupplier;
 /// @param deleteWins `redis.delete-wins`: the keys whose deletion wins over concurrent updates
 /// @param scripts what scripts may take
 /// @param password `redis.password`: that of the user `default`, if it needs one
-/// @param memory `memory.max`, in bytes: near it keys are evicted, if `maxmemory-policy` says so
+/// @param memory `memory.max`, in bytes, for `CONFIG GET`
 /// @param cluster `cluster-enabled`: whether CLUSTER shows this replica as a cluster of one
 /// @param tls what the port speaks, if not plain text
 /// @param chance what decides where a command leaves it to chance; asked on any event loop

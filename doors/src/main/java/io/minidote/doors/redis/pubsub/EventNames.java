@@ -25,8 +25,6 @@ final class EventNames {
     /// For an effect that only removes data: its event depends on whether the key still exists.
     static final String GONE = "";
 
-    static final String EVICTED = "evicted";
-
     /// Commands whose events have the name of the command.
     private static final Set<String> THEIR_OWN =
             Set.of(
@@ -159,7 +157,7 @@ final class EventNames {
         return switch (command.map(Command::name).orElse("")) {
             case "rename", "renamenx" -> "rename_from";
             case "move" -> "move_from";
-            case "evict" -> EVICTED;
+
             default -> "del";
         };
     }

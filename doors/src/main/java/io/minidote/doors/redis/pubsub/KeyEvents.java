@@ -127,6 +127,8 @@ public final class KeyEvents {
                 }
             }
             case KeyChange.AnyKey _ -> {} // the event names no key
+            case KeyChange.Changed changed when changed.isEvicted() ->
+                    tell(changed, new Event('e', "evicted"));
             case KeyChange.Changed changed -> {
                 said.forgetBefore(changed.first());
                 if (wantsChanges && !subscriptions.isEmpty()) {
@@ -159,7 +161,7 @@ public final class KeyEvents {
         events.addAll(lifetimes);
         if (!changed.after()) {
             var gone = EventNames.gone(last);
-            add(events, new Event(gone.equals(EventNames.EVICTED) ? 'e' : 'g', gone));
+            add(events, new Event('g', gone));
         }
         return events;
     }

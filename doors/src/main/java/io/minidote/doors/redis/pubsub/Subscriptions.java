@@ -6,6 +6,7 @@ import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.protocol.Glob;
 import io.minidote.doors.redis.statistics.KeyUse;
 import io.minidote.doors.users.Access;
+import io.minidote.eviction.EvictedKeys;
 import io.minidote.replica.ReplicaAccess;
 import io.minidote.transaction.Announcement;
 import java.util.ArrayList;
@@ -31,10 +32,6 @@ public final class Subscriptions {
 
     /// The subscribers of one pattern.
     private record Listeners(Glob glob, Set<Subscriber> subscribers) {}
-
-    /// The channel in which replicas announce evicted keys to each other. Clients do not receive
-    /// it.
-    public static final Bytes EVICTED = Bytes.of("__minidote__:evicted");
 
     /// The prefix of sharded channels. They are ordinary channels, because every replica has all of
     /// them, but no pattern matches them.
@@ -184,7 +181,7 @@ public final class Subscriptions {
 
     /// Delivers a message to all subscribers.
     void announce(Announcement message) {
-        if (isEmpty() || message.channel().equals(EVICTED)) {
+        if (isEmpty() || message.channel().equals(EvictedKeys.CHANNEL)) {
             return;
         }
         announce(message, Optional.empty());

@@ -3,54 +3,28 @@ package io.minidote.doors.redis.statistics;
 import io.minidote.base.Bytes;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Request;
-import java.util.concurrent.ThreadLocalRandom;
+import io.minidote.eviction.Eviction;
 
-/// The time and frequency of uses of keys at this door, for OBJECT and for eviction. From any
-/// thread.
+/// Records the uses of keys at this door, for `OBJECT IDLETIME` and for eviction. From any thread.
 ///
-/// Keys with certain equal hash bits share an entry. So a key may seem to be used more recently or
-/// more often than it was, never less. An entry has the second of the last use and, in its lowest
-/// byte, a frequency as in Redis: it grows with the logarithm of the uses, and shrinks by one in
-/// each idle minute.
+/// Keys with certain equal hash bits share the second of their last use. So a key may seem to be
+/// used more recently than it was, never less.
 public final class KeyUse {
 
-    private static final int FEW_PLACES = 1 << 18;
-
-    /// The number of entries while eviction depends on the use of keys.
-    private static final int MANY_PLACES = 1 << 22;
-
-    /// The frequency of a key that is used for the first time.
-    private static final int NEW = 5;
-
-    private static final int MOST = 255;
-    private static final int GROWTH = 10;
+    private static final int BITS = 18;
 
     /// A constant, because the division of [java.util.concurrent.TimeUnit] shows in each request.
     private static final long NANOS_PER_SECOND = 1_000_000_000;
 
     private final long began;
 
-    /// If two threads write an entry at the same time, one of the uses is lost.
-    private volatile int[] places = new int[FEW_PLACES];
-
-    /// Whether frequencies are needed.
-    private volatile boolean counts;
+    private final Eviction eviction;
+    private final int[] seconds = new int[1 << BITS];
 
     /// @param began by [System#nanoTime]
-    public KeyUse(long began) {
+    public KeyUse(long began, Eviction eviction) {
         this.began = began;
-    }
-
-    /// Changes the number of entries. All recorded uses are lost.
-    ///
-    /// @param exact whether eviction depends on the use of keys
-    /// @param frequency whether it depends on the frequency
-    public void beExact(boolean exact, boolean frequency) {
-        counts = frequency;
-        var wanted = exact ? MANY_PLACES : FEW_PLACES;
-        if (places.length != wanted) {
-            places = new int[wanted];
-        }
+        this.eviction = eviction;
     }
 
     /// @param now by [System#nanoTime]
@@ -62,15 +36,8 @@ public final class KeyUse {
     }
 
     public void note(Bytes bucket, Bytes key, long now) {
-        var all = places;
-        var place = place(bucket, key, all.length);
-        var frequency = counts ? frequency(all[place], now) : NEW;
-        if (counts && frequency < MOST) {
-            var more = Math.max(0, frequency - NEW) * GROWTH + 1;
-            frequency += ThreadLocalRandom.current().nextInt(more) == 0 ? 1 : 0;
-        }
-        all[place] =
-                since(now) << 8 | frequency; // no read before: a write does not wait for memory
+        seconds[place(bucket, key)] = since(now);
+        eviction.used(bucket, key);
     }
 
     /// Some commands do not count as a use, as in Redis.
@@ -95,32 +62,15 @@ public final class KeyUse {
 
     /// The seconds since the last use of a key, or since the door opened.
     public long idle(Bytes bucket, Bytes key, long now) {
-        return since(now) - (at(bucket, key) >>> 8);
-    }
-
-    public int frequency(Bytes bucket, Bytes key, long now) {
-        return frequency(at(bucket, key), now);
-    }
-
-    private int frequency(int used, long now) {
-        if (used == 0) {
-            return NEW;
-        }
-        var minutes = (since(now) - (used >>> 8)) / 60;
-        return Math.max(0, (used & MOST) - minutes);
-    }
-
-    private int at(Bytes bucket, Bytes key) {
-        var all = places;
-        return all[place(bucket, key, all.length)];
+        return since(now) - seconds[place(bucket, key)];
     }
 
     private int since(long now) {
         return (int) ((now - began) / NANOS_PER_SECOND);
     }
 
-    private static int place(Bytes bucket, Bytes key, int places) {
+    private static int place(Bytes bucket, Bytes key) {
         var hash = (key.hashCode() * 31 + bucket.hashCode()) * 0x9E3779B9;
-        return hash >>> 32 - Integer.numberOfTrailingZeros(places);
+        return hash >>> 32 - BITS;
     }
 }

@@ -17,7 +17,10 @@ import java.util.Set;
 /// Looked at: requests for nothing a replica lacks are answered within [#PATIENCE_MICROS], and not
 /// with an excuse; others, and those that wait for something to come, soon after their deadline.
 /// Counted are answers while cut off.
-final class P8Available extends Checker {
+public final class P8Available extends Checker {
+
+    /// The client whose nodes have an eviction policy, and so always have memory.
+    public static final String CACHE = "cache";
 
     private static final long PATIENCE_MICROS = 2_000_000;
 
@@ -62,6 +65,12 @@ final class P8Available extends Checker {
                             "%s had been complete, and answered %s with %s",
                             at,
                             request.kind(),
+                            response);
+                    require(
+                            !(response instanceof Response.OutOfMemory
+                                    && request.session().equals(CACHE)),
+                            "%s can evict keys, and answered %s",
+                            at,
                             response);
                     if (request.covered() && cutOff.contains(at)) {
                         check(true, "%s answered", at);

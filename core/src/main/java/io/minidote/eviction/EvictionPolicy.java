@@ -1,4 +1,4 @@
-package io.minidote.doors.redis.eviction;
+package io.minidote.eviction;
 
 import java.util.List;
 import java.util.Locale;
@@ -33,16 +33,16 @@ public enum EvictionPolicy {
     }
 
     /// Whether only keys are evicted that expire.
-    boolean onlyExpiring() {
-        return name().startsWith("VOLATILE");
+    public boolean onlyExpiring() {
+        return compareTo(VOLATILE_LRU) >= 0;
     }
 
     public boolean byFrequency() {
-        return name().endsWith("LFU");
+        return this == ALLKEYS_LFU || this == VOLATILE_LFU;
     }
 
     /// Whether it goes by how keys are used.
     boolean byUse() {
-        return byFrequency() || name().endsWith("LRU");
+        return byFrequency() || this == ALLKEYS_LRU || this == VOLATILE_LRU;
     }
 }

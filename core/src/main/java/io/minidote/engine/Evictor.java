@@ -1,0 +1,328 @@
+package io.minidote.engine;
+
+import io.minidote.base.Bytes;
+import io.minidote.broadcast.Tagged;
+import io.minidote.clock.HybridTime;
+import io.minidote.crdt.Expiry;
+import io.minidote.crdt.StreamEffect;
+import io.minidote.crdt.StringValue;
+import io.minidote.eviction.EvictedKeys;
+import io.minidote.eviction.Eviction;
+import io.minidote.eviction.Victims;
+import io.minidote.execution.TransactionBuilder;
+import io.minidote.execution.WorkingState;
+import io.minidote.replica.Response;
+import io.minidote.state.Location;
+import io.minidote.state.MemoryLimit;
+import io.minidote.state.Objects;
+import io.minidote.state.Slot;
+import io.minidote.transaction.Effect;
+import io.minidote.transaction.Transaction;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/// Keeps the data within its memory: admits changes, and evicts keys as `maxmemory-policy` says.
+///
+/// With a policy, a change is applied first, whether it is of a client or of a peer. If the data
+/// then exceeds the limit, a transaction of this replica evicts keys in the same step.
+///
+/// Updates that are concurrent with an eviction survive it: half of a hash, or a counter from 0
+/// without its time to live. So the transaction names its keys ([EvictedKeys]), and a replica that
+/// has such a _fragment_ removes it. Only a string that was assigned as a whole stays.
+final class Evictor {
+
+    /// Maximum weight that is evicted beyond the need, so that one eviction serves many updates.
+    private static final long MARGIN = 64 << 10;
+
+    /// A large excess shrinks by this weight at each tick, so that clients are served in between.
+    private static final long STEP = 512 << 10;
+
+    /// The pause after a long search that found no key.
+    private static final Duration PAUSE = Duration.ofMillis(100);
+
+    private record Newest(WorkingState state) implements Victims.Data {
+        @Override
+        public Objects objects() {
+            return state.objects();
+        }
+
+        @Override
+        public Slot slot(Location key) {
+            return state.slot(key);
+        }
+
+        @Override
+        public List<Location> expiring(long from, long upTo, int most, Predicate<Bytes> buckets) {
+            return state.expiryIndex().keys().withDeferred(from, upTo, most, buckets);
+        }
+    }
+
+    private final ReplicaContext context;
+    private final Writer writer;
+    private final Eviction eviction;
+    private final MemoryLimit memory;
+    private final Victims victims;
+    private final Remains remains;
+
+    /// The keys of a peer's evictions at which fragments may be left.
+    private final List<Location> fragments = new ArrayList<>();
+
+    /// The weight beyond which keys are evicted. It is above the limit only for some ticks after a
+    /// start, a merge, or a change of the settings.
+    private long ceiling = Long.MAX_VALUE;
+
+    /// The most of [#remains] that does not count as weight.
+    private long allowance;
+
+    /// Whether the data exceeds the ceiling, and the last search has found no key to evict.
+    private boolean isExhausted;
+
+    /// Whether the last search has found keys, but the log had no room for their removal.
+    private boolean lacksLog;
+
+    private boolean isEvicting;
+    private Instant nextSearch = Instant.MIN;
+    private Instant nextLook = Instant.MIN;
+
+    Evictor(ReplicaContext context, Writer writer) {
+        this.context = context;
+        this.writer = writer;
+        eviction = context.settings.eviction();
+        memory = context.settings.memory();
+        victims = new Victims(eviction, new Newest(context.state), context.self.incarnation());
+        remains = new Remains(context);
+    }
+
+    /// The limit for the updates of clients.
+    long limit() {
+        return eviction.limit(memory.max());
+    }
+
+    private long weight() {
+        return context.state.weight() - Math.min(remains.weight(), allowance);
+    }
+
+    private boolean mayWrite() {
+        return context.serves() && context.leave.isEmpty();
+    }
+
+    private boolean canEvict() {
+        return eviction.isOn() && !isExhausted && mayWrite();
+    }
+
+    // --- requests of this replica
+
+    /// Whether there is memory for a request, if need be by an eviction after it.
+    boolean admits(TransactionBuilder request, long growth) {
+        var after = weight() + growth;
+        return growth <= 0
+                || after <= limit()
+                || isEvicting
+                || canEvict()
+                        && growth <= limit()
+                        && (growth <= memory.reserve() + MARGIN
+                                || after - limit() <= victims.mostWeight())
+                || memory.fits(after) && request.effects().stream().allMatch(Evictor::drains);
+    }
+
+    /// The answer to a request that is not admitted.
+    Response refusal() {
+        return isExhausted && lacksLog
+                ? new Response.NoRoom()
+                : new Response.OutOfMemory(context.state.weight(), limit());
+    }
+
+    /// Whether an effect is a step towards less data, and so may use the reserve.
+    private static boolean drains(Effect<?, ?, ?> effect) {
+        return effect.removes()
+                || effect.key().type() == Expiry.TYPE
+                || effect.effect() instanceof StreamEffect.OfGroup
+                        && !(effect.effect() instanceof StreamEffect.CreateGroup);
+    }
+
+    /// Searches again before a request, which would otherwise be refused.
+    void beforeRequest() {
+        if (isExhausted) {
+            makeRoom(Set.of());
+        }
+    }
+
+    /// Records the use of a request's keys, and evicts others if it has filled the memory.
+    void afterRequest(TransactionBuilder request) {
+        if (!eviction.isOn()) {
+            return;
+        }
+        var used =
+                weight() > ceiling && !isExhausted
+                        ? new HashSet<Location>()
+                        : null; // never iterated
+        for (var key = request.firstKey(); key != null; key = key.next()) {
+            if (!key.after().isEmpty()) {
+                eviction.changed(key.location().bucket(), key.location().key());
+                if (used != null) {
+                    used.add(key.location());
+                }
+            }
+        }
+        if (used != null) {
+            makeRoom(used);
+        }
+    }
+
+    // --- updates of peers
+
+    /// A replica that is joining can evict only afterwards.
+    boolean admitsPeers() {
+        return memory.fits(weight()) || eviction.isOn() && !isExhausted;
+    }
+
+    /// The limit for the merge of a state. Two full caches may have no key in common.
+    MemoryLimit limitOfMerge() {
+        return eviction.isOn()
+                ? new MemoryLimit(
+                        memory.max(),
+                        memory.reserve()
+                                + victims.mostWeight()
+                                + Math.min(remains.weight(), allowance))
+                : memory;
+    }
+
+    void merged() {
+        ceiling = Math.max(limit(), weight() - STEP);
+    }
+
+    /// Applies the transaction of a peer, and notes its uses, remains and fragments.
+    void apply(Tagged<Transaction> tagged) {
+        var known = fragments.size();
+        for (var message : tagged.payload().announced()) {
+            var onlyExpiring = EvictedKeys.onlyExpiring(message);
+            for (var key : EvictedKeys.read(message)) {
+                if (!onlyExpiring || context.state.slot(key).deadline() != Long.MAX_VALUE) {
+                    fragments.add(key);
+                }
+            }
+        }
+        context.state.apply(tagged);
+        if (fragments.size() > known) {
+            fragments.subList(known, fragments.size()).removeIf(key -> !isFragment(key));
+        }
+        if (eviction.isOn()) {
+            var isNearlyFull = weight() > limit() - limit() / 8;
+            for (var effect : tagged.payload().effects()) {
+                if (!effect.removes()) {
+                    eviction.changed(effect.key().bucket(), effect.key().key());
+                } else if (isNearlyFull) {
+                    remains.add(Location.of(effect.key()), tagged.first().replica());
+                }
+            }
+        }
+    }
+
+    private boolean isFragment(Location key) {
+        var slot = context.state.slot(key);
+        return slot.showsAny(false, HybridTime.ZERO) && !slot.get(StringValue.TYPE).isAssigned();
+    }
+
+    /// Removes fragments and makes room, after updates of peers.
+    void afterPeers() {
+        if (!fragments.isEmpty()) {
+            var left = fragments.stream().distinct().filter(this::isFragment).toList();
+            fragments.clear();
+            while (!left.isEmpty() && mayWrite()) {
+                left = left.subList(Math.max(1, remove(left, false)), left.size());
+            }
+        }
+        makeRoom(Set.of());
+    }
+
+    // --- evicting
+
+    void tick() {
+        remains.recount();
+        if (!eviction.isOn()) {
+            ceiling = Long.MAX_VALUE;
+            isExhausted = false;
+            return;
+        }
+        eviction.setTime(context.steadyTime.toEpochMilli());
+        if (!context.steadyTime.isBefore(nextLook)) {
+            nextLook = context.steadyTime.plus(PAUSE);
+            victims.followSize(context.published().objects());
+            // The larger one lets full replicas catch up after a partition: only then do remains
+            // go.
+            allowance =
+                    context.removalDecision.hearsAll(context.membership())
+                            ? memory.reserve() + limit() / 2
+                            : Math.min(memory.reserve() / 2, limit() / 4);
+        }
+        ceiling = Math.max(limit(), weight() - STEP);
+        makeRoom(Set.of());
+    }
+
+    /// Whether the next tick has nothing to evict.
+    boolean isIdle() {
+        return weight() <= limit() || !canEvict();
+    }
+
+    private void makeRoom(Set<Location> spared) {
+        if (weight() <= ceiling) {
+            isExhausted = false;
+            return;
+        }
+        if (!eviction.isOn() || !mayWrite() || context.steadyTime.isBefore(nextSearch)) {
+            return;
+        }
+        writer.endShared();
+        isExhausted = false;
+        while (weight() > ceiling && !isExhausted) {
+            var mayLeave = remains.weight() < allowance || context.state.isAlone();
+            var keys =
+                    victims.choose(
+                            weight() - ceiling + Math.min(MARGIN, limit() / 64),
+                            context.expiryTime(),
+                            (key, slot) ->
+                                    !spared.contains(key)
+                                            && (mayLeave
+                                                    || TransactionBuilder.isLarge(slot)
+                                                    || remains.freesAtOnce(key, slot)));
+            var removed = keys.isEmpty() ? 0 : remove(keys, true);
+            eviction.setEvicted(eviction.evicted() + removed);
+            isExhausted = removed == 0;
+            lacksLog = isExhausted && !keys.isEmpty();
+        }
+        if (isExhausted && spared.isEmpty() && victims.searchedLong()) {
+            nextSearch = context.steadyTime.plus(PAUSE);
+        }
+    }
+
+    /// @param isChosen whether this replica has chosen the keys, and so announces them
+    /// @return the number of the first keys that were removed
+    private int remove(List<Location> keys, boolean isChosen) {
+        var hasPeers = !context.state.isAlone();
+        isEvicting = true;
+        context.keyChangeFeed.evicting(isChosen);
+        var removed =
+                writer.commitUnasked(
+                        keys,
+                        (builder, some) -> {
+                            // The first release would show the message to clients.
+                            if (isChosen && hasPeers && builder.isUpgraded()) {
+                                builder.announce(
+                                        EvictedKeys.announce(
+                                                context.self.toString(), eviction.policy(), some));
+                            }
+                            some.forEach(builder::evict);
+                        });
+        context.keyChangeFeed.evicting(false);
+        isEvicting = false;
+        if (hasPeers || context.hasOldView) {
+            keys.subList(0, removed).forEach(key -> remains.add(key, context.self));
+        }
+        return removed;
+    }
+}

@@ -1,0 +1,90 @@
+package io.minidote.engine;
+
+import io.minidote.clock.Dot;
+import io.minidote.clock.HybridTime;
+import io.minidote.clock.ReplicaId;
+import io.minidote.crdt.Crdt;
+import io.minidote.crdt.DataType;
+import io.minidote.crdt.Prepared;
+import io.minidote.crdt.Stamp;
+import io.minidote.state.Location;
+import io.minidote.state.Slot;
+import java.util.LinkedHashMap;
+import java.util.SequencedMap;
+import java.util.Set;
+
+/// The metadata that removed keys have left, and that goes when the removal is stable. A removed
+/// counter weighs more than a live one until then. If that counted, its eviction would cause
+/// further ones.
+final class Remains {
+
+    /// Number of remaining entries that one [#recount] passes.
+    private static final int PASSED = 8;
+
+    private final ReplicaContext context;
+    private final SequencedMap<Location, Long> weights = new LinkedHashMap<>();
+    private long weight;
+
+    Remains(ReplicaContext context) {
+        this.context = context;
+    }
+
+    long weight() {
+        return weight;
+    }
+
+    /// Records what a removal has left at a key. The totals of its origin are dropped at once.
+    void add(Location key, ReplicaId origin) {
+        if (weight(key) > 0) {
+            context.state.forgetUndone(key, Set.of(origin), context.delivered());
+            var _ = count(key);
+        }
+    }
+
+    /// Drops the entries whose metadata is gone, the oldest first.
+    void recount() {
+        for (var passed = 0; passed < Math.min(PASSED, weights.size()); ) {
+            passed += count(weights.firstEntry().getKey()) ? 1 : 0;
+        }
+    }
+
+    /// @return whether the key still has remains
+    private boolean count(Location key) {
+        var now = weight(key);
+        var before = now == 0 ? weights.remove(key) : weights.putLast(key, now);
+        weight += now - (before == null ? 0 : before);
+        return now > 0;
+    }
+
+    private long weight(Location key) {
+        var slot = context.state.slot(key);
+        return slot.awaitsStability() && !slot.showsAny(false, HybridTime.ZERO)
+                ? slot.weight(key.key())
+                : 0;
+    }
+
+    /// Whether the removal of a key frees memory before it is stable.
+    boolean freesAtOnce(Location key, Slot slot) {
+        var seen = context.delivered();
+        var dot = new Dot(context.self, seen.get(context.self) + 1);
+        var stamp = new Stamp(dot, dot, seen, context.hybridClock.last());
+        var left = slot;
+        for (var type : slot.expiring()) {
+            left = reset(left, type, stamp);
+        }
+        return 2 * left.weight(key.key()) < slot.weight(key.key());
+    }
+
+    private <S extends Crdt<S, O, E>, O, E> Slot reset(
+            Slot slot, DataType<S, O, E> type, Stamp stamp) {
+        var state = slot.get(type);
+        return state.prepare(type.reset().orElseThrow(), context.self, context.state.level())
+                        instanceof Prepared.Effect<E>(var effect)
+                ? slot.with(
+                        type,
+                        state.apply(effect, stamp)
+                                .withoutUndone(
+                                        Set.of(context.self), stamp.seen().with(stamp.dot())))
+                : slot;
+    }
+}
