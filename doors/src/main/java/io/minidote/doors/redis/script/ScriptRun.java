@@ -18,6 +18,7 @@ import io.minidote.lua.LuaString;
 import io.minidote.lua.Run;
 import io.minidote.lua.ScriptStopped;
 import io.minidote.replica.Writing;
+import java.util.Optional;
 
 /// The context of a script's commands: one transaction in the making, and the database that the
 /// script has selected.
@@ -117,10 +118,7 @@ final class ScriptRun {
                         request.door(),
                         request.login(),
                         request.reader());
-        var refused =
-                request.login()
-                        .flatMap(
-                                login -> login.refuses(command, asked, context, Login.Context.LUA));
+        var refused = refusal(command, asked);
         if (refused.isPresent()) {
             return refused.get();
         }
@@ -145,6 +143,15 @@ final class ScriptRun {
             case "time" -> time();
             default -> Answer.error("This Redis command is not allowed from script");
         };
+    }
+
+    private Optional<Answer> refusal(Command command, Request asked) {
+        // Minidote's own commands can name the bucket of the users, which no right opens.
+        if (request.mayEverything() && !command.group().equals("minidote")) {
+            return Optional.empty();
+        }
+        return request.login()
+                .flatMap(login -> login.refuses(command, asked, context, Login.Context.LUA));
     }
 
     /// Whether the user that runs the script may run a command.
