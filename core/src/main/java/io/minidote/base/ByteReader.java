@@ -1,6 +1,9 @@
 package io.minidote.base;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -11,6 +14,9 @@ import java.util.function.IntConsumer;
 /// A length or a count is accepted only if that many bytes follow, so allocations are bounded by
 /// the received bytes. Malformed bytes throw [MalformedBytes].
 public class ByteReader {
+
+    private static final VarHandle WORDS =
+            MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
     private final Bytes bytes;
     private final byte[] array;
@@ -90,7 +96,27 @@ public class ByteReader {
         return readLongVarint();
     }
 
+    /// Reads the groups of seven bits all at once: the processor can't predict the end of a loop.
     private long readLongVarint() {
+        var at = position;
+        if (limit - at <= Long.BYTES) {
+            return readVarintByBytes();
+        }
+        var word = (long) WORDS.get(array, at);
+        var ends = ~word & 0x8080_8080_8080_8080L;
+        var before = Long.numberOfTrailingZeros(ends) / Byte.SIZE;
+        var last = array[at + before];
+        if (last <= 0) {
+            return readVarintByBytes();
+        }
+        position = at + before + 1;
+        word &= ends ^ ends - 1;
+        word = word & 0x007F_007F_007F_007FL | (word & 0x7F00_7F00_7F00_7F00L) >>> 1;
+        word = word & 0x0000_3FFF_0000_3FFFL | (word & 0x3FFF_0000_3FFF_0000L) >>> 2;
+        return word & 0x0FFF_FFFFL | word >>> 32 << 28 | (long) last << 7 * before;
+    }
+
+    private long readVarintByBytes() {
         var at = position;
         var value = 0L;
         for (var shift = 0; shift < 64; shift += 7) {
@@ -162,11 +188,8 @@ public class ByteReader {
 
     public long readLong() {
         need(8, "eight bytes");
-        var value = 0L;
-        for (var i = 0; i < 8; i++) {
-            value = value << 8 | array[position++] & 0xFF;
-        }
-        return value;
+        position += 8;
+        return Long.reverseBytes((long) WORDS.get(array, position - 8));
     }
 
     public int readInt() {

@@ -1,6 +1,9 @@
 package io.minidote.base;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -15,6 +18,9 @@ public class ByteWriter {
 
     /// Maximum length of an array.
     private static final int LONGEST = Integer.MAX_VALUE - 8;
+
+    private static final VarHandle WORDS =
+            MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
     /// A value longer than [#LARGE].
     ///
@@ -153,15 +159,15 @@ public class ByteWriter {
 
     private void writeLongVarint(long value) {
         room(10);
-        var to = buffer;
-        var at = length;
-        var rest = value;
-        while (rest >>> 7 != 0) {
-            to[at++] = (byte) (rest | 0x80);
-            rest >>>= 7;
-        }
-        to[at] = (byte) rest;
-        length = at + 1;
+        var before = (Long.SIZE - 1 - Long.numberOfLeadingZeros(value | 1)) / 7;
+        // Spreads eight groups of seven bits over bytes, each marked as not the last.
+        var word = value & 0x0FFF_FFFFL | (value & 0x00FF_FFFF_F000_0000L) << 4;
+        word = word & 0x0000_3FFF_0000_3FFFL | (word & 0x0FFF_C000_0FFF_C000L) << 2;
+        word = word & 0x007F_007F_007F_007FL | (word & 0x3F80_3F80_3F80_3F80L) << 1;
+        WORDS.set(buffer, length, word | 0x8080_8080_8080_8080L);
+        buffer[length + Long.BYTES] = (byte) (value >>> 56 | 0x80);
+        buffer[length + before] = (byte) (value >>> 7 * before);
+        length += before + 1;
     }
 
     /// A signed number; those near zero take one byte.
@@ -172,9 +178,8 @@ public class ByteWriter {
     /// Eight bytes, most significant first.
     public void writeLong(long value) {
         room(8);
-        for (var shift = 56; shift >= 0; shift -= 8) {
-            buffer[length++] = (byte) (value >>> shift);
-        }
+        WORDS.set(buffer, length, Long.reverseBytes(value));
+        length += 8;
     }
 
     /// Four bytes, most significant first.

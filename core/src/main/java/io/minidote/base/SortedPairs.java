@@ -11,6 +11,9 @@ public final class SortedPairs {
     /// Maximum pairs of a node.
     private static final int MOST = 64;
 
+    /// Number of pairs whose nodes are loaded together.
+    private static final int TOGETHER = 32;
+
     private static final Node[] LEAF = {};
 
     @FunctionalInterface
@@ -55,7 +58,7 @@ public final class SortedPairs {
 
         void insert(int index, long first, long second) {
             if (2 * size == pairs.length) {
-                pairs = Arrays.copyOf(pairs, 2 * Math.min(MOST, size + MOST / 4));
+                pairs = Arrays.copyOf(pairs, 2 * Math.min(MOST, size + MOST / 2));
             }
             System.arraycopy(pairs, 2 * index, pairs, 2 * index + 2, 2 * (size++ - index));
             pairs[2 * index] = first;
@@ -126,13 +129,24 @@ public final class SortedPairs {
     /// How often a pair occurs beyond the first time.
     private final Map<Pair, Integer> repeated = new HashMap<>(); // never iterated
 
+    /// The pairs of [#removeSoon].
+    private final long[] leaving = new long[2 * TOGETHER];
+
+    private int leavingCount;
+
+    /// Never used: without it the compiler would remove the loads in [#removeLeaving].
+    @SuppressWarnings("UnusedVariable")
+    private long loaded;
+
     public boolean isEmpty() {
+        removeLeaving();
         return root.size == 0;
     }
 
     public void clear() {
         root = new Node(new long[0], LEAF);
         repeated.clear();
+        leavingCount = 0;
     }
 
     public void add(long first, long second) {
@@ -158,7 +172,8 @@ public final class SortedPairs {
 
     /// Removes one occurrence of a pair, and returns whether there was one.
     public boolean remove(long first, long second) {
-        if (!repeated.isEmpty() && repeated.containsKey(new Pair(first, second))) {
+        removeLeaving();
+        if (isRepeated(first, second)) {
             repeated.computeIfPresent(
                     new Pair(first, second), (_, count) -> count > 1 ? count - 1 : null);
             return true;
@@ -170,9 +185,56 @@ public final class SortedPairs {
         return isRemoved;
     }
 
+    private boolean isRepeated(long first, long second) {
+        return !repeated.isEmpty() && repeated.containsKey(new Pair(first, second));
+    }
+
+    /// Removes one occurrence of a pair that is present, at the latest before the next query.
+    public void removeSoon(long first, long second) {
+        leaving[2 * leavingCount] = first;
+        leaving[2 * leavingCount + 1] = second;
+        if (++leavingCount == TOGETHER) {
+            removeLeaving();
+        }
+    }
+
+    /// Most nodes are not in the processor's cache. So all searches descend together, and the
+    /// processor waits once for each level.
+    private void removeLeaving() {
+        var count = leavingCount;
+        if (count == 0) {
+            return;
+        }
+        leavingCount = 0;
+        var nodes = new Node[count];
+        Arrays.fill(nodes, root);
+        var sum = 0L;
+        while (nodes[0].children != LEAF) {
+            for (var i = 0; i < count; i++) {
+                nodes[i] = nodes[i].children[nodes[i].floor(leaving[2 * i], leaving[2 * i + 1])];
+            }
+            for (var at = 0; at < MOST; at += Long.BYTES) {
+                for (var node : nodes) {
+                    sum += node.pairs[Math.min(at, node.pairs.length - 1)];
+                }
+            }
+        }
+        loaded = sum;
+        for (var i = 0; i < count; i++) {
+            var isDone =
+                    nodes[i].size > 1
+                            && !isRepeated(leaving[2 * i], leaving[2 * i + 1])
+                            && nodes[i].remove(leaving[2 * i], leaving[2 * i + 1]);
+            if (!isDone) {
+                var _ = remove(leaving[2 * i], leaving[2 * i + 1]);
+            }
+        }
+    }
+
     /// Visits each different pair whose first number is at least `from`. The visitor must not
     /// change them.
     public void walk(long from, Visitor visitor) {
+        removeLeaving();
         var _ = root.walk(from, visitor);
     }
 

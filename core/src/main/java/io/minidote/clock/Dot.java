@@ -1,15 +1,11 @@
 package io.minidote.clock;
 
 import io.minidote.base.Weighed;
-import java.util.Comparator;
 
 /// The name of one event: the `counter`-th at `replica`, counted from 1.
 ///
 /// It is also the [DotSet] of just itself.
 public record Dot(ReplicaId replica, long counter) implements Comparable<Dot>, DotSet {
-
-    private static final Comparator<Dot> ORDER =
-            Comparator.comparing(Dot::replica).thenComparingLong(Dot::counter);
 
     public Dot {
         if (counter < 1) {
@@ -29,7 +25,8 @@ public record Dot(ReplicaId replica, long counter) implements Comparable<Dot>, D
 
     @Override
     public int compareTo(Dot other) {
-        return ORDER.compare(this, other);
+        var order = replica.compareTo(other.replica);
+        return order != 0 ? order : Long.compare(counter, other.counter);
     }
 
     @Override

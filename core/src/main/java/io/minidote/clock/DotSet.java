@@ -71,7 +71,7 @@ public sealed interface DotSet extends Weighed permits Dot, DotSet.Several {
     }
 
     default boolean isEmpty() {
-        return size() == 0;
+        return this == EMPTY || this instanceof Several(var dots) && dots.isEmpty();
     }
 
     default boolean anyMatch(Predicate<Dot> condition) {

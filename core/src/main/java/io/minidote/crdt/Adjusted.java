@@ -75,7 +75,7 @@ record Adjusted<V extends Weighed>(DotFun<Adjusted.Assigned<V>> assigned, Origin
     /// @param seen the increments its issuer had seen, and all of its own replica
     Adjusted<V> assignOn(V value, List<OriginTotals.Base> seen, Stamp stamp) {
         var added = new Assigned<>(stamp.time(), value, totals.relevant(seen));
-        return new Adjusted<>(assigned.without(stamp::saw).with(stamp.dot(), added), totals);
+        return new Adjusted<>(assigned.withoutSeen(stamp).with(stamp.dot(), added), totals);
     }
 
     private static List<OriginTotals.Base> bases(List<OriginTotals.Seen> seen, VectorClock clock) {
@@ -91,7 +91,7 @@ record Adjusted<V extends Weighed>(DotFun<Adjusted.Assigned<V>> assigned, Origin
 
     /// @param seen the increments its issuer had seen, except in its own transaction
     Adjusted<V> reset(List<OriginTotals.Seen> seen, Stamp stamp) {
-        return of(assigned.without(stamp::saw), totals.without(seen, stamp));
+        return of(assigned.withoutSeen(stamp), totals.without(seen, stamp));
     }
 
     Adjusted<V> merge(VectorClock mine, Adjusted<V> other, VectorClock theirs) {
@@ -131,7 +131,8 @@ record Adjusted<V extends Weighed>(DotFun<Adjusted.Assigned<V>> assigned, Origin
     /// Drops bases that have no effect beside `totals`, so that equal histories give equal states.
     private static <V extends Weighed> Adjusted<V> of(
             DotFun<Assigned<V>> assigned, OriginTotals totals) {
-        var some = assigned.anyMatch(entry -> !entry.value().bases().isEmpty());
+        var some =
+                !assigned.isEmpty() && assigned.anyMatch(entry -> !entry.value().bases().isEmpty());
         return new Adjusted<>(
                 some
                         ? assigned.map(value ->
@@ -159,14 +160,14 @@ record Adjusted<V extends Weighed>(DotFun<Adjusted.Assigned<V>> assigned, Origin
 
     /// The newest assigned value; empty if there are only increments.
     Optional<V> newest() {
-        return DotFun.newest(assigned).map(entry -> entry.value().value());
+        var newest = DotFun.newest(assigned);
+        return newest.isEmpty() ? Optional.empty() : Optional.of(newest.get().value().value());
     }
 
     /// The sum of the increments that clients see.
     Number sum() {
-        return DotFun.newest(assigned)
-                .map(entry -> totals.sum(entry.value().bases()))
-                .orElseGet(totals::sum);
+        var newest = DotFun.newest(assigned);
+        return newest.isEmpty() ? totals.sum() : totals.sum(newest.get().value().bases());
     }
 
     /// Whether an assignment at `time`, whose issuer had seen the dots that `saw` accepts, would

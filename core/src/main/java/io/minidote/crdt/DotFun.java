@@ -86,7 +86,7 @@ public sealed interface DotFun<V extends Weighed> extends Weighed {
     }
 
     default boolean isEmpty() {
-        return this instanceof Several<V>(var entries) && entries.isEmpty();
+        return this == Several.NONE || this instanceof Several<V>(var entries) && entries.isEmpty();
     }
 
     default boolean anyMatch(Predicate<Entry<V>> condition) {
@@ -118,6 +118,16 @@ public sealed interface DotFun<V extends Weighed> extends Weighed {
                             ? of(entries.stream().filter(entry -> !saw.test(entry.dot())).toList())
                             : this;
         };
+    }
+
+    /// Silences the dots that an effect has seen.
+    default DotFun<V> withoutSeen(Stamp stamp) {
+        if (this instanceof Entry<V> only) {
+            return stamp.seen().get(only.replica()) >= only.counter() || stamp.saw(only.dot())
+                    ? empty()
+                    : this;
+        }
+        return isEmpty() ? this : without(stamp::saw);
     }
 
     default DotFun<V> map(UnaryOperator<V> change) {
@@ -162,12 +172,12 @@ public sealed interface DotFun<V extends Weighed> extends Weighed {
 
     /// The entry with the greatest time; of equal times, the greatest dot.
     static <V extends Timed> Optional<Entry<V>> newest(DotFun<V> store) {
-        return switch (store) {
-            case Entry<V> entry -> Optional.of(entry);
-            case Several<V>(var entries) ->
-                    // counters have no assignment, and call this several times for each increment
-                    entries.isEmpty() ? Optional.empty() : entries.stream().max(order());
-        };
+        if (store instanceof Entry<V> entry) {
+            return Optional.of(entry);
+        }
+        return store.isEmpty()
+                ? Optional.empty()
+                : Optional.of(Collections.max(store.entries(), order()));
     }
 
     /// The time of the newest value here that `origin` has brought.

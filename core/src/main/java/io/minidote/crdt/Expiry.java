@@ -54,6 +54,8 @@ public record Expiry(DotFun<Expiry.Life> lives)
     /// The end of an unlimited life.
     static final long FOREVER = Long.MAX_VALUE;
 
+    private static final Optional<Predicate<Operation>> ALL = Optional.of(_ -> true);
+
     /// In ascending order of strength.
     enum Kind {
 
@@ -258,12 +260,12 @@ public record Expiry(DotFun<Expiry.Life> lives)
     /// Of several updates in one transaction only the last one takes effect.
     @Override
     public Optional<Predicate<Operation>> undoes(Operation operation) {
-        return Optional.of(_ -> true);
+        return ALL;
     }
 
     @Override
     public Expiry apply(Operation operation, Stamp stamp) {
-        var rest = lives.without(stamp::saw);
+        var rest = lives.withoutSeen(stamp);
         var time = stamp.time().packed();
         return new Expiry(
                 switch (operation) {

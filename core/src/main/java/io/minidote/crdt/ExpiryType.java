@@ -2,6 +2,7 @@ package io.minidote.crdt;
 
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
+import io.minidote.clock.HybridTime;
 import io.minidote.crdt.Expiry.Kind;
 import io.minidote.crdt.Expiry.Life;
 import io.minidote.crdt.Expiry.Operation;
@@ -148,6 +149,42 @@ final class ExpiryType implements DataType<Expiry, Operation, Operation> {
             throw in.malformed(start, "a life of which it is known when it was given", "none");
         }
         return state;
+    }
+
+    /// Nearly every expiry is one given life. It is kept with its length in place of its end.
+    @Override
+    public void writeKept(Expiry state, CausalWriter out) {
+        if (state.lives() instanceof DotFun.Entry<Life>(var replica, var counter, var life)
+                && life.kind() == Kind.GIVEN
+                && !life.keeps()) {
+            out.writeVarint(counter);
+            out.writeSigned(life.until() - new HybridTime(life.given()).millis());
+            out.writeReplica(replica);
+            out.writeLong(life.given());
+        } else {
+            out.writeVarint(0); // no counter
+            writeState(state, out);
+        }
+    }
+
+    @Override
+    public Expiry readKept(CausalReader in) {
+        var counter = in.readVarint();
+        if (counter == 0) {
+            return readState(in);
+        }
+        var length = in.readSigned();
+        var replica = in.readReplica();
+        var given = in.readLong();
+        return new Expiry(
+                new DotFun.Entry<>(
+                        replica,
+                        counter,
+                        new Life(
+                                Kind.GIVEN,
+                                new HybridTime(given).millis() + length,
+                                given,
+                                given)));
     }
 
     private static Life read(CausalReader in) {

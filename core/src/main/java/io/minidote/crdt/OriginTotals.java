@@ -216,7 +216,7 @@ public sealed interface OriginTotals extends Weighed {
     }
 
     default boolean isEmpty() {
-        return this instanceof Several(var entries) && entries.isEmpty();
+        return this == NONE || entries().isEmpty();
     }
 
     /// The same totals with another entry at an index.
@@ -254,6 +254,9 @@ public sealed interface OriginTotals extends Weighed {
     /// Adds to the total of the dot's origin, or begins a new one. A total from a damaged or
     /// hostile state may claim to count beyond `dot`; it keeps that claim.
     default OriginTotals plus(Number n, boolean begins, Dot dot) {
+        if (isEmpty()) {
+            return frame(n, dot);
+        }
         var index = index(dot.replica());
         if (index < 0) {
             var more = new ArrayList<>(entries());
@@ -318,11 +321,11 @@ public sealed interface OriginTotals extends Weighed {
     /// Undoes the increments that the issuer of an effect had seen. Increments of its own
     /// transaction need no undoing: [Crdt#undoes] has removed them from the transaction.
     default OriginTotals without(List<Seen> seen, Stamp stamp) {
-        return without(
-                seen.stream()
-                        .map(of -> new Base(of.origin(), stamp.seen().get(of.origin()), of.total()))
-                        .toList(),
-                stamp.dot());
+        var bases = new ArrayList<Base>(seen.size());
+        for (var of : seen) {
+            bases.add(new Base(of.origin(), stamp.seen().get(of.origin()), of.total()));
+        }
+        return without(bases, stamp.dot());
     }
 
     /// Undoes the increments that `bases` count.
@@ -397,7 +400,10 @@ public sealed interface OriginTotals extends Weighed {
     }
 
     default OriginTotals stabilize(VectorClock stable) {
-        return entries().stream().anyMatch(entry -> entry.forgettable(stable))
+        if (this instanceof Entry only) {
+            return only.forgettable(stable) ? NONE : this;
+        }
+        return !isEmpty() && entries().stream().anyMatch(entry -> entry.forgettable(stable))
                 ? of(entries().stream().filter(entry -> !entry.forgettable(stable)).toList())
                 : this;
     }

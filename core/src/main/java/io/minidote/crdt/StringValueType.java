@@ -293,6 +293,39 @@ final class StringValueType implements DataType<StringValue, Operation, Effect> 
                 Adjusted.read(in, CausalReader::readBytes, Codes.Sum.MIXED), Edits.read(in));
     }
 
+    @Override
+    public void writeKept(StringValue state, CausalWriter out) {
+        if (state.isPlain()
+                && state.adjusted().assigned()
+                        instanceof DotFun.Entry<Adjusted.Assigned<Bytes>> only) {
+            out.writeVarint(1);
+            out.writeReplica(only.replica());
+            out.writeVarint(only.counter());
+            writeAssigned(only.value().value(), only.value().packed(), out);
+        } else {
+            writeState(state, out);
+        }
+    }
+
+    /// The bytes are those of [#writeState]. Nearly all strings are plain, and need few of its
+    /// steps.
+    @Override
+    public StringValue readKept(CausalReader in) {
+        var start = in.position();
+        if (in.skip(1)) {
+            var only =
+                    new DotFun.Entry<>(
+                            in.readReplica(),
+                            in.readVarint(),
+                            new Adjusted.Assigned<>(in.readVarint(), in.readBytes(), List.of()));
+            if (skipsNothings(in)) {
+                return new StringValue(new Adjusted<>(only, OriginTotals.NONE), Edits.NONE);
+            }
+            in.returnTo(start);
+        }
+        return readState(in);
+    }
+
     /// Copies a plain string, as nearly all are, without creating a [StringValue].
     @Override
     public void copyState(CausalReader in, CausalWriter out) {

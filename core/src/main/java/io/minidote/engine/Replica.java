@@ -413,6 +413,7 @@ public final class Replica {
     private void endBatch() {
         writer.endShared();
         peerReports.countOwn();
+        context.stabilizeSettled();
         var stable = context.stability.advance(context.delivered(), context.membership().members());
         Invariant.check(
                 context.delivered().covers(stable),

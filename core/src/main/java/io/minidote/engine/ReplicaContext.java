@@ -91,9 +91,13 @@ final class ReplicaContext {
     /// with those that its view lacks.
     boolean hasOldView;
 
-    /// The own events up to this one are [settled][WorkingState#settle]: a transaction that lacks
-    /// one of them may not begin.
+    /// The own events up to this one are
+    /// [settled][io.minidote.execution.TransactionBuilder#settle]: a transaction that lacks one of
+    /// them may not begin.
     long settledUpTo;
+
+    /// The dependencies of the latest of them.
+    VectorClock settledAfter = VectorClock.EMPTY;
 
     /// The time that deadlines are compared with, as of the last tick.
     Instant now = Instant.EPOCH;
@@ -166,6 +170,14 @@ final class ReplicaContext {
 
     boolean hasBegun() {
         return antiEntropy.isPresent();
+    }
+
+    /// Makes the settled events stable: their objects already lack the metadata for concurrent
+    /// ones.
+    void stabilizeSettled() {
+        if (settledUpTo > stability.stable().get(self)) {
+            stability.merge(settledAfter.with(self, settledUpTo));
+        }
     }
 
     void begin() {

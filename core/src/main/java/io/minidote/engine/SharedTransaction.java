@@ -263,6 +263,7 @@ final class SharedTransaction implements TransactionBuilder.Sharing {
             context.applied(tagged, own, changed.build());
             if (!at.settled().isEmpty()) {
                 context.settledUpTo = own.whole().last();
+                context.settledAfter = tagged.after();
             }
         }
         if (isLarge) {

@@ -43,6 +43,10 @@ final class ExpiryRules {
     /// Whether the request only removes expired or evicted content.
     private boolean collects;
 
+    /// The key whose string the latest operation has assigned, if its time to live is yet to be
+    /// kept. Most assignments are followed by a new one.
+    private @Nullable OpenKey assigned;
+
     ExpiryRules(
             OpenKeys keys,
             @Nullable View view,
@@ -76,6 +80,7 @@ final class ExpiryRules {
     /// An object without its expired content; of several lives of a key, the one that counts.
     @SuppressWarnings("unchecked") // an expiry is of the type of expiries
     <S extends Crdt<S, O, E>, O, E> S read(OpenKey key, DataType<S, O, E> type) {
+        keepLife();
         if (isOver(key) && !key.isBegun && key.draft(type) == null && Slot.expires(type)) {
             return type.empty();
         }
@@ -88,7 +93,8 @@ final class ExpiryRules {
 
     <S extends Crdt<S, O, E>, O, E> Prepared<E> update(
             OpenKey key, DataType<S, O, E> type, O operation) {
-        var kept = operation instanceof StringValue.Operation.Assign ? kept(key) : null;
+        keepLife();
+        var keeps = operation instanceof StringValue.Operation.Assign && keeps(key);
         var wasBegun = key.isBegun;
         var place = keys.next;
         var drafts = key.drafts;
@@ -106,10 +112,11 @@ final class ExpiryRules {
                         ? keys.change(key, type, operation)
                         : changeVisible(key, type, operation);
         if (wasBegun || prepared instanceof Prepared.Effect<E>) {
-            if (kept != null) {
-                say(key, kept);
+            if (keeps) {
+                assigned = key;
+            } else {
+                forgetIfEmpty(key);
             }
-            forgetIfEmpty(key);
         } else {
             key.isBegun = false;
             key.drafts = drafts;
@@ -222,6 +229,10 @@ final class ExpiryRules {
     /// Sets or removes the time to live of a key.
     Prepared<Expiry.Operation> live(OpenKey key, Expiry.Operation life) {
         var keeps = life instanceof Expiry.Operation.Free && life.equals(Expiry.Operation.KEEP);
+        if (assigned == key && !keeps) {
+            assigned = null;
+        }
+        keepLife();
         if (life instanceof Expiry.Operation.Reset && !lives(key)
                 || keeps && (!isUpgraded || lives(key) || said(key) != null)) {
             return Prepared.nothing(); // nearly always
@@ -248,12 +259,17 @@ final class ExpiryRules {
         return draft == null ? key.newest.lives() : !draft.state().lives().isEmpty();
     }
 
-    /// The operation that keeps a key's time to live, if an assignment needs it: an assignment
-    /// alone does not change the time to live.
-    private Expiry.@Nullable Operation kept(OpenKey key) {
-        return key.seen.lives() && isUpgraded && said(key) == null && !types(key).isEmpty()
-                ? keeping(key)
-                : null;
+    /// Whether an assignment has to keep a key's time to live: it alone does not change that.
+    private boolean keeps(OpenKey key) {
+        return key.seen.lives() && isUpgraded && said(key) == null && !types(key).isEmpty();
+    }
+
+    /// Completes the latest assignment. This precedes every step that could tell the difference.
+    void keepLife() {
+        if (assigned != null) {
+            say(assigned, keeping(assigned));
+            assigned = null;
+        }
     }
 
     private static Expiry.Operation keeping(OpenKey key) {

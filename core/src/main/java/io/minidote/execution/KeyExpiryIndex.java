@@ -79,7 +79,9 @@ public final class KeyExpiryIndex {
         var address = address(bucket, location);
         if (from != NONE) {
             bucket.entries--;
-            if (!entries.remove(from, address)
+            if (deferred.isEmpty()) {
+                entries.removeSoon(from, address);
+            } else if (!entries.remove(from, address)
                     && deferred.remove(from, address)
                     && deferred.isEmpty()) {
                 deferredUntil.clear();

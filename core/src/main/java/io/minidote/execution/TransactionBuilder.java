@@ -129,6 +129,7 @@ public final class TransactionBuilder implements Writing {
     /// Makes it the first request of a transaction, unless it is.
     public void separate() {
         if (sharing != null) {
+            rules.keepLife();
             keys.restart(sharing.next());
             sharing = null;
             if (steps != null) {
@@ -189,6 +190,7 @@ public final class TransactionBuilder implements Writing {
 
     @Override
     public Dot next() {
+        rules.keepLife();
         return keys.start().first().plus(keys.next);
     }
 
@@ -238,6 +240,7 @@ public final class TransactionBuilder implements Writing {
         if (!isUpgraded()) {
             return Prepared.refused(NOT_UPGRADED);
         }
+        rules.keepLife();
         var prepared = keys.change(key, deletions, operation);
         if (prepared instanceof Prepared.Effect<E>) {
             key.isBegun = true;
@@ -317,6 +320,7 @@ public final class TransactionBuilder implements Writing {
     ///
     /// @return the effects that every replica will apply, in the order of places
     public List<Effect<?, ?, ?>> end() {
+        rules.keepLife();
         for (var key = keys.first; key != null; key = key.next) {
             if (key.drafts != null) {
                 rules.end(key);

@@ -13,6 +13,7 @@ import io.minidote.crdt.Key;
 import io.minidote.crdt.RecursiveResetMap;
 import io.minidote.crdt.StringValue;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
@@ -109,12 +110,20 @@ public final class Slot implements Weighed {
     public <S extends Crdt<S, O, E>, O, E> Slot with(DataType<S, O, E> type, S state) {
         var had = find(type) != null;
         var has = state.exists() || !state.equals(type.empty());
+        if (isEmpty()) {
+            return has ? new Slot(new Object[] {type, state}) : this;
+        }
         var at = 0;
         while (at < objects.length
                 && (had
                         ? objects[at] != type
                         : DataTypes.number(type(at / 2)) < DataTypes.number(type))) {
             at += 2;
+        }
+        if (had && has) {
+            var replaced = Arrays.copyOf(objects, objects.length);
+            replaced[at + 1] = state;
+            return new Slot(replaced);
         }
         var shift = (has ? 2 : 0) - (had ? 2 : 0);
         var changed = new Object[objects.length + shift];

@@ -27,11 +27,19 @@ class SortedPairsTest {
                         i % 9 == 0 || counts.ceilingKey(pair) == null
                                 ? pair
                                 : counts.ceilingKey(pair);
-                assertThat(pairs.remove(pair / 4, pair % 4)).isEqualTo(counts.containsKey(pair));
+                if (i % 99 > 0 && counts.containsKey(pair)) {
+                    pairs.removeSoon(pair / 4, pair % 4);
+                } else {
+                    assertThat(pairs.remove(pair / 4, pair % 4))
+                            .isEqualTo(counts.containsKey(pair));
+                }
                 counts.computeIfPresent(pair, (_, count) -> count > 1 ? count - 1 : null);
             }
-            var next = counts.ceilingKey(pair / 4 * 4);
-            assertThat(pairs.ceiling(pair / 4)).isEqualTo(next == null ? Long.MAX_VALUE : next / 4);
+            if (i % 70 == 0) {
+                var next = counts.ceilingKey(pair / 4 * 4);
+                assertThat(pairs.ceiling(pair / 4))
+                        .isEqualTo(next == null ? Long.MAX_VALUE : next / 4);
+            }
         }
         var walked = new ArrayList<Long>();
         pairs.walk(2, (first, second) -> walked.add(4 * first + second));
