@@ -119,14 +119,6 @@ public interface ReplicaAccess {
         flush();
     }
 
-    /// Lets other programs run for a moment if they will probably send further updates.
-    ///
-    /// @param rounds how often it has returned true for the queued updates
-    /// @return whether the caller should read its connections again before [#flushHere]
-    default boolean gather(int rounds) {
-        return false;
-    }
-
     /// Whether clients are served.
     sealed interface Serving {
         record Yes() implements Serving {}

@@ -358,12 +358,6 @@ public final class Node implements ReplicaAccess, AutoCloseable {
     }
 
     @Override
-    public boolean gather(int rounds) {
-        var here = runtime;
-        return here != null && here.loop().gather(rounds);
-    }
-
-    @Override
     public void open(VectorClock atLeast, Instant deadline, Consumer<Response> answer) {
         ask(answer, id -> new Input.Open(id, atLeast, clock.deadline(deadline)));
     }

@@ -31,8 +31,8 @@ public final class Loop implements Runnable {
 
     private final Lifecycle node;
     private final Turns turns;
-    private final Gathering gathering = new Gathering(System.nanoTime(), Gathering::yieldProcessor);
-    private final Pacing pacing = new Pacing(System.nanoTime(), gathering);
+
+    private final Pacing pacing = new Pacing(System.nanoTime());
 
     /// Held by the thread that takes a turn. The loop's own thread releases it only while it waits.
     private final ReentrantLock turnLock = new ReentrantLock();
@@ -128,7 +128,6 @@ public final class Loop implements Runnable {
             turns.begin();
             while (!node.isClosing()) {
                 awaitMail();
-                for (var yields = 0; gather(yields); yields++) {}
                 turns.turn();
             }
             turns.finish();
@@ -154,14 +153,6 @@ public final class Loop implements Runnable {
         } finally {
             turnLock.lock();
         }
-    }
-
-    /// Lets further requests come before a turn, if that saves turns: see [Gathering].
-    ///
-    /// @param yields the number of earlier calls before this turn
-    /// @return whether it has yielded
-    public boolean gather(int yields) {
-        return gathering.mayYield(yields) && gathering.yieldsWith(node.mailbox.mailed());
     }
 
     /// Takes a turn on the caller's thread if the mailbox has only a few brief inputs, and one of

@@ -423,16 +423,6 @@ public final class Mailbox {
         }
     }
 
-    /// The same if a pipeline counts once.
-    int mailed() {
-        lock.lock();
-        try {
-            return mailed;
-        } finally {
-            lock.unlock();
-        }
-    }
-
     /// How many bytes of messages wait.
     public long bytes() {
         lock.lock();

@@ -25,8 +25,6 @@ final class Pacing {
     /// pipeline counts once.
     private static final int MANY_REQUESTS = 4;
 
-    private final Gathering gathering;
-
     private volatile long clientsExpectedUntil;
 
     // Only the thread that takes a turn uses the rest.
@@ -36,12 +34,9 @@ final class Pacing {
     private long nanosInTurns;
     private int turnsOfClients;
     private int requests;
-    private int mostRequests;
     private int transactionsOfPeers;
 
-    /// @param gathering is told the most requests in a turn while the replica is busy
-    Pacing(long now, Gathering gathering) {
-        this.gathering = gathering;
+    Pacing(long now) {
 
         decidedAt = now;
         clientsExpectedUntil = now;
@@ -76,7 +71,6 @@ final class Pacing {
         }
         if (requests > before) {
             turnsOfClients++;
-            mostRequests = Math.max(mostRequests, requests - before);
             clientsExpectedUntil = ended + pauseNanos;
         }
         nanosInTurns += ended - began;
@@ -100,12 +94,10 @@ final class Pacing {
                         ? Math.min(TURNS_TOGETHER * period / turnsOfClients, LONGEST_PAUSE_NANOS)
                         : 0;
 
-        gathering.decide(now, pauseNanos > 0 ? mostRequests : 0);
         decidedAt = now;
         nanosInTurns = 0;
         turnsOfClients = 0;
         requests = 0;
-        mostRequests = 0;
         transactionsOfPeers = 0;
     }
 

@@ -26,8 +26,7 @@ class PacingTest {
 
     private long now;
 
-    private final Gathering gathering = new Gathering(0, () -> 0);
-    private final Pacing pacing = new Pacing(0, gathering);
+    private final Pacing pacing = new Pacing(0);
 
     /// Takes turns for 200 ms, each with some requests and one message.
     private void turns(long every, long duration, int requests, PeerMessage message) {
@@ -43,7 +42,6 @@ class PacingTest {
 
     private void assertNothingWaits() {
         assertThat(pacing.pauseNanos()).isZero();
-        assertThat(gathering.mayYield(0)).isFalse();
         assertThat(pacing.expectsClients(now)).isFalse();
     }
 
@@ -51,8 +49,6 @@ class PacingTest {
     void busyReplicasSendEightTurnsTogether() {
         turns(MILLI / 4, MILLI / 8, 10, UPDATES);
         assertThat(pacing.pauseNanos()).isEqualTo(2 * MILLI);
-        assertThat(gathering.yieldsWith(9)).isTrue();
-        assertThat(gathering.yieldsWith(10)).isFalse();
         assertThat(pacing.expectsClients(now + MILLI)).isTrue();
         assertThat(pacing.expectsClients(now + 2 * MILLI)).isFalse();
     }

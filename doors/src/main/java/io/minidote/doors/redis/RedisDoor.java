@@ -100,8 +100,9 @@ public final class RedisDoor implements AutoCloseable {
         return new Connection(context, channel, ids.incrementAndGet(), flush);
     }
 
+    /// Starts all updates that an event loop has read in one round, so that they share a sync.
     private Runnable flush(EventLoop loop) {
-        return new Wakeup(loop, new RoundEnd(loop, context.replica()));
+        return new Wakeup(loop, context.replica()::flushHere);
     }
 
     /// Opens a door; clients may come in when this returns.
