@@ -23,6 +23,32 @@ public final class ReplicaNumbers {
         return size;
     }
 
+    /// A copy to which replicas can be added. These numbers must not change any more: the copy
+    /// shares their memory until then.
+    public ReplicaNumbers fork() {
+        var fork = new ReplicaNumbers();
+        fork.replicas = size == replicas.length ? replicas : Arrays.copyOf(replicas, size);
+        fork.size = size;
+        fork.index = index;
+        return fork;
+    }
+
+    /// Writes the replicas, for bytes that bring their own numbers.
+    public void write(CausalWriter out) {
+        out.writeVarint(size);
+        for (var i = 0; i < size; i++) {
+            out.writeReplica(replicas[i]);
+        }
+    }
+
+    public static ReplicaNumbers read(CausalReader in) {
+        var numbers = new ReplicaNumbers();
+        for (var left = in.readVarint(); left > 0; left--) {
+            numbers.add(in.readReplica());
+        }
+        return numbers;
+    }
+
     /// The number of a replica; 0 where it has none.
     public int find(ReplicaId replica) {
         if (size > FEW) {
@@ -81,11 +107,12 @@ public final class ReplicaNumbers {
 
     /// Gives the next number to a replica that has none.
     public void add(ReplicaId replica) {
-        if (size == replicas.length) {
+        var grows = size == replicas.length;
+        if (grows) {
             replicas = Arrays.copyOf(replicas, Math.max(2, size * 2));
         }
         replicas[size++] = replica;
-        if (size == FEW + 1) {
+        if (size == FEW + 1 || size > FEW && grows) {
             index = new HashMap<>();
             for (var i = 0; i < size; i++) {
                 index.put(replicas[i], i + 1);

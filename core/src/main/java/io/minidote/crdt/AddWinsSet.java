@@ -10,6 +10,7 @@ import io.minidote.clock.DotSet;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
@@ -50,56 +51,30 @@ public final class AddWinsSet
         record Reset() implements Operation {}
     }
 
-    /// An add of more elements decodes a packed set.
-    private static final int FEW = 8;
-
-    /// The elements of a small set, each with a single dot; present until they are decoded.
-    private final Optional<PackedEntries> packed;
-
-    private Optional<Members> members;
+    private final Members members;
 
     private AddWinsSet(Members members) {
-        packed = Optional.empty();
-        this.members = Optional.of(members);
-    }
-
-    private AddWinsSet(PackedEntries packed) {
-        this.packed = Optional.of(packed);
-        members = Optional.empty();
+        this.members = members;
     }
 
     /// The elements, each with the dots that speak for it.
     public Members members() {
-        var known = members; // read once: other threads set it without ordering
-        if (known.isEmpty()) {
-            known = Optional.of(read(packed.orElseThrow()));
-            members = known;
-        }
-        return known.get();
+        return members;
     }
 
     /// A copy of [#members] as objects.
     public DotMap<Bytes> live() {
         var all = PersistentMap.<Bytes, DotSet>empty().builder();
-        members().forEach(all::put);
+        members.forEach(all::put);
         return new DotMap<>(all.build());
     }
 
-    private static Members read(PackedEntries packed) {
-        var in = packed.all();
-        var all = new Members.Builder();
-        for (var i = 0; i < packed.size(); i++) {
-            all.add(in.readBytes(), in.readDots());
-        }
-        return all.build();
-    }
-
     public boolean contains(Bytes element) {
-        return packed.isPresent() ? packed.get().contains(element) : members().contains(element);
+        return members.entries().contains(element);
     }
 
     public int size() {
-        return packed.isPresent() ? packed.get().size() : members().size();
+        return members.size();
     }
 
     @Override
@@ -108,7 +83,12 @@ public final class AddWinsSet
             case Operation.Add(var elements) ->
                     elements.isEmpty() ? Prepared.nothing() : Prepared.as(operation);
             case Operation.Remove(var elements) -> {
-                var present = elements.stream().filter(this::contains).toList();
+                var present = new ArrayList<Bytes>(elements.size());
+                for (var element : elements) {
+                    if (contains(element)) {
+                        present.add(element);
+                    }
+                }
                 yield present.isEmpty()
                         ? Prepared.nothing()
                         : Prepared.as(new Operation.Remove(present));
@@ -119,54 +99,18 @@ public final class AddWinsSet
 
     @Override
     public AddWinsSet apply(Operation operation, Stamp stamp) {
-        var changed = packed.flatMap(entries -> apply(entries, operation, stamp));
-        if (changed.isPresent()) {
-            return new AddWinsSet(changed.get());
-        }
         return new AddWinsSet(
                 switch (operation) {
                     case Operation.Add(var elements) ->
-                            members()
-                                    .change(
-                                            elements,
-                                            dots -> dots.without(stamp::saw).with(stamp.dot()));
+                            members.change(
+                                    elements, dots -> dots.without(stamp::saw).with(stamp.dot()));
                     case Operation.Remove(var elements) ->
-                            members().change(elements, dots -> dots.without(stamp::saw));
-                    case Operation.Reset() -> members().without(stamp::saw);
+                            members.change(elements, dots -> dots.without(stamp::saw));
+                    case Operation.Reset() ->
+                            members.entries().isSeenBy(stamp)
+                                    ? Members.EMPTY
+                                    : members.without(stamp::saw);
                 });
-    }
-
-    /// @return empty if the elements have to be decoded
-    private static Optional<PackedEntries> apply(
-            PackedEntries packed, Operation operation, Stamp stamp) {
-        return switch (operation) {
-            case Operation.Add(var elements) when elements.size() <= FEW -> {
-                var changed = Optional.of(packed);
-                for (var element : elements) {
-                    changed =
-                            changed.filter(entries -> isSeen(entries, element, stamp))
-                                    .flatMap(entries ->
-                                            entries.with(element, 0, stamp.dot(), _ -> {}));
-                }
-                yield changed;
-            }
-            case Operation.Remove(var elements) when elements.size() <= FEW -> {
-                var changed = Optional.of(packed);
-                for (var element : elements) {
-                    changed =
-                            changed.filter(entries -> isSeen(entries, element, stamp))
-                                    .flatMap(entries -> entries.without(element));
-                }
-                yield changed;
-            }
-            default -> Optional.empty();
-        };
-    }
-
-    /// Whether the issuer of an update had seen the add of an element, if there is one.
-    private static boolean isSeen(PackedEntries entries, Bytes element, Stamp stamp) {
-        var dots = entries.find(element);
-        return dots.isEmpty() || dots.get().readDots().without(stamp::saw).isEmpty();
     }
 
     @Override
@@ -178,12 +122,12 @@ public final class AddWinsSet
 
     @Override
     public AddWinsSet merge(VectorClock mine, AddWinsSet other, VectorClock theirs) {
-        return new AddWinsSet(members().merge(mine, other.members(), theirs));
+        return new AddWinsSet(members.merge(mine, other.members, theirs));
     }
 
     @Override
     public SortedSet<Bytes> value() {
-        return members().sorted();
+        return members.sorted();
     }
 
     @Override
@@ -193,8 +137,7 @@ public final class AddWinsSet
 
     @Override
     public long weight() {
-        return Weighed.object(8)
-                + (packed.isPresent() ? packed.get().weight() : members().weight());
+        return Weighed.object(4) + members.weight();
     }
 
     @Override
@@ -202,29 +145,19 @@ public final class AddWinsSet
         return size() > 0;
     }
 
-    /// Writes the effect that adds one element.
-    static void writeAdd(Bytes element, CausalWriter out) {
-        out.writeByte(Type.ADD);
-        out.writeVarint(1);
-        out.writeBytes(element);
-    }
-
     @Override
     public boolean equals(Object other) {
-        return this == other
-                || other instanceof AddWinsSet that
-                        && size() == that.size() // the empty one differs without decoding
-                        && members().equals(that.members());
+        return other instanceof AddWinsSet that && members.equals(that.members);
     }
 
     @Override
     public int hashCode() {
-        return members().hashCode();
+        return members.hashCode();
     }
 
     @Override
     public String toString() {
-        return members().toString();
+        return members.toString();
     }
 
     private static final class Type implements DataType<AddWinsSet, Operation, Operation> {
@@ -301,11 +234,7 @@ public final class AddWinsSet
 
         @Override
         public void writeState(AddWinsSet state, CausalWriter out) {
-            if (state.packed.isPresent()) {
-                state.packed.get().write(out, (in, copy) -> copy.writeDots(in.readDots()));
-            } else {
-                state.members().write(out);
-            }
+            state.members.entries().write(out);
         }
 
         @Override
@@ -314,38 +243,18 @@ public final class AddWinsSet
         }
 
         @Override
+        public void writeKept(AddWinsSet state, CausalWriter out) {
+            state.members.entries().writeKept(out);
+        }
+
+        @Override
         public AddWinsSet readKept(CausalReader in) {
-            return PackedEntries.read(in, Type::skip)
-                    .map(AddWinsSet::new)
-                    .orElseGet(() -> readState(in));
-        }
-
-        @Override
-        public boolean isPacked(AddWinsSet state) {
-            return state.packed.isPresent();
-        }
-
-        @Override
-        public AddWinsSet readEntries(CausalReader in) {
-            return new AddWinsSet(PackedEntries.readRest(in, Type::skip));
-        }
-
-        /// Skips the dots of an element, if it is just one.
-        private static boolean skip(CausalReader in) {
-            if (!in.skip(1)) {
-                return false;
-            }
-            in.skipVarints(2); // the number of the replica, and the counter
-            return true;
+            return new AddWinsSet(Members.readKept(in));
         }
 
         @Override
         public int longestKept(AddWinsSet state) {
-            return state.packed.isPresent()
-                            || state.weight() <= 4 * PackedEntries.MOST_BYTES
-                                    && state.members().haveOneDot()
-                    ? PackedEntries.MOST_BYTES
-                    : DataType.super.longestKept(state);
+            return state.members.entries().isSmall() ? Integer.MAX_VALUE : 0;
         }
 
         @Override

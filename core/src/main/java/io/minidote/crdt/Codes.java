@@ -72,7 +72,7 @@ final class Codes {
 
             @Override
             Number read(CausalReader in) {
-                return Sums.of(readInteger(in, LONGEST_SUM));
+                return readWhole(in, LONGEST_SUM);
             }
         },
 
@@ -91,10 +91,8 @@ final class Codes {
 
             @Override
             Number read(CausalReader in) {
-                var start = in.position();
-                var bytes = in.readBytes();
-                if (bytes.length() > 0) {
-                    return Sums.of(integer(in, start, bytes, LONGEST_SUM));
+                if (!in.skip(0)) {
+                    return WHOLE.read(in);
                 }
                 var count = in.readCounter();
                 var decimals = readDecimal(in);
@@ -106,6 +104,11 @@ final class Codes {
         EXACT {
             @Override
             void write(CausalWriter out, Number sum) {
+                if (sum instanceof Long small) {
+                    out.writeVarint(0);
+                    writeSmall(out, small);
+                    return;
+                }
                 var exact = sum instanceof BigDecimal decimal ? decimal : BigDecimal.ZERO;
                 out.writeVarint(exact.scale());
                 out.writeBytes(
@@ -118,9 +121,12 @@ final class Codes {
             Number read(CausalReader in) {
                 var start = in.position();
                 var scale = (int) in.readVarint(MOST_DIGITS, "digits behind the point");
+                if (scale == 0) {
+                    return readWhole(in, LONGEST_EXACT_SUM);
+                }
                 var unscaled = readInteger(in, LONGEST_EXACT_SUM);
                 var sum = Sums.of(new BigDecimal(unscaled, scale));
-                if (scale > 0 && !(sum instanceof BigDecimal exact && exact.scale() == scale)) {
+                if (!(sum instanceof BigDecimal exact && exact.scale() == scale)) {
                     throw in.malformed(start, "no zero as the last digit", sum.toString());
                 }
                 return sum;
@@ -134,20 +140,32 @@ final class Codes {
 
     /// Writes an integer as [Sum#WHOLE] does.
     static void writeSmall(CausalWriter out, long n) {
-        var length = (Long.SIZE - Long.numberOfLeadingZeros(n ^ n >> 63)) / Byte.SIZE + 1;
+        var length = length(n);
         out.writeVarint(length);
         for (var left = length - 1; left >= 0; left--) {
             out.writeByte((int) (n >>> left * Byte.SIZE));
         }
     }
 
-    /// Reads an integer of at most eight bytes.
-    static long readSmall(CausalReader in, int length) {
-        long n = (byte) in.readByte();
-        for (var left = length - 1; left > 0; left--) {
-            n = n << Byte.SIZE | in.readByte();
+    private static int length(long n) {
+        return (Long.SIZE - Long.numberOfLeadingZeros(n ^ n >> 63)) / Byte.SIZE + 1;
+    }
+
+    /// Reads an integer. One that fits into a [Long] needs no other object.
+    private static Number readWhole(CausalReader in, int longest) {
+        var start = in.position();
+        var length = in.readByte();
+        if (length >= 1 && length <= Math.min(Long.BYTES, in.remaining())) {
+            long n = (byte) in.readByte();
+            for (var left = length - 1; left > 0; left--) {
+                n = n << Byte.SIZE | in.readByte();
+            }
+            if (length(n) == length) {
+                return n;
+            }
         }
-        return n;
+        in.returnTo(start);
+        return Sums.of(readInteger(in, longest));
     }
 
     static void writeDecimal(CausalWriter out, Decimal decimal) {
@@ -168,10 +186,7 @@ final class Codes {
 
     private static BigInteger readInteger(CausalReader in, int longest) {
         var start = in.position();
-        return integer(in, start, in.readBytes(), longest);
-    }
-
-    private static BigInteger integer(CausalReader in, int start, Bytes bytes, int longest) {
+        var bytes = in.readBytes();
         if (bytes.length() < 1 || bytes.length() > longest) {
             throw in.malformed(
                     start, "a sum of 1 to " + longest + " bytes", Integer.toString(bytes.length()));

@@ -52,13 +52,18 @@ public record Field<S extends Crdt<S, O, E>, O, E>(Bytes key, DataType<S, O, E> 
     }
 
     static Field<?, ?, ?> read(CausalReader in) {
-        var key = in.readBytes();
+        return read(in.readBytes(), in);
+    }
+
+    /// Reads the type that follows a key.
+    static Field<?, ?, ?> read(Bytes key, CausalReader in) {
         var start = in.position();
         var number = (int) in.readVarint(Integer.MAX_VALUE, "a data type's number");
-        return DataTypes.numbered(number)
-                .<Field<?, ?, ?>>map(type -> of(key, type))
-                .orElseThrow(() ->
-                        in.malformed(start, "a data type's number", Integer.toString(number)));
+        var type = DataTypes.numbered(number);
+        if (type.isEmpty()) {
+            throw in.malformed(start, "a data type's number", Integer.toString(number));
+        }
+        return of(key, type.get());
     }
 
     static <S extends Crdt<S, O, E>, O, E> Field<S, O, E> of(Bytes key, DataType<S, O, E> type) {

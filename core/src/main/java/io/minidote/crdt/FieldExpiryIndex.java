@@ -1,8 +1,11 @@
 package io.minidote.crdt;
 
+import io.minidote.base.ByteTree;
 import io.minidote.base.Bytes;
-import io.minidote.base.PersistentSortedSet;
 import io.minidote.base.Weighed;
+import io.minidote.clock.CausalReader;
+import io.minidote.clock.CausalWriter;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.Predicate;
@@ -12,11 +15,11 @@ import java.util.function.Predicate;
 ///
 /// It is derived from the objects in the map and contains nothing else.
 ///
-/// @param dues by time
+/// @param dues the names by their times: milliseconds since 1970, [#LEFT_OVER], or the greatest
+///   number if the field persists and not all members know it
 /// @param hidden time up to which expired fields are hidden: [#SHOWN] in every state, and a time
 ///   only for readers
-record FieldExpiryIndex(PersistentSortedSet<FieldExpiryIndex.Due> dues, long hidden)
-        implements Weighed {
+record FieldExpiryIndex(ByteTree dues, long hidden) implements Weighed {
 
     /// Nothing is hidden, not even lives that are left over.
     private static final long SHOWN = Long.MIN_VALUE;
@@ -24,24 +27,7 @@ record FieldExpiryIndex(PersistentSortedSet<FieldExpiryIndex.Due> dues, long hid
     /// The time of a life that is left over because its string is gone.
     static final long LEFT_OVER = -1;
 
-    static final FieldExpiryIndex NONE = new FieldExpiryIndex(PersistentSortedSet.empty(), SHOWN);
-
-    /// @param millis since 1970, [#LEFT_OVER], or the greatest number if the field persists and not
-    ///   all members know it
-    record Due(long millis, Bytes field) implements Comparable<Due>, Weighed {
-
-        @Override
-        public int compareTo(Due other) {
-            var order = Long.compare(millis, other.millis);
-            return order != 0 ? order : field.compareTo(other.field);
-        }
-
-        /// The field already counts its name.
-        @Override
-        public long weight() {
-            return Weighed.object(12);
-        }
-    }
+    static final FieldExpiryIndex NONE = new FieldExpiryIndex(ByteTree.EMPTY, SHOWN);
 
     /// When a string expires, whether it exists or not; empty if it has no expiry.
     static OptionalLong due(Expiry expiry, StringValue string) {
@@ -62,17 +48,17 @@ record FieldExpiryIndex(PersistentSortedSet<FieldExpiryIndex.Due> dues, long hid
         }
         var changed = dues;
         if (before.isPresent()) {
-            changed = changed.without(new Due(before.getAsLong(), field));
+            changed = changed.without(before.getAsLong(), field);
         }
         if (after.isPresent()) {
-            changed = changed.with(new Due(after.getAsLong(), field));
+            changed = changed.with(after.getAsLong(), field, Bytes.EMPTY);
         }
         return changed.isEmpty() ? NONE : new FieldExpiryIndex(changed, hidden);
     }
 
     /// Number of expired fields, including lives that are left over.
     private int count(long millis) {
-        return dues.count(due -> due.millis <= millis);
+        return dues.countUpTo(millis);
     }
 
     /// Number of expired strings.
@@ -95,21 +81,38 @@ record FieldExpiryIndex(PersistentSortedSet<FieldExpiryIndex.Due> dues, long hid
 
     /// When the first field expires.
     OptionalLong first() {
-        return dues.isEmpty() ? OptionalLong.empty() : OptionalLong.of(dues.at(0).millis);
+        return dues.isEmpty() ? OptionalLong.empty() : OptionalLong.of(dues.at(0).order());
     }
 
     /// When the next field expires after `millis`.
     OptionalLong after(long millis) {
         var over = count(millis);
-        return over == dues.size() ? OptionalLong.empty() : OptionalLong.of(dues.at(over).millis);
+        return over == dues.size() ? OptionalLong.empty() : OptionalLong.of(dues.at(over).order());
     }
 
     /// Those of the first `most` expired fields that meet a condition.
     List<Bytes> over(long millis, int most, Predicate<Bytes> condition) {
-        return dues.slice(0, Math.min(most, count(millis))).stream()
-                .map(Due::field)
-                .filter(condition)
-                .toList();
+        var over = new ArrayList<Bytes>();
+        var end = Math.min(most, count(millis));
+        for (var at = dues.at(0); at.rank() < end; at.next()) {
+            var name = at.name();
+            if (condition.test(name)) {
+                over.add(name);
+            }
+        }
+        return over;
+    }
+
+    /// See [DataType#writeKept].
+    void writeKept(CausalWriter out) {
+        out.writeBoolean(isEmpty());
+        if (!isEmpty()) {
+            dues.write(out);
+        }
+    }
+
+    static FieldExpiryIndex readKept(CausalReader in) {
+        return in.readBoolean() ? NONE : new FieldExpiryIndex(ByteTree.read(in), SHOWN);
     }
 
     @Override

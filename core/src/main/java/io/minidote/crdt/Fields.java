@@ -10,15 +10,18 @@ import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.function.Predicate;
 
 /// The objects in a map, by their fields. Each behaves as an object of its type does at a key.
@@ -28,13 +31,11 @@ import java.util.function.Predicate;
 /// @param objects without those that equal their type's empty object
 /// @param shown number of objects that clients see, except expiries
 /// @param strings number of these that are of the type `string`
-/// @param waits the dots that must be stable before metadata of an object can be dropped
 /// @param dues when strings expire
 record Fields(
-        FieldObjects objects,
+        EntryMap<Field<?, ?, ?>, Crdt<?, ?, ?>> objects,
         int shown,
         int strings,
-        Waits<Field<?, ?, ?>> waits,
         FieldExpiryIndex dues)
         implements Weighed {
 
@@ -42,7 +43,7 @@ record Fields(
     static final int DEEPEST = CausalReader.DEEPEST;
 
     static final Fields NONE =
-            new Fields(FieldObjects.NONE, 0, 0, Waits.none(), FieldExpiryIndex.NONE);
+            new Fields(EntryMap.empty(FieldForm.ANY), 0, 0, FieldExpiryIndex.NONE);
 
     <S extends Crdt<S, O, E>, O, E> S get(Field<S, O, E> field) {
         return isHidden(field) ? field.type().empty() : find(field);
@@ -50,43 +51,7 @@ record Fields(
 
     @SuppressWarnings("unchecked") // a field is stored with an object of its type
     private <S extends Crdt<S, O, E>, O, E> S find(Field<S, O, E> field) {
-        return (S)
-                objects.find(field)
-                        .<Crdt<?, ?, ?>>map(object -> object)
-                        .orElse(field.type().empty());
-    }
-
-    private <S extends Crdt<S, O, E>, O, E> Fields with(Field<S, O, E> field, S after) {
-        var before = get(field);
-        if (after == before) {
-            return this;
-        }
-        var more = (after.exists() ? 1 : 0) - (before.exists() ? 1 : 0);
-        return new Fields(
-                after.equals(field.type().empty())
-                        ? objects.without(field)
-                        : objects.with(field, after),
-                shown + (field.type() == Expiry.TYPE ? 0 : more),
-                strings + (field.type() == StringValue.TYPE ? more : 0),
-                waits.with(field, before.awaitsStability(), after.awaitsStability()),
-                dues(field, before, after));
-    }
-
-    private FieldExpiryIndex dues(Field<?, ?, ?> field, Crdt<?, ?, ?> before, Crdt<?, ?, ?> after) {
-        var name = field.key();
-        if (before instanceof Expiry old && after instanceof Expiry young) {
-            var string = string(name);
-            return dues.with(
-                    name, FieldExpiryIndex.due(old, string), FieldExpiryIndex.due(young, string));
-        }
-        if (!dues.isEmpty()
-                && before instanceof StringValue old
-                && after instanceof StringValue young) {
-            var expiry = expiry(name);
-            return dues.with(
-                    name, FieldExpiryIndex.due(expiry, old), FieldExpiryIndex.due(expiry, young));
-        }
-        return dues; // nearly always
+        return (S) objects.get(field);
     }
 
     /// The object as clients see it: of several lives of a string only the one that counts.
@@ -100,15 +65,11 @@ record Fields(
 
     /// All lives of a string, including those that clients do not see.
     Expiry lives(Bytes name) {
-        return expiry(name);
+        return dues.isEmpty() ? Expiry.EMPTY : find(new Field<>(name, Expiry.TYPE));
     }
 
     StringValue string(Bytes name) {
         return find(new Field<>(name, StringValue.TYPE));
-    }
-
-    private Expiry expiry(Bytes name) {
-        return find(new Field<>(name, Expiry.TYPE));
     }
 
     // --- expiry
@@ -120,7 +81,7 @@ record Fields(
             return this; // nearly always
         }
         var over = dues.strings(millis);
-        return new Fields(objects, shown - over, strings - over, waits, dues.hiding(millis));
+        return new Fields(objects, shown - over, strings - over, dues.hiding(millis));
     }
 
     private boolean isHidden(Field<?, ?, ?> field) {
@@ -132,12 +93,15 @@ record Fields(
     /// When the string in a field expires; empty if it has no expiry, and a time long ago if there
     /// is no string.
     OptionalLong due(Bytes name) {
-        return FieldExpiryIndex.due(expiry(name), string(name));
+        var lives = lives(name);
+        return lives.lives().isEmpty()
+                ? OptionalLong.empty()
+                : FieldExpiryIndex.due(lives, string(name));
     }
 
     /// The first of the expired strings whose lives all members know.
     List<Bytes> over(long millis, VectorClock stable, int most) {
-        return dues.over(millis, most, name -> expiry(name).isStable(stable));
+        return dues.over(millis, most, name -> lives(name).isStable(stable));
     }
 
     // --- operations and effects
@@ -220,13 +184,13 @@ record Fields(
         return effect -> effect.field().equals(field) && undone.test((E) effect.effect());
     }
 
-    <S extends Crdt<S, O, E>, O, E> Fields apply(Field.Effect<S, O, E> effect, Stamp stamp) {
-        var field = effect.field();
-        if (isDeleted(field, stamp)) {
-            return this;
+    /// @param effects each of another field, in their order
+    Fields apply(List<Field.Effect<?, ?, ?>> effects, Stamp stamp) {
+        var editor = new FieldEditor(this);
+        for (var effect : effects) {
+            editor.apply(effect, stamp);
         }
-        var rest = field.type() == Deletions.TYPE ? withoutString(field.key()) : this;
-        return rest.with(field, rest.get(field).apply(effect.effect(), stamp));
+        return editor.build();
     }
 
     // --- deletions that win
@@ -245,20 +209,15 @@ record Fields(
     }
 
     /// Whether a deletion wins over an effect with this stamp. Deletions await stability.
-    private boolean isDeleted(Field<?, ?, ?> field, Stamp stamp) {
-        return !waits.firsts().isEmpty()
+    boolean isDeleted(Field<?, ?, ?> field, Stamp stamp) {
+        return !awaitsStability().isEmpty()
                 && (field.type() == StringValue.TYPE || field.type() == Expiry.TYPE)
                 && !deletions(field.key()).allSeen(stamp::saw);
     }
 
-    private Fields withoutString(Bytes name) {
-        return with(new Field<>(name, StringValue.TYPE), StringValue.EMPTY)
-                .with(new Field<>(name, Expiry.TYPE), Expiry.EMPTY);
-    }
-
     /// The fields with a deletion that a replica with this clock does not know.
     SortedMap<Bytes, DotFun.Entry<HybridTime>> deletedBeyond(VectorClock clock) {
-        if (waits.firsts().isEmpty()) {
+        if (awaitsStability().isEmpty()) {
             return Collections.emptySortedMap(); // nearly always
         }
         var deleted = new TreeMap<Bytes, DotFun.Entry<HybridTime>>();
@@ -273,11 +232,9 @@ record Fields(
     }
 
     private Fields withoutStrings(Set<Bytes> names) {
-        var rest = this;
-        for (var name : names) {
-            rest = rest.withoutString(name);
-        }
-        return rest;
+        var rest = new FieldEditor(this);
+        names.forEach(rest::removeString);
+        return rest.build();
     }
 
     /// See [DataType#removes].
@@ -315,30 +272,40 @@ record Fields(
         }
         var here = withoutStrings(other.deletedBeyond(mine).keySet());
         var there = other.withoutStrings(deletedBeyond(theirs).keySet());
-        var merged = here;
-        for (var field : here.fields()) {
-            merged = merged.merge(field, mine, there, theirs);
-        }
-        for (var field : there.fields()) {
-            if (here.objects.find(field).isEmpty()) {
-                merged = merged.merge(field, mine, there, theirs);
-            }
-        }
-        return merged;
+        var both = new ArrayList<Field<?, ?, ?>>();
+        here.objects.forEachOfBoth(
+                there.objects,
+                (field, object) -> {
+                    if (!object.equals(there.get(field))) {
+                        both.add(field);
+                    }
+                });
+        return here.change(both, (field, _) -> here.merge(field, mine, there, theirs));
     }
 
-    private <S extends Crdt<S, O, E>, O, E> Fields merge(
+    private <S extends Crdt<S, O, E>, O, E> S merge(
             Field<S, O, E> field, VectorClock mine, Fields other, VectorClock theirs) {
-        var theirObject = other.get(field);
-        return get(field) == theirObject
-                ? this
-                : with(field, get(field).merge(mine, theirObject, theirs));
+        return get(field).merge(mine, other.get(field), theirs);
+    }
+
+    /// Replaces the objects of different fields.
+    Fields change(
+            Collection<Field<?, ?, ?>> fields,
+            BiFunction<Field<?, ?, ?>, Crdt<?, ?, ?>, Crdt<?, ?, ?>> change) {
+        var sorted = new ArrayList<>(fields);
+        sorted.sort(null);
+        var editor = new FieldEditor(this);
+        for (var field : sorted) {
+            var before = objects.get(field);
+            editor.put(field, before, change.apply(field, before));
+        }
+        return editor.build();
     }
 
     /// See [Crdt#beaten()]. Hidden assignments always await stability, so most maps need no search.
     List<Beaten> beaten() {
         var beaten = new ArrayList<Beaten>();
-        if (!waits.firsts().isEmpty()) {
+        if (!awaitsStability().isEmpty()) {
             fields().forEach(field -> beaten.addAll(in(field, get(field).beaten())));
         }
         return beaten;
@@ -366,59 +333,41 @@ record Fields(
     }
 
     Fields stabilize(VectorClock stable) {
-        var left = this;
-        for (var field : waits.due(stable)) {
-            left = left.stabilize(field, stable);
-        }
-        return left;
-    }
-
-    private <S extends Crdt<S, O, E>, O, E> Fields stabilize(
-            Field<S, O, E> field, VectorClock stable) {
-        return with(field, get(field).stabilize(stable));
+        return change(awaiting(stable), (_, object) -> object.stabilize(stable));
     }
 
     /// See [Crdt#withoutUndone].
     Fields withoutUndone(Set<ReplicaId> origins, VectorClock known) {
-        var left = this;
-        for (var field : waits.due(known)) {
-            left = left.withoutUndone(field, origins, known);
-        }
-        return left;
-    }
-
-    private <S extends Crdt<S, O, E>, O, E> Fields withoutUndone(
-            Field<S, O, E> field, Set<ReplicaId> origins, VectorClock known) {
-        return with(field, get(field).withoutUndone(origins, known));
+        return change(awaiting(known), (_, object) -> object.withoutUndone(origins, known));
     }
 
     /// The fields with metadata that waits for an event in `stable`.
     Set<Field<?, ?, ?>> awaiting(VectorClock stable) {
-        return waits.due(stable);
+        return objects.awaiting(stable);
     }
 
     DotSet awaitsStability() {
-        return waits.firsts();
+        return objects.awaitsStability();
     }
 
     /// All fields in ascending order, including those that clients do not see.
     List<Field<?, ?, ?>> fields() {
-        var fields = new ArrayList<Field<?, ?, ?>>();
-        objects.forEach((field, _) -> fields.add(field));
-        fields.sort(Comparator.naturalOrder());
+        var fields = new ArrayList<Field<?, ?, ?>>(objects.size());
+        objects.tree().forEachByName(entry -> fields.add(objects.key(entry)));
         return fields;
     }
 
     <S extends Crdt<S, O, E>, O, E> void forEach(
             DataType<S, O, E> type, BiConsumer<Bytes, S> action) {
-        objects.forEach(shown(type, action));
+        objects.forEachSorted(shown(type, action));
     }
 
     /// Looks at `count` fields of any type, from a place on: see
     /// [io.minidote.base.PersistentMap#walk].
     <S extends Crdt<S, O, E>, O, E> long walk(
             DataType<S, O, E> type, long place, int count, BiConsumer<Bytes, S> action) {
-        return objects.decoded().walk(place, count, shown(type, action));
+        var show = shown(type, action);
+        return objects.walk(place, count, entry -> objects.decode(entry, show));
     }
 
     @SuppressWarnings("unchecked") // a field is stored with an object of its type
@@ -436,9 +385,11 @@ record Fields(
         return strings == objects.size();
     }
 
-    /// The field at an index: see [io.minidote.base.PersistentMap#at].
-    Field<?, ?, ?> at(int index) {
-        return objects.decoded().at(index).getKey();
+    /// Passes the object at an index to `action`, if clients see it and it has this type.
+    <S extends Crdt<S, O, E>, O, E> void at(
+            int index, DataType<S, O, E> type, BiConsumer<Bytes, S> action) {
+        objects.decode(
+                objects.tree().at(Objects.checkIndex(index, objects.size())), shown(type, action));
     }
 
     SortedMap<Field<?, ?, ?>, Object> value() {
@@ -483,82 +434,41 @@ record Fields(
 
     @Override
     public long weight() {
-        return Weighed.object(20) + objects.weight() + waits.weight() + dues.weight();
-    }
-
-    /// Whether [#readKept] reads these fields as [PackedStrings], if they are short enough.
-    boolean arePacked() {
-        return objects instanceof PackedStrings
-                || onlyStrings() && weight() <= 4 * PackedEntries.MOST_BYTES && arePlain();
-    }
-
-    private boolean arePlain() {
-        for (var entry : objects.decoded().entries()) {
-            if (!(entry.getValue() instanceof StringValue string && string.isPlain())) {
-                return false;
-            }
-        }
-        return true;
+        return Weighed.object(16) + objects.weight() + dues.weight();
     }
 
     void write(CausalWriter out) {
-        if (objects instanceof PackedStrings strings) {
-            strings.write(out);
-            return;
-        }
-        out.writeVarint(objects.size());
-        for (var field : fields()) {
-            write(field, out);
-        }
+        objects.write(out);
     }
 
-    private <S extends Crdt<S, O, E>, O, E> void write(Field<S, O, E> field, CausalWriter out) {
-        field.write(out);
-        field.type().writeState(get(field), out);
+    /// See [DataType#longestKept].
+    int longestKept() {
+        return objects.isSmall() && dues.dues().isSmall() ? Integer.MAX_VALUE : 0;
     }
 
-    /// See [DataType#readKept].
+    void writeKept(CausalWriter out) {
+        objects.writeKept(out);
+        out.writeVarint(shown);
+        out.writeVarint(strings);
+        dues.writeKept(out);
+    }
+
     static Fields readKept(CausalReader in) {
-        return PackedStrings.read(in)
-                .map(Fields::of)
-                .orElseGet(() -> read(in, Fields::isRemovable));
-    }
-
-    /// See [DataType#readEntries].
-    static Fields readEntries(CausalReader in) {
-        return of(PackedStrings.readRest(in));
-    }
-
-    private static Fields of(PackedStrings strings) {
-        var size = strings.size();
-        return new Fields(strings, size, size, Waits.none(), FieldExpiryIndex.NONE);
+        return new Fields(
+                EntryMap.readKept(FieldForm.ANY, in),
+                (int) in.readVarint(),
+                (int) in.readVarint(),
+                FieldExpiryIndex.readKept(in));
     }
 
     /// @param may accepts the types that the map may hold
     static Fields read(CausalReader in, Predicate<DataType<?, ?, ?>> may) {
-        var fields = new Fields[] {NONE};
-        in.readAscending(
+        var all = new FieldEditor(NONE);
+        EntryMap.read(
+                new FieldForm(may),
                 "fields",
-                reader -> {
-                    var start = reader.position();
-                    var field = Field.read(reader);
-                    if (!may.test(field.type())) {
-                        throw reader.malformed(
-                                start, "a type that this map takes", field.type().name());
-                    }
-                    fields[0] = fields[0].read(field, reader);
-                    return field;
-                },
-                field -> field);
-        return fields[0];
-    }
-
-    private <S extends Crdt<S, O, E>, O, E> Fields read(Field<S, O, E> field, CausalReader in) {
-        var start = in.position();
-        var object = in.nested(() -> field.type().readState(in));
-        if (object.equals(field.type().empty())) {
-            throw in.malformed(start, "something of field '" + field.key() + "'", "nothing");
-        }
-        return with(field, object);
+                in,
+                (field, object) -> all.put(field, field.type().empty(), object));
+        return all.build();
     }
 }

@@ -63,7 +63,7 @@ public record GrowOnlyMap(Fields fields)
 
     @Override
     public GrowOnlyMap apply(Field.Effect<?, ?, ?> effect, Stamp stamp) {
-        return new GrowOnlyMap(fields.apply(effect, stamp));
+        return new GrowOnlyMap(fields.apply(List.of(effect), stamp));
     }
 
     @Override
@@ -178,6 +178,21 @@ public record GrowOnlyMap(Fields fields)
         @Override
         public GrowOnlyMap readState(CausalReader in) {
             return new GrowOnlyMap(Fields.read(in, DataType::inMaps));
+        }
+
+        @Override
+        public int longestKept(GrowOnlyMap state) {
+            return state.fields().longestKept();
+        }
+
+        @Override
+        public void writeKept(GrowOnlyMap state, CausalWriter out) {
+            state.fields().writeKept(out);
+        }
+
+        @Override
+        public GrowOnlyMap readKept(CausalReader in) {
+            return new GrowOnlyMap(Fields.readKept(in));
         }
 
         @Override

@@ -37,8 +37,9 @@ public final class PartialValue {
         return switch (state) {
             case Sequence sequence ->
                     part(state.weight() + ELEMENT * sequence.size(), most, sequence.size());
-            case AddWinsSet set -> part(state.weight(), most, set.size());
-            case ScoredSet set -> (long) ELEMENT * set.size();
+            case AddWinsSet set ->
+                    part(state.weight() + (long) ELEMENT * set.size(), most, set.size());
+            case ScoredSet set -> state.weight() + (long) ELEMENT * set.size();
             case RecursiveResetMap map -> heap(map.fields());
             case GrowOnlyMap map -> heap(map.fields());
             case StringValue string -> string.edits().isEmpty() ? 0 : 2 * state.weight();
@@ -51,7 +52,7 @@ public final class PartialValue {
     }
 
     private static long heap(Fields fields) {
-        var sum = new long[1];
+        var sum = new long[] {2 * fields.objects().tree().bytes()};
         fields.objects()
                 .forEach((_, object) -> sum[0] += ELEMENT + heap(object, Integer.MAX_VALUE));
         return sum[0];

@@ -1,7 +1,6 @@
 package io.minidote.crdt;
 
 import io.minidote.base.Bytes;
-import io.minidote.base.Invariant;
 import io.minidote.base.Weighed;
 import io.minidote.clock.Dot;
 import io.minidote.clock.DotSet;
@@ -9,11 +8,13 @@ import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -166,6 +167,7 @@ public record RecursiveResetMap(Fields fields)
                     isOver(change.field(), time)
                             ? List.of(new Operation.Remove(List.of(change.field())), operation)
                             : List.of(operation);
+            case Operation.Remove _ when !expires() -> List.of(operation);
             case Operation.Remove(var gone) ->
                     List.of(
                             new Operation.Remove(
@@ -287,7 +289,7 @@ public record RecursiveResetMap(Fields fields)
         return fields.strings();
     }
 
-    /// Passes the fields of one type to `action`, in no meaningful order.
+    /// Passes the fields of one type to `action`, in ascending order.
     public <S extends Crdt<S, O, E>, O, E> void forEach(
             DataType<S, O, E> type, BiConsumer<Bytes, S> action) {
         fields.forEach(type, action);
@@ -305,23 +307,31 @@ public record RecursiveResetMap(Fields fields)
         return fields.objects().size() == other.fields.objects().size();
     }
 
-    /// Whether [#string] finds every string, because the map holds nothing else.
+    /// Whether the map holds only strings that clients see.
     public boolean onlyStrings() {
         return fields.onlyStrings();
     }
 
-    /// The field at an index, if all fields are strings.
-    public Bytes string(int index) {
-        Invariant.check(onlyStrings(), "a string by its number among other objects: %s", this);
-        return fields.at(index).key();
+    /// Number of objects, including expiries and those that clients do not see.
+    public int objects() {
+        return fields.objects().size();
+    }
+
+    /// The bytes that a read of all fields copies at most.
+    public long bytes() {
+        return fields.objects().tree().bytes();
+    }
+
+    /// Passes one of the [#objects] to `action`, if it is a string that clients see.
+    public void stringAt(int index, BiConsumer<Bytes, StringValue> action) {
+        fields.at(index, StringValue.TYPE, action);
     }
 
     @Override
     public Prepared<Effect> prepare(Operation operation, ReplicaId self) {
         return switch (operation) {
             case Operation.Update(var change) -> prepare(change, self);
-            case Operation.Remove(var gone) ->
-                    reset(withLives(gone).distinct().sorted().toList(), self);
+            case Operation.Remove(var gone) -> reset(withLives(gone), self);
             case Operation.Reset() -> reset(fields.fields(), self);
             case Operation.Delete(var gone) ->
                     Prepared.as(
@@ -359,14 +369,17 @@ public record RecursiveResetMap(Fields fields)
     }
 
     /// Removing a string also removes its expiry.
-    private Stream<Field<?, ?, ?>> withLives(List<Field<?, ?, ?>> gone) {
-        return expires()
-                ? gone.stream()
-                        .flatMap(field ->
-                                field.type() == StringValue.TYPE
-                                        ? Stream.of(field, new Field<>(field.key(), Expiry.TYPE))
-                                        : Stream.of(field))
-                : gone.stream();
+    ///
+    /// @return each field once, in ascending order
+    private Collection<Field<?, ?, ?>> withLives(List<Field<?, ?, ?>> gone) {
+        var all = new TreeSet<Field<?, ?, ?>>();
+        for (var field : gone) {
+            all.add(field);
+            if (field.type() == StringValue.TYPE && expires()) {
+                all.add(new Field<>(field.key(), Expiry.TYPE));
+            }
+        }
+        return all;
     }
 
     private Prepared<Effect> prepare(Field.Change<?, ?, ?> change, ReplicaId self) {
@@ -399,7 +412,7 @@ public record RecursiveResetMap(Fields fields)
         };
     }
 
-    private Prepared<Effect> reset(List<Field<?, ?, ?>> gone, ReplicaId self) {
+    private Prepared<Effect> reset(Collection<Field<?, ?, ?>> gone, ReplicaId self) {
         var resets = new ArrayList<Field.Effect<?, ?, ?>>();
         for (var field : gone) {
             if (fields.prepareReset(field, self)
@@ -426,12 +439,15 @@ public record RecursiveResetMap(Fields fields)
                     isAboutNothing(change)
                             ? Optional.empty()
                             : fields.undoes(change).map(RecursiveResetMap::updates);
-            case Operation.Remove(var gone) ->
-                    withLives(gone)
-                            .map(fields::undoesReset)
-                            .flatMap(Optional::stream)
-                            .reduce(Predicate::or)
-                            .map(RecursiveResetMap::updates);
+            case Operation.Remove(var gone) -> {
+                var all = withLives(gone);
+                yield Optional.of(
+                        updates(update ->
+                                all.contains(update.field())
+                                        && fields.undoesReset(update.field())
+                                                .filter(undone -> undone.test(update))
+                                                .isPresent()));
+            }
             case Operation.Reset() -> Optional.of(effect -> !deletes(effect));
             case Operation.Delete _ -> Optional.empty();
             case Operation.Leave(var removal, _) -> undoes(removal);
@@ -454,16 +470,11 @@ public record RecursiveResetMap(Fields fields)
 
     @Override
     public RecursiveResetMap apply(Effect effect, Stamp stamp) {
-        return switch (effect) {
-            case Effect.Update(var update) -> new RecursiveResetMap(fields.apply(update, stamp));
-            case Effect.Remove(var resets) -> {
-                var rest = fields;
-                for (var reset : resets) {
-                    rest = rest.apply(reset, stamp);
-                }
-                yield new RecursiveResetMap(rest);
-            }
-        };
+        return new RecursiveResetMap(
+                switch (effect) {
+                    case Effect.Update(var update) -> fields.apply(List.of(update), stamp);
+                    case Effect.Remove(var resets) -> fields.apply(resets, stamp);
+                });
     }
 
     @Override

@@ -108,25 +108,18 @@ final class RecursiveResetMapType implements DataType<RecursiveResetMap, Operati
     }
 
     @Override
+    public int longestKept(RecursiveResetMap state) {
+        return state.fields().longestKept();
+    }
+
+    @Override
+    public void writeKept(RecursiveResetMap state, CausalWriter out) {
+        state.fields().writeKept(out);
+    }
+
+    @Override
     public RecursiveResetMap readKept(CausalReader in) {
         return new RecursiveResetMap(Fields.readKept(in));
-    }
-
-    @Override
-    public boolean isPacked(RecursiveResetMap state) {
-        return state.fields().objects() instanceof PackedStrings;
-    }
-
-    @Override
-    public RecursiveResetMap readEntries(CausalReader in) {
-        return new RecursiveResetMap(Fields.readEntries(in));
-    }
-
-    @Override
-    public int longestKept(RecursiveResetMap state) {
-        return state.fields().arePacked()
-                ? PackedEntries.MOST_BYTES
-                : DataType.super.longestKept(state);
     }
 
     @Override

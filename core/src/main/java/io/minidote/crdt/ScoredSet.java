@@ -1,8 +1,8 @@
 package io.minidote.crdt;
 
+import io.minidote.base.ByteTree;
 import io.minidote.base.Bytes;
 import io.minidote.base.PersistentMap;
-import io.minidote.base.PersistentSortedSet;
 import io.minidote.base.Weighed;
 import io.minidote.clock.Dot;
 import io.minidote.clock.DotSet;
@@ -11,6 +11,7 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,9 +20,10 @@ import java.util.OptionalDouble;
 import java.util.OptionalInt;
 import java.util.SequencedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.function.UnaryOperator;
 
 /// A set of members ordered by their scores, in which an add wins over a concurrent remove.
 ///
@@ -33,7 +35,8 @@ import java.util.function.UnaryOperator;
 /// when a score is shown ([Sums]).
 public final class ScoredSet implements Crdt<ScoredSet, ScoredSet.Operation, ScoredSet.Effect> {
 
-    public static final ScoredSet EMPTY = new ScoredSet(ScoredMembers.NONE);
+    public static final ScoredSet EMPTY =
+            new ScoredSet(EntryMap.empty(MemberScore.FORM), ByteTree.EMPTY);
 
     public static final DataType<ScoredSet, Operation, Effect> TYPE = new ScoredSetType();
 
@@ -89,18 +92,12 @@ public final class ScoredSet implements Crdt<ScoredSet, ScoredSet.Operation, Sco
     }
 
     /// Ordered by score, then by member.
-    public record Scored(double score, Bytes member) implements Comparable<Scored>, Weighed {
+    public record Scored(double score, Bytes member) implements Comparable<Scored> {
 
         @Override
         public int compareTo(Scored other) {
             var order = Double.compare(score, other.score);
             return order != 0 ? order : member.compareTo(other.member);
-        }
-
-        /// [ScoredSet#members] already counts the member's bytes.
-        @Override
-        public long weight() {
-            return Weighed.object(12);
         }
     }
 
@@ -195,90 +192,74 @@ public final class ScoredSet implements Crdt<ScoredSet, ScoredSet.Operation, Sco
         }
     }
 
-    /// The members of a small set with a score each, and nothing else; present until they are
-    /// decoded.
-    private final Optional<PackedEntries> packed;
+    /// Also has removed members whose increases are still needed.
+    private final EntryMap<Bytes, MemberScore> members;
 
-    private Optional<ScoredMembers> decoded;
+    /// The entries of the [Ranking].
+    private final ByteTree ranks;
 
-    private ScoredSet(ScoredMembers decoded) {
-        packed = Optional.empty();
-        this.decoded = Optional.of(decoded);
+    ScoredSet(EntryMap<Bytes, MemberScore> members, ByteTree ranks) {
+        this.members = members;
+        this.ranks = ranks;
     }
 
-    ScoredSet(PackedEntries packed) {
-        this.packed = Optional.of(packed);
-        decoded = Optional.empty();
+    EntryMap<Bytes, MemberScore> members() {
+        return members;
     }
 
-    private ScoredMembers decoded() {
-        var known = decoded; // read once: other threads set it without ordering
-        if (known.isEmpty()) {
-            known = Optional.of(PackedScores.decode(packed.orElseThrow()));
-            decoded = known;
-        }
-        return known.get();
+    ByteTree ranks() {
+        return ranks;
     }
 
-    Optional<PackedEntries> packed() {
-        return packed;
-    }
-
-    PersistentMap<Bytes, Adjusted<Given>> members() {
-        return decoded().members();
-    }
-
-    /// The members in the set, in the order of the scores that clients see.
-    public PersistentSortedSet<Scored> ranking() {
-        return decoded().ranking();
-    }
-
-    private Waits<Bytes> waits() {
-        return decoded().waits();
+    public Ranking ranking() {
+        return new Ranking(ranks);
     }
 
     public int size() {
-        return packed.isPresent() ? packed.get().size() : ranking().size();
+        return ranks.size();
+    }
+
+    /// The score of a member; empty if it is not in the set.
+    public OptionalDouble score(Bytes member) {
+        var score = members.get(member);
+        return score.exists() ? OptionalDouble.of(score.shown()) : OptionalDouble.empty();
     }
 
     /// The member with its score; empty if it is not in the set.
     public Optional<Scored> find(Bytes member) {
-        return ScoredMembers.shown(member, of(member));
+        var score = members.get(member);
+        return score.exists() ? Optional.of(new Scored(score.shown(), member)) : Optional.empty();
     }
 
     /// Number of members before this one; empty if it is not in the set.
     public OptionalInt rank(Bytes member) {
-        return find(member)
-                .map(scored -> ranking().count(other -> other.compareTo(scored) < 0))
-                .map(OptionalInt::of)
-                .orElseGet(OptionalInt::empty);
+        var score = members.get(member);
+        return score.exists()
+                ? OptionalInt.of(ranks.seek(Ranking.order(score.shown()), member).rank())
+                : OptionalInt.empty();
     }
 
     /// Passes members with their scores to `action`, from a place on: see [PersistentMap#walk]. The
     /// walk does not follow the scores, because these may change between two calls.
     public long walk(long place, int count, Consumer<Scored> action) {
-        return members()
-                .walk(
-                        place,
-                        count,
-                        (member, adjusted) ->
-                                ScoredMembers.shown(member, adjusted).ifPresent(action));
+        BiConsumer<Bytes, MemberScore> show =
+                (member, score) -> {
+                    if (score.exists()) {
+                        action.accept(new Scored(score.shown(), member));
+                    }
+                };
+        return members.walk(place, count, entry -> members.decode(entry, show));
     }
 
     private Adjusted<Given> of(Bytes member) {
-        return packed.isPresent()
-                ? packed.get()
-                        .find(member)
-                        .map(PackedScores::readScores)
-                        .orElseGet(Adjusted::nothing)
-                : members().getOrDefault(member, Adjusted.nothing());
+        return members.get(member).adjusted();
     }
 
     @Override
     public Prepared<Effect> prepare(Operation operation, ReplicaId self) {
         return switch (operation) {
             case Operation.Add(var scores) -> {
-                var added = new ArrayList<Added>();
+                var added = new ArrayList<Added>(scores.size());
                 scores.forEach((member, score) ->
                         added.add(new Added(member, score, of(member).totals().seen())));
                 yield added.isEmpty() ? Prepared.nothing() : Prepared.as(new Effect.Add(added));
@@ -289,16 +270,7 @@ public final class ScoredSet implements Crdt<ScoredSet, ScoredSet.Operation, Sco
                             ? Prepared.as(increase(member, by, self))
                             : Prepared.refused(
                                     "a score is increased by a finite number, not " + by);
-            case Operation.Remove(var gone) -> {
-                var there =
-                        gone.stream()
-                                .distinct()
-                                .sorted()
-                                .filter(member -> of(member).exists())
-                                .map(member -> new Seen(member, of(member).totals().seen()))
-                                .toList();
-                yield there.isEmpty() ? Prepared.nothing() : Prepared.as(new Effect.Remove(there));
-            }
+            case Operation.Remove(var gone) -> remove(gone);
             case Operation.Reset() ->
                     exists() ? Prepared.as(new Effect.Reset(increased())) : Prepared.nothing();
         };
@@ -307,11 +279,7 @@ public final class ScoredSet implements Crdt<ScoredSet, ScoredSet.Operation, Sco
     private Prepared<Effect> addIf(Condition condition, Map<Bytes, Score> scores) {
         var added = new ArrayList<AddedIf>();
         scores.forEach((member, score) -> {
-            var before =
-                    find(member)
-                            .map(scored -> OptionalDouble.of(scored.score()))
-                            .orElseGet(OptionalDouble::empty);
-            if (condition.holds(score.number(), before)) {
+            if (condition.holds(score.number(), score(member))) {
                 added.add(new AddedIf(member, score, of(member).totals().bases()));
             }
         });
@@ -324,17 +292,30 @@ public final class ScoredSet implements Crdt<ScoredSet, ScoredSet.Operation, Sco
         return new Effect.Increase(member, by, of(member).totals().begins(self));
     }
 
+    private Prepared<Effect> remove(List<Bytes> gone) {
+        var sorted = new ArrayList<>(gone);
+        sorted.sort(null);
+        var there = new ArrayList<Seen>(gone.size());
+        for (var member : sorted) {
+            var adjusted = of(member);
+            if (adjusted.exists()
+                    && (there.isEmpty() || !there.getLast().member().equals(member))) {
+                there.add(new Seen(member, adjusted.totals().seen()));
+            }
+        }
+        return there.isEmpty() ? Prepared.nothing() : Prepared.as(new Effect.Remove(there));
+    }
+
     private List<Seen> increased() {
-        var increased = new TreeMap<Bytes, List<OriginTotals.Seen>>();
-        members()
-                .forEach((member, adjusted) -> {
-                    if (adjusted.totals().live()) {
-                        increased.put(member, adjusted.totals().seen());
-                    }
-                });
-        return increased.entrySet().stream()
-                .map(entry -> new Seen(entry.getKey(), entry.getValue()))
-                .toList();
+        var increased = new ArrayList<Seen>();
+        if (members.needsNames()) {
+            members.forEachSorted((member, score) -> {
+                if (score.adjusted().totals().live()) {
+                    increased.add(new Seen(member, score.adjusted().totals().seen()));
+                }
+            });
+        }
+        return increased;
     }
 
     @Override
@@ -363,7 +344,8 @@ public final class ScoredSet implements Crdt<ScoredSet, ScoredSet.Operation, Sco
         return switch (operation) {
             case Operation.Add(var scores) -> Optional.of(increases(scores::containsKey));
             case Operation.AddIf _, Operation.Increase _ -> Optional.empty();
-            case Operation.Remove(var gone) -> Optional.of(increases(gone::contains));
+            case Operation.Remove(var gone) ->
+                    Optional.of(increases(new TreeSet<>(gone)::contains));
             case Operation.Reset() -> Optional.of(_ -> true);
         };
     }
@@ -374,85 +356,68 @@ public final class ScoredSet implements Crdt<ScoredSet, ScoredSet.Operation, Sco
 
     @Override
     public ScoredSet apply(Effect effect, Stamp stamp) {
-        return switch (effect) {
+        var editor = new ScoreEditor(this);
+        switch (effect) {
             case Effect.Add(var added) -> {
-                var changed = this;
                 for (var each : added) {
-                    changed =
-                            changed.change(
-                                    each.member(),
-                                    one -> one.assign(each.score(), each.seen(), stamp));
+                    editor.change(
+                            each.member(), one -> one.assign(each.score(), each.seen(), stamp));
                 }
-                yield changed;
             }
             case Effect.AddIf(var condition, var added) -> {
-                var changed = this;
                 for (var each : added) {
                     var given = new Conditional(condition, each.score());
-                    changed =
-                            changed.change(
-                                    each.member(), one -> one.assignOn(given, each.seen(), stamp));
+                    editor.change(each.member(), one -> one.assignOn(given, each.seen(), stamp));
                 }
-                yield changed;
             }
             case Effect.Increase(var member, var by, var begins) ->
-                    change(member, one -> one.increment(Sums.of(by), begins, stamp.dot()));
+                    editor.change(member, one -> one.increment(Sums.of(by), begins, stamp.dot()));
             case Effect.Remove(var seen) -> {
-                var changed = this;
                 for (var each : seen) {
-                    changed =
-                            changed.change(
-                                    each.member(), one -> one.reset(each.increases(), stamp));
+                    editor.change(each.member(), one -> one.reset(each.increases(), stamp));
                 }
-                yield changed;
             }
             case Effect.Reset(var increased) -> {
-                var increases = new TreeMap<Bytes, List<OriginTotals.Seen>>();
-                increased.forEach(seen -> increases.put(seen.member(), seen.increases()));
-                var changed = new ScoredSet(decoded());
-                for (var entry : members().entries()) {
-                    var seen = increases.getOrDefault(entry.getKey(), List.of());
-                    changed = changed.change(entry.getKey(), one -> one.reset(seen, stamp));
-                }
-                yield changed;
+                return members.isSeenBy(stamp) ? EMPTY : reset(increased, stamp);
             }
-        };
-    }
-
-    private ScoredSet change(Bytes member, UnaryOperator<Adjusted<Given>> change) {
-        var before = of(member);
-        return with(member, before, change.apply(before));
-    }
-
-    ScoredSet with(Bytes member, Adjusted<Given> before, Adjusted<Given> after) {
-        if (after.equals(before)) {
-            return this;
         }
-        var changed = packed.flatMap(entries -> PackedScores.with(entries, member, after));
-        return changed.isPresent()
-                ? new ScoredSet(changed.get())
-                : new ScoredSet(decoded().with(member, before, after));
+        return editor.build();
+    }
+
+    private ScoredSet reset(List<Seen> increased, Stamp stamp) {
+        var increases = new HashMap<Bytes, List<OriginTotals.Seen>>(); // never iterated
+        increased.forEach(seen -> increases.put(seen.member(), seen.increases()));
+        var rest = new ScoreEditor(EMPTY);
+        members.forEach((member, score) -> {
+            var left = score.adjusted().reset(increases.getOrDefault(member, List.of()), stamp);
+            rest.put(member, MemberScore.NONE, MemberScore.of(left));
+        });
+        return rest.build();
     }
 
     @Override
     public List<Beaten> beaten() {
         var beaten = new ArrayList<Beaten>();
         if (!awaitsStability().isEmpty()) {
-            members().forEach((member, _) -> beaten.addAll(beaten(member)));
+            members.forEach((member, _) -> beaten.addAll(beaten(member)));
         }
         return beaten;
     }
 
     @Override
     public List<Beaten> beaten(Effect effect) {
-        return effect instanceof Effect.Add(var added)
-                ? added.stream().flatMap(each -> beaten(each.member()).stream()).toList()
-                : List.of();
+        var beaten = new ArrayList<Beaten>();
+        if (effect instanceof Effect.Add(var added)) {
+            for (var each : added) {
+                beaten.addAll(beaten(each.member()));
+            }
+        }
+        return beaten;
     }
 
     private List<Beaten> beaten(Bytes member) {
         var adjusted = of(member);
-        if (adjusted.assigned() instanceof DotFun.Entry<?>) {
+        if (adjusted.assigned() instanceof DotFun.Entry<?> || adjusted.assigned().isEmpty()) {
             return List.of(); // nearly always
         }
         var shown = ConcurrentScores.shown(adjusted);
@@ -502,26 +467,17 @@ public final class ScoredSet implements Crdt<ScoredSet, ScoredSet.Operation, Sco
 
     @Override
     public ScoredSet merge(VectorClock mine, ScoredSet other, VectorClock theirs) {
-        if (members().equals(other.members())) {
+        if (equals(other)) {
             return this;
         }
-        var merged = this;
-        for (var entry : members().entries()) {
-            var member = entry.getKey();
-            merged =
-                    merged.with(
-                            member,
-                            entry.getValue(),
-                            entry.getValue().merge(mine, other.of(member), theirs));
-        }
-        for (var entry : other.members().entries()) {
-            if (!members().contains(entry.getKey())) {
-                merged =
-                        merged.change(
-                                entry.getKey(), one -> one.merge(mine, entry.getValue(), theirs));
-            }
-        }
-        return merged;
+        var merged = new ScoreEditor(this);
+        members.forEachOfBoth(
+                other.members,
+                (member, score) -> {
+                    var both = score.adjusted().merge(mine, other.of(member), theirs);
+                    merged.put(member, score, MemberScore.of(both));
+                });
+        return merged.build();
     }
 
     /// Each member's score, in the order of scores.
@@ -541,9 +497,7 @@ public final class ScoredSet implements Crdt<ScoredSet, ScoredSet.Operation, Sco
 
     @Override
     public long weight() {
-        return packed.isPresent()
-                ? Weighed.object(8) + packed.get().weight()
-                : Weighed.object(20) + members().weight() + ranking().weight() + waits().weight();
+        return Weighed.object(8) + members.weight() + ranks.weight();
     }
 
     @Override
@@ -553,36 +507,30 @@ public final class ScoredSet implements Crdt<ScoredSet, ScoredSet.Operation, Sco
 
     @Override
     public ScoredSet stabilize(VectorClock stable) {
-        if (packed.isPresent()) {
-            return this;
+        var left = new ScoreEditor(this);
+        for (var member : members.awaiting(stable)) {
+            left.change(member, one -> stabilize(one, stable));
         }
-        var left = this;
-        for (var member : waits().due(stable)) {
-            left = left.change(member, one -> stabilize(one, stable));
-        }
-        return left;
+        return left.build();
     }
 
     @Override
     public DotSet awaitsStability() {
-        return packed.isPresent() ? DotSet.EMPTY : waits().firsts();
+        return members.awaitsStability();
     }
 
     @Override
     public boolean equals(Object other) {
-        return this == other
-                || other instanceof ScoredSet that
-                        && size() == that.size() // the empty one differs without decoding
-                        && members().equals(that.members());
+        return other instanceof ScoredSet that && members.equals(that.members);
     }
 
     @Override
     public int hashCode() {
-        return members().hashCode();
+        return members.hashCode();
     }
 
     @Override
     public String toString() {
-        return members().toString();
+        return members.toString();
     }
 }

@@ -1,5 +1,6 @@
 package io.minidote.crdt;
 
+import io.minidote.base.ByteTree;
 import io.minidote.base.Bytes;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
@@ -12,7 +13,6 @@ import io.minidote.crdt.ScoredSet.Given;
 import io.minidote.crdt.ScoredSet.Operation;
 import io.minidote.crdt.ScoredSet.Score;
 import io.minidote.crdt.ScoredSet.Seen;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -148,9 +148,10 @@ final class ScoredSetType implements DataType<ScoredSet, Operation, Effect> {
     public boolean isEarlierState(ScoredSet state) {
         var earlier = new boolean[] {true};
         state.members()
-                .forEach((_, adjusted) ->
+                .forEach((_, score) ->
                         earlier[0] &=
-                                !adjusted.assigned()
+                                !score.adjusted()
+                                        .assigned()
                                         .anyMatch(entry ->
                                                 entry.value().value() instanceof Conditional));
         return earlier[0];
@@ -193,15 +194,6 @@ final class ScoredSetType implements DataType<ScoredSet, Operation, Effect> {
                 }
             }
         }
-    }
-
-    /// Writes the effect that sets the score of one member which has no increases.
-    static void writeAdd(Bytes member, long bits, CausalWriter out) {
-        out.writeByte(ADD);
-        out.writeVarint(1);
-        out.writeBytes(member);
-        out.writeLong(bits);
-        out.writeVarint(0);
     }
 
     @Override
@@ -259,7 +251,7 @@ final class ScoredSetType implements DataType<ScoredSet, Operation, Effect> {
         }
     }
 
-    static boolean isCondition(long bits) {
+    private static boolean isCondition(long bits) {
         return bits >= CONDITIONAL && bits < CONDITIONAL + CONDITIONS.size();
     }
 
@@ -302,59 +294,34 @@ final class ScoredSetType implements DataType<ScoredSet, Operation, Effect> {
 
     @Override
     public int longestKept(ScoredSet state) {
-        return state.packed().isPresent()
-                        || state.weight() <= 4 * PackedEntries.MOST_BYTES
-                                && PackedScores.arePlain(state)
-                ? PackedEntries.MOST_BYTES
-                : DataType.super.longestKept(state);
+        return state.members().isSmall() && state.ranks().isSmall() ? Integer.MAX_VALUE : 0;
+    }
+
+    @Override
+    public void writeKept(ScoredSet state, CausalWriter out) {
+        state.members().writeKept(out);
+        state.ranks().write(out);
     }
 
     @Override
     public ScoredSet readKept(CausalReader in) {
-        return PackedScores.read(in).map(ScoredSet::new).orElseGet(() -> readState(in));
-    }
-
-    @Override
-    public boolean isPacked(ScoredSet state) {
-        return state.packed().isPresent();
-    }
-
-    @Override
-    public ScoredSet readEntries(CausalReader in) {
-        return new ScoredSet(PackedScores.readRest(in));
+        return new ScoredSet(EntryMap.readKept(MemberScore.FORM, in), ByteTree.read(in));
     }
 
     @Override
     public void writeState(ScoredSet state, CausalWriter out) {
-        if (state.packed().isPresent()) {
-            PackedScores.write(state.packed().get(), out);
-            return;
-        }
-        out.writeVarint(state.members().size());
-        for (var entry : state.members().sorted(Comparator.naturalOrder())) {
-            out.writeBytes(entry.getKey());
-            entry.getValue().write(out, ScoredSetType::writeGiven, Codes.Sum.EXACT);
-        }
+        state.members().write(out);
     }
 
     @Override
     public ScoredSet readState(CausalReader in) {
-        var state = ScoredSet.EMPTY;
-        for (var entry :
-                in.readAscending("members", ScoredSetType::readMember, Map.Entry::getKey)) {
-            state = state.with(entry.getKey(), Adjusted.nothing(), entry.getValue());
-        }
-        return state;
-    }
-
-    private static Map.Entry<Bytes, Adjusted<Given>> readMember(CausalReader in) {
-        var member = in.readBytes();
-        var start = in.position();
-        var adjusted = PackedScores.readScores(in);
-        if (adjusted.isEmpty()) {
-            throw in.malformed(start, "something of '" + member + "'", "nothing");
-        }
-        return Map.entry(member, adjusted);
+        var all = new ScoreEditor(ScoredSet.EMPTY);
+        EntryMap.read(
+                MemberScore.FORM,
+                "members",
+                in,
+                (member, score) -> all.put(member, MemberScore.NONE, score));
+        return all.build();
     }
 
     @Override

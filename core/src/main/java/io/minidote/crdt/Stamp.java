@@ -29,4 +29,10 @@ public record Stamp(Dot dot, Dot first, VectorClock seen, HybridTime time) {
                         && other.counter() < dot.counter()
                         && other.replica().equals(dot.replica());
     }
+
+    /// Whether this effect's issuer had seen all events of a clock.
+    boolean sawAll(VectorClock clock) {
+        var hasNoGap = seen.get(dot.replica()) >= first.counter() - 1;
+        return (hasNoGap ? seen.with(dot.replica(), dot.counter() - 1) : seen).covers(clock);
+    }
 }

@@ -107,6 +107,9 @@ record Waits<K extends Comparable<K> & Weighed>(PersistentSortedSet<Waits.Wait<K
 
     /// The first dot of each replica that any part awaits.
     DotSet firsts() {
+        if (waits.isEmpty()) {
+            return DotSet.EMPTY;
+        }
         var firsts = new ArrayList<Dot>();
         forEachReplica((_, from) -> firsts.add(waits.at(from).dot));
         return DotSet.of(firsts);

@@ -53,13 +53,14 @@ class MembersTest {
                 members = members.change(member, dots -> dots.without(saw));
                 model = model.without(member, saw);
             }
-            assertThat(members.get(member.getFirst())).isEqualTo(model.get(member.getFirst()));
+            assertThat(members.entries().get(member.getFirst()))
+                    .isEqualTo(model.get(member.getFirst()));
         }
     }
 
     private static Bytes written(Members members) {
         var out = new CausalWriter();
-        members.write(out);
+        members.entries().write(out);
         return out.toBytes();
     }
 
@@ -67,16 +68,9 @@ class MembersTest {
         var expected = new CausalWriter();
         model.write(expected, CausalWriter::writeBytes);
         assertThat(written(members)).isEqualTo(expected.toBytes());
-        assertThat(members.weight()).isEqualTo(model.weight());
+
         assertThat(List.copyOf(members.sorted())).isEqualTo(List.copyOf(model.keys()));
-        var severalDots = new ArrayList<Bytes>();
-        model.forEach((member, dots) -> {
-            assertThat(members.get(member)).isEqualTo(dots);
-            if (dots.size() > 1) {
-                severalDots.add(member);
-            }
-        });
-        assertThat(members.haveOneDot()).isEqualTo(severalDots.isEmpty());
+        model.forEach((member, dots) -> assertThat(members.entries().get(member)).isEqualTo(dots));
         for (var index = 0; index < model.size(); index += 1 + random.nextInt(9)) {
             assertThat(members.at(index)).isEqualTo(model.at(index));
         }
@@ -103,6 +97,7 @@ class MembersTest {
             assertThat(written(earlier)).isEqualTo(earlierBytes);
             var read = Members.read(new CausalReader(written(members)));
             assertSame(read, model);
+            assertThat(read.weight()).isEqualTo(members.weight());
             assertThat(read).isEqualTo(members).hasSameHashCodeAs(members);
             members = random.nextBoolean() ? read : members;
         }

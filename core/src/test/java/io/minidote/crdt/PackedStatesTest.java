@@ -12,7 +12,6 @@ import io.minidote.clock.ReplicaNumbers;
 import io.minidote.clock.VectorClock;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -102,45 +101,6 @@ class PackedStatesTest {
         return elements;
     }
 
-    private static Field<StringValue, StringValue.Operation, StringValue.Effect> field(long name) {
-        return new Field<>(Bytes.of(name), StringValue.TYPE);
-    }
-
-    private static RecursiveResetMap.Operation change(long name, StringValue.Operation operation) {
-        return new RecursiveResetMap.Operation.Update(field(name).change(operation));
-    }
-
-    private static RecursiveResetMap.Operation ofMap(Random random, RecursiveResetMap map) {
-        var name = random.nextInt(12);
-        return switch (random.nextInt(80)) {
-            case 0 -> new RecursiveResetMap.Operation.Reset();
-            case 1 -> change(name, new StringValue.Operation.Increment(3));
-            case 2 -> new RecursiveResetMap.Operation.Delete(List.of(Bytes.of(name)));
-            case 3, 4, 5, 6, 7, 8, 9 ->
-                    new RecursiveResetMap.Operation.Remove(List.of(field(name)));
-            default -> change(name, new StringValue.Operation.Assign(element(random)));
-        };
-    }
-
-    private static AddWinsSet.Operation ofSet(Random random, AddWinsSet set) {
-        return switch (random.nextInt(40)) {
-            case 0 -> new AddWinsSet.Operation.Reset();
-            case 1, 2, 3, 4, 5, 6, 7, 8, 9 -> new AddWinsSet.Operation.Remove(elements(random));
-            default -> new AddWinsSet.Operation.Add(elements(random));
-        };
-    }
-
-    private static ScoredSet.Operation ofScores(Random random, ScoredSet set) {
-        var scores = Map.of(element(random), new ScoredSet.Score(random.nextInt(5)));
-        return switch (random.nextInt(80)) {
-            case 0 -> new ScoredSet.Operation.Reset();
-            case 1 -> new ScoredSet.Operation.Increase(element(random), 2.5);
-            case 2 -> new ScoredSet.Operation.AddIf(ScoredSet.Condition.IF_GREATER, scores);
-            case 3, 4, 5, 6, 7, 8, 9 -> new ScoredSet.Operation.Remove(elements(random));
-            default -> new ScoredSet.Operation.Add(scores);
-        };
-    }
-
     private static Sequence.Operation ofList(Random random, Sequence list) {
         return switch (random.nextInt(40)) {
             case 0 -> new Sequence.Operation.Reset();
@@ -158,9 +118,6 @@ class PackedStatesTest {
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
     void updatesHaveTheSameResults(long seed) {
-        compare(RecursiveResetMap.TYPE, seed, PackedStatesTest::ofMap);
-        compare(AddWinsSet.TYPE, seed, PackedStatesTest::ofSet);
-        compare(ScoredSet.TYPE, seed, PackedStatesTest::ofScores);
         compare(Sequence.TYPE, seed, PackedStatesTest::ofList);
     }
 
@@ -187,9 +144,6 @@ class PackedStatesTest {
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4})
     void updatesAreStableAtOnce(long seed) {
-        settle(RecursiveResetMap.TYPE, seed, PackedStatesTest::ofMap);
-        settle(AddWinsSet.TYPE, seed, PackedStatesTest::ofSet);
-        settle(ScoredSet.TYPE, seed, PackedStatesTest::ofScores);
         settle(Sequence.TYPE, seed, PackedStatesTest::ofList);
     }
 
@@ -243,25 +197,15 @@ class PackedStatesTest {
 
     @Test
     void copiesHaveOtherNumbersForReplicas() {
-        copy(RecursiveResetMap.TYPE, i -> change(i, new StringValue.Operation.Assign(name(i))));
-        copy(AddWinsSet.TYPE, i -> new AddWinsSet.Operation.Add(List.of(name(i))));
-        copy(ScoredSet.TYPE, i -> new ScoredSet.Operation.Add(scores(i)));
         copy(Sequence.TYPE, i -> Sequence.Operation.Insert.elements(0, List.of(name(i))));
     }
 
     @Test
     void largeStatesAreObjects() {
-        grow(RecursiveResetMap.TYPE, i -> change(i, new StringValue.Operation.Assign(name(i))));
-        grow(AddWinsSet.TYPE, i -> new AddWinsSet.Operation.Add(List.of(name(i))));
-        grow(ScoredSet.TYPE, i -> new ScoredSet.Operation.Add(scores(i)));
         grow(Sequence.TYPE, i -> Sequence.Operation.Insert.elements(0, List.of(name(i))));
     }
 
     private static Bytes name(int number) {
         return Bytes.of("name ".repeat(20) + number);
-    }
-
-    private static Map<Bytes, ScoredSet.Score> scores(int number) {
-        return Map.of(name(number), new ScoredSet.Score(number));
     }
 }

@@ -306,12 +306,11 @@ class ScoredSetTest extends CrdtContract<ScoredSet, Operation, Effect> {
                 new Twist<>() {
                     @Override
                     public ScoredSet stabilize(ScoredSet state, VectorClock stable) {
-                        var left = state;
-                        for (var entry : state.members().entries()) {
-                            var before = entry.getValue();
-                            left = left.with(entry.getKey(), before, before.stabilize(stable));
-                        }
-                        return left;
+                        var left = new ScoreEditor(state);
+                        state.members()
+                                .forEach((member, _) ->
+                                        left.change(member, one -> one.stabilize(stable)));
+                        return left.build();
                     }
                 },
                 "losers and totals are forgotten before they are stable",

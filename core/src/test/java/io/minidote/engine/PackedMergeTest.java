@@ -47,7 +47,7 @@ class PackedMergeTest {
         var merging = new WorkingState(here, DedupWindow.USUAL, Release.ANNOUNCED);
         for (var name : names) {
             assertThat(List.of(merging.get(set(name)), there.read(set(name))))
-                    .allMatch(AddWinsSet.TYPE::isPacked);
+                    .allMatch(set -> AddWinsSet.TYPE.longestKept(set) > 0);
         }
 
         merging.merge(here.clock(), there, MemoryLimit.NONE);

@@ -135,20 +135,10 @@ class WeightTest {
                 i -> List.of(new AddWinsSet.Operation.Add(List.of(element(i)))));
     }
 
-    /// The weight is that of the objects which a command may make of the elements.
     @ParameterizedTest
     @ValueSource(ints = {10, MANY})
-    void setsWeighAsObjectsAndTakeLess(int elements) {
-        var before = used();
-        var sets = new ArrayList<AddWinsSet>();
-        while (sets.size() < MANY / elements) {
-            sets.add(make(AddWinsSet.TYPE, Seen.ALL, adds(elements)));
-        }
-        double weight = sets.stream().mapToLong(AddWinsSet::weight).sum();
-        var withSets = heapWith(sets);
-        var copies = sets.stream().map(AddWinsSet::live).toList();
-        assertThat(weight / (heapWith(List.of(sets, copies)) - withSets)).isBetween(0.75, 1.3);
-        assertThat(weight / (withSets - before)).isGreaterThan(2);
+    void setsOfManyElements(int elements) {
+        compare(AddWinsSet.TYPE, MANY / elements, Seen.ALL, _ -> adds(elements));
     }
 
     private static List<AddWinsSet.Operation> adds(int count) {

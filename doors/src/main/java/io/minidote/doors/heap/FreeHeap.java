@@ -33,6 +33,11 @@ public final class FreeHeap {
         require(elements * PER_ELEMENT);
     }
 
+    /// For elements that are about to be listed with copies of their `bytes`.
+    public static void toCopy(long elements, long bytes) {
+        require(elements * PER_ELEMENT + bytes);
+    }
+
     /// For elements that are about to be added or removed.
     public static void toWrite(long elements) {
         require(elements * PER_WRITTEN);

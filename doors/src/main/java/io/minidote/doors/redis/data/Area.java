@@ -78,8 +78,8 @@ record Area(Place center, double width, double height, boolean isCircle) {
         }
         var least = square.least();
         var end = square.end();
-        var from = set.ranking().count(each -> each.score() < least);
-        var to = set.ranking().count(each -> each.score() < end);
+        var from = set.ranking().countBelow(least);
+        var to = set.ranking().countBelow(end);
         if (to - from > FEW && square.step() < Places.STEPS) {
             for (var quarter = 0; quarter < 4; quarter++) {
                 collect(set, square.part(quarter), frame, most, found);

@@ -1,13 +1,13 @@
 package io.minidote.doors.redis.data;
 
 import io.minidote.base.Bytes;
+import io.minidote.crdt.Ranking;
 import io.minidote.crdt.ScoredSet;
-import io.minidote.crdt.ScoredSet.Scored;
 import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.protocol.Answer;
 import java.util.Optional;
 import java.util.OptionalDouble;
-import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
 
 /// The bounds of a command on a range of a sorted set.
 ///
@@ -75,24 +75,24 @@ interface Bounds {
             return set -> Range.of(first, last, set.size());
         }
 
-        /// @param before true for the members in front of the range
-        /// @param upTo true for the members in front of the range and in it
+        /// @param before counts the members in front of the range
+        /// @param upTo counts the members in front of the range and in it
         private static Optional<Bounds> between(
-                Optional<Predicate<Scored>> before, Optional<Predicate<Scored>> upTo) {
+                Optional<ToIntFunction<Ranking>> before, Optional<ToIntFunction<Ranking>> upTo) {
             if (before.isEmpty() || upTo.isEmpty()) {
                 return Optional.empty();
             }
             return Optional.of(set -> {
-                var from = set.ranking().count(before.get());
-                var to = set.ranking().count(upTo.get());
+                var from = before.get().applyAsInt(set.ranking());
+                var to = upTo.get().applyAsInt(set.ranking());
                 return from < to ? Optional.of(new Range(from, to)) : Optional.empty();
             });
         }
 
-        /// The condition for members before a bound such as `5`, or `(5` for an exclusive one.
+        /// Counts the members before a bound such as `5`, or `(5` for an exclusive one.
         ///
         /// @param first whether it is the lower bound
-        private static Optional<Predicate<Scored>> beforeScore(Bytes word, boolean first) {
+        private static Optional<ToIntFunction<Ranking>> beforeScore(Bytes word, boolean first) {
             var excluded = word.length() > 0 && word.at(0) == '(';
             var number = excluded ? number(word.slice(1, word.length())) : number(word);
             if (number.isEmpty()) {
@@ -100,9 +100,7 @@ interface Bounds {
             }
             var bound = number.getAsDouble();
             return Optional.of(
-                    excluded == first
-                            ? each -> each.score() <= bound
-                            : each -> each.score() < bound);
+                    excluded == first ? all -> all.countUpTo(bound) : all -> all.countBelow(bound));
         }
 
         /// Redis reads a number up to the first zero byte, and an empty one as 0.
@@ -114,16 +112,15 @@ interface Bounds {
             return end == 0 ? OptionalDouble.of(0) : word.slice(0, end).number();
         }
 
-        /// The condition for members before a bound such as `[x`, `(x` for an exclusive one, `-` or
-        /// `+`.
+        /// Counts the members before a bound such as `[x`, `(x` for an exclusive one, `-` or `+`.
         ///
         /// @param first whether it is the lower bound
-        private static Optional<Predicate<Scored>> beforeMember(Bytes word, boolean first) {
+        private static Optional<ToIntFunction<Ranking>> beforeMember(Bytes word, boolean first) {
             if (word.equals(NOTHING_LESS)) {
-                return Optional.of(_ -> false);
+                return Optional.of(_ -> 0);
             }
             if (word.equals(NOTHING_GREATER)) {
-                return Optional.of(_ -> true);
+                return Optional.of(Ranking::size);
             }
             if (word.length() == 0 || word.at(0) != '(' && word.at(0) != '[') {
                 return Optional.empty();
@@ -131,8 +128,8 @@ interface Bounds {
             var bound = word.slice(1, word.length());
             return Optional.of(
                     word.at(0) == '(' == first
-                            ? each -> each.member().compareTo(bound) <= 0
-                            : each -> each.member().compareTo(bound) < 0);
+                            ? all -> all.count(each -> each.member().compareTo(bound) <= 0)
+                            : all -> all.count(each -> each.member().compareTo(bound) < 0));
         }
     }
 }

@@ -202,8 +202,8 @@ public final class Geo {
                 context,
                 request,
                 set -> {
-                    var one = SortedSets.score(set, request.word(2));
-                    var other = SortedSets.score(set, request.word(3));
+                    var one = set.score(request.word(2));
+                    var other = set.score(request.word(3));
                     return one.isEmpty() || other.isEmpty()
                             ? Answer.NIL
                             : Places.distance(
@@ -222,7 +222,7 @@ public final class Geo {
                         new Answer.Many(
                                 request.from(2).stream()
                                         .map(member -> {
-                                            var score = SortedSets.score(set, member);
+                                            var score = set.score(member);
                                             return score.isPresent()
                                                     ? answer.apply(score.getAsDouble())
                                                     : missing;

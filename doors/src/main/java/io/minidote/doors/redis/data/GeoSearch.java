@@ -220,7 +220,7 @@ record GeoSearch(
         private void member(int at) {
             fromMember = true;
             if (set.size() > 0) {
-                var score = SortedSets.score(set, request.word(at));
+                var score = set.score(request.word(at));
                 if (score.isEmpty()) {
                     wrong(at, Answer.error("could not decode requested zset member"));
                 } else {

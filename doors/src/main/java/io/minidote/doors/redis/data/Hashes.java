@@ -9,6 +9,7 @@ import io.minidote.crdt.RecursiveResetMap.Effect;
 import io.minidote.crdt.RecursiveResetMap.Operation;
 import io.minidote.crdt.StringValue;
 import io.minidote.doors.heap.FreeHeap;
+import io.minidote.doors.heap.HeapMeter;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Command.Keys;
 import io.minidote.doors.redis.command.Command.Manner;
@@ -20,9 +21,10 @@ import io.minidote.doors.redis.data.Lifetimes.Life;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.replica.Writing;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /// Commands on hashes: objects of the type `map_rr`, of which they see the fields with strings.
@@ -144,7 +146,13 @@ public final class Hashes {
                                     KIND.look(
                                             context,
                                             request,
-                                            hash -> new Answer.Many(Answer.bytes(names(hash))))),
+                                            hash ->
+                                                    new Answer.Many(
+                                                            each(
+                                                                    hash,
+                                                                    (name, _) ->
+                                                                            new Answer.Bulk(
+                                                                                    name))))),
                     HASH.read(
                             "hvals key",
                             Manner.READS,
@@ -182,20 +190,22 @@ public final class Hashes {
         return hash.get(field(name));
     }
 
-    private static List<Map.Entry<Bytes, StringValue>> fields(RecursiveResetMap hash) {
-        FreeHeap.toList(2L * hash.size());
-        var fields = new ArrayList<Map.Entry<Bytes, StringValue>>();
-        hash.forEach(StringValue.TYPE, (name, value) -> fields.add(Map.entry(name, value)));
-        fields.sort(Map.Entry.comparingByKey());
-        return fields;
+    /// Something of each field, in the order of their names.
+    private static <T> List<T> each(
+            RecursiveResetMap hash, BiFunction<Bytes, StringValue, T> part) {
+        FreeHeap.toCopy(2L * hash.strings(), hash.bytes());
+        var all = new ArrayList<T>(hash.strings());
+        hash.forEach(StringValue.TYPE, (name, string) -> all.add(part.apply(name, string)));
+        return all;
     }
 
-    private static List<Bytes> names(RecursiveResetMap hash) {
-        return fields(hash).stream().map(Map.Entry::getKey).toList();
+    /// Only an edited string may take long to build.
+    static Answer value(StringValue string) {
+        return string.isPlain() ? new Answer.Bulk(string.value()) : new Answer.Value(string);
     }
 
     private static Answer get(RecursiveResetMap hash, Bytes name) {
-        return new Answer.Value(string(hash, name));
+        return value(string(hash, name));
     }
 
     private static Answer getEach(ReadContext context, Request request) {
@@ -209,19 +219,11 @@ public final class Hashes {
 
     private static Answer pairs(RecursiveResetMap hash) {
         return new Answer.Pairs(
-                fields(hash).stream()
-                        .map(field ->
-                                Map.<Answer, Answer>entry(
-                                        new Answer.Bulk(field.getKey()),
-                                        new Answer.Value(field.getValue())))
-                        .toList());
+                each(hash, (name, string) -> Map.entry(new Answer.Bulk(name), value(string))));
     }
 
     private static Answer values(RecursiveResetMap hash) {
-        return new Answer.Many(
-                fields(hash).stream()
-                        .<Answer>map(field -> new Answer.Value(field.getValue()))
-                        .toList());
+        return new Answer.Many(each(hash, (_, string) -> value(string)));
     }
 
     /// Sets a field and keeps its expiry.
@@ -310,7 +312,7 @@ public final class Hashes {
                 request,
                 (key, hash) -> {
                     var string = hash.get(field);
-                    var before = string.exists() ? string.value().integer() : OptionalLong.of(0);
+                    var before = string.integer();
                     if (before.isEmpty()) {
                         return Answer.error("hash value is not an integer");
                     }
@@ -361,10 +363,9 @@ public final class Hashes {
                     context,
                     request,
                     hash ->
-                            chosen(hash, request, 1).stream()
-                                    .<Answer>map(Answer.Bulk::new)
-                                    .findFirst()
-                                    .orElse(Answer.NIL));
+                            hash.strings() == 0
+                                    ? Answer.NIL
+                                    : chosen(hash, request, 1).getFirst().getFirst());
         }
         var count = request.word(2).integer();
         if (count.isEmpty()) {
@@ -383,20 +384,36 @@ public final class Hashes {
                 hash -> {
                     var chosen = chosen(hash, request, count.getAsLong());
                     return withValues
-                            ? new Answer.Tuples(
-                                    chosen.stream()
-                                            .<List<Answer>>map(name ->
-                                                    List.of(new Answer.Bulk(name), get(hash, name)))
-                                            .toList())
-                            : new Answer.Many(Answer.bytes(chosen));
+                            ? new Answer.Tuples(chosen)
+                            : new Answer.Many(chosen.stream().map(List::getFirst).toList());
                 });
     }
 
-    /// If the hash contains other objects too, its strings have no index, so all their names are
-    /// copied first.
-    private static List<Bytes> chosen(RecursiveResetMap hash, Request request, long count) {
-        var picked = RandomSelection.of(request.chance(), hash.strings(), count);
-        var size = hash.onlyStrings() ? hash.strings() : 0;
-        return RandomSelection.taken(picked, size, hash::string, () -> names(hash));
+    /// Random fields with their values. Expiries and removed fields have indexes too, so it draws
+    /// until it has enough strings, unless listing all of them is faster.
+    private static List<List<Answer>> chosen(RecursiveResetMap hash, Request request, long count) {
+        var wanted = Math.abs(count);
+        if (wanted > hash.strings() / 2) {
+            var all = each(hash, Hashes::pair);
+            return RandomSelection.taken(
+                    RandomSelection.of(request.chance(), all.size(), count), all::get);
+        }
+        FreeHeap.toList(2 * wanted);
+        var chosen = new ArrayList<List<Answer>>();
+        var drawn = new HashSet<Integer>();
+        var meter = new HeapMeter();
+        var chance = request.chance();
+        while (chosen.size() < wanted) {
+            meter.step();
+            var index = chance.nextInt(hash.objects());
+            if (count < 0 || drawn.add(index)) {
+                hash.stringAt(index, (name, string) -> chosen.add(pair(name, string)));
+            }
+        }
+        return chosen;
+    }
+
+    private static List<Answer> pair(Bytes name, StringValue string) {
+        return List.of(new Answer.Bulk(name), value(string));
     }
 }

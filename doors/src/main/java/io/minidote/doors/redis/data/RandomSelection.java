@@ -1,11 +1,13 @@
 package io.minidote.doors.redis.data;
 
+import io.minidote.base.LongSet;
 import io.minidote.doors.heap.FreeHeap;
+import io.minidote.doors.heap.HeapMeter;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
-import java.util.TreeSet;
 import java.util.function.IntFunction;
-import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /// Random selections of elements.
@@ -14,51 +16,53 @@ final class RandomSelection {
     /// Maximum number of elements in the reply of a command with a random choice.
     static final long MOST = 1 << 20;
 
-    /// Up to one element in this many, separate look-ups are faster than a copy of all elements.
-    private static final int FEW = 32;
-
     private RandomSelection() {}
 
     /// Up to `count` different indexes in ascending order. All subsets are equally likely (Floyd,
     /// in Bentley 1987).
-    static List<Integer> distinct(RandomGenerator chance, int size, long count) {
+    static int[] distinct(RandomGenerator chance, int size, long count) {
         FreeHeap.toList(Math.min(size, count));
-        var picked = new TreeSet<Integer>();
-        for (var last = (int) Math.max(0, size - count); last < size; last++) {
-            if (!picked.add(chance.nextInt(last + 1))) {
-                picked.add(last);
-            }
+        var picked = new int[(int) Math.min(size, count)];
+        var taken = new LongSet();
+        for (int i = 0, last = size - picked.length; last < size; i++, last++) {
+            var index = chance.nextInt(last + 1);
+            picked[i] = taken.contains(spread(index)) ? last : index;
+            taken.add(spread(picked[i]));
         }
-        return List.copyOf(picked);
-    }
-
-    /// Independent random indexes, possibly with duplicates, in the order of their choice.
-    static List<Integer> any(RandomGenerator chance, int size, long count) {
-        FreeHeap.toList(size == 0 ? 0 : count);
-        var picked = new ArrayList<Integer>();
-        for (var i = 0; i < count && size > 0; i++) {
-            picked.add(chance.nextInt(size));
-        }
+        Arrays.sort(picked);
         return picked;
     }
 
-    /// The elements at these indexes. Looks up each of them, or copies all elements if that is
-    /// faster.
-    ///
-    /// @param size the number of elements
-    static <T> List<T> taken(
-            List<Integer> picked, int size, IntFunction<T> at, Supplier<List<T>> all) {
-        if (picked.size() < size / FEW) {
-            return picked.stream().map(at::apply).toList();
+    /// A [LongSet] holds hashes.
+    private static long spread(int index) {
+        return (index + 1L) * 0x9E3779B97F4A7C15L;
+    }
+
+    /// Independent random indexes, possibly with duplicates, in the order of their choice.
+    private static int[] any(RandomGenerator chance, int size, long count) {
+        FreeHeap.toList(size == 0 ? 0 : count);
+        var picked = new int[size == 0 ? 0 : (int) count];
+        Arrays.setAll(picked, _ -> chance.nextInt(size));
+        return picked;
+    }
+
+    /// The elements at these indexes. One that is picked again is not copied again.
+    static <T> List<T> taken(int[] picked, IntFunction<T> at) {
+        var taken = new ArrayList<T>(picked.length);
+        var known = new HashMap<Integer, T>();
+        var meter = new HeapMeter();
+        var greatest = -1;
+        for (var index : picked) {
+            meter.step();
+            taken.add(index > greatest ? at.apply(index) : known.computeIfAbsent(index, at::apply));
+            greatest = Math.max(greatest, index);
         }
-        FreeHeap.toList(size);
-        var copy = all.get();
-        return picked.stream().map(copy::get).toList();
+        return taken;
     }
 
     /// The indexes for the count of a command: different ones, or independent ones if the count is
     /// negative.
-    static List<Integer> of(RandomGenerator chance, int size, long count) {
+    static int[] of(RandomGenerator chance, int size, long count) {
         return count < 0 ? any(chance, size, -count) : distinct(chance, size, count);
     }
 }

@@ -4,6 +4,7 @@ import io.minidote.base.Bytes;
 import io.minidote.crdt.AddWinsSet;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.Key;
+import io.minidote.crdt.RecursiveResetMap;
 import io.minidote.crdt.ScoredSet;
 import io.minidote.crdt.Sequence;
 import io.minidote.doors.redis.command.Command;
@@ -37,7 +38,7 @@ public final class ReadWork {
     public static @Nullable Estimate of(Command command) {
         return switch (command.name()) {
             case "keys" -> (context, request) -> context.bucket(request.bucket()).count();
-            case "hgetall", "hkeys", "hvals", "sort", "sort_ro" -> ReadWork::whole;
+            case "hgetall", "hkeys", "hvals", "smembers", "sort", "sort_ro" -> ReadWork::whole;
             case "dump" ->
                     (context, request) ->
                             measure(
@@ -136,6 +137,7 @@ public final class ReadWork {
             case AddWinsSet set -> set.size();
             case ScoredSet set -> set.size();
             case Sequence list -> list.size();
+            case RecursiveResetMap map -> Math.max(map.objects(), map.weight() / WEIGHT);
             default -> object.weight() / WEIGHT;
         };
     }

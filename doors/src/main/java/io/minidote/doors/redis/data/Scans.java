@@ -174,7 +174,7 @@ public final class Scans {
                                 StringValue.TYPE,
                                 place,
                                 count,
-                                (name, string) -> part.add(name, new Answer.Value(string))));
+                                (name, string) -> part.add(name, Hashes.value(string))));
     }
 
     private static Answer members(ReadContext context, Request request) {

@@ -1,8 +1,10 @@
 package io.minidote.doors.redis.data;
 
+import io.minidote.base.ByteTree;
 import io.minidote.base.Bytes;
 import io.minidote.crdt.AddWinsSet;
 import io.minidote.doors.heap.FreeHeap;
+import io.minidote.doors.heap.HeapMeter;
 import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
@@ -12,8 +14,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.OptionalLong;
-import java.util.SortedSet;
-import java.util.TreeSet;
+import java.util.function.Consumer;
 
 /// The combinations of several sets: SINTER, SUNION, SDIFF and their variants.
 final class SetAlgebra {
@@ -39,38 +40,55 @@ final class SetAlgebra {
         return sets;
     }
 
+    /// The members in ascending order.
+    ///
     /// @param sets at least one
-    private static SortedSet<Bytes> combined(Rule rule, List<AddWinsSet> sets) {
-        var members = new TreeSet<Bytes>();
-        switch (rule) {
-            case INTER -> {
-                var fewest = sets.stream().min(Comparator.comparingInt(AddWinsSet::size));
-                fewest.orElseThrow()
-                        .members()
-                        .forEach((member, _) -> {
-                            if (sets.stream().allMatch(set -> set.contains(member))) {
-                                add(members, member);
-                            }
-                        });
-            }
-            case UNION ->
-                    sets.forEach(set -> set.members().forEach((member, _) -> add(members, member)));
-            case DIFF ->
-                    sets.getFirst()
-                            .members()
-                            .forEach((member, _) -> {
-                                if (sets.stream().skip(1).noneMatch(set -> set.contains(member))) {
-                                    add(members, member);
-                                }
-                            });
+    private static List<Bytes> combined(Rule rule, List<AddWinsSet> sets) {
+        var found = ByteTree.NARROW.edit();
+        var meter = new HeapMeter();
+        Consumer<Bytes> add =
+                member -> {
+                    meter.step();
+                    found.put(0, member, Bytes.EMPTY);
+                };
+        if (rule == Rule.UNION) {
+            sets.forEach(set -> select(rule, List.of(set), Long.MAX_VALUE, add));
+        } else {
+            select(rule, sets, Long.MAX_VALUE, add);
+        }
+        var sorted = found.build();
+        FreeHeap.toCopy(sorted.size(), sorted.bytes());
+        var members = new ArrayList<Bytes>(sorted.size());
+        for (var at = sorted.at(0); at.hasEntry(); at.next()) {
+            members.add(at.name());
         }
         return members;
     }
 
-    private static void add(SortedSet<Bytes> members, Bytes member) {
-        if (members.add(member)) {
-            FreeHeap.toGrow(members.size());
+    /// Passes up to `most` members to `action`: for an intersection those that all sets have,
+    /// otherwise those that only the first one has.
+    ///
+    /// @return their number
+    private static long select(
+            Rule rule, List<AddWinsSet> sets, long most, Consumer<Bytes> action) {
+        var trees = new ArrayList<ByteTree>(sets.size());
+        sets.forEach(set -> trees.add(set.members().names()));
+        if (rule == Rule.INTER) {
+            trees.sort(Comparator.comparingInt(ByteTree::size));
         }
+        var count = 0L;
+        for (var at = trees.getFirst().at(0); at.hasEntry() && count < most; at.next()) {
+            var member = at.name();
+            var passes = true;
+            for (var i = 1; passes && i < trees.size(); i++) {
+                passes = trees.get(i).seek(at.order(), member).isFound() == (rule == Rule.INTER);
+            }
+            if (passes) {
+                action.accept(member);
+                count++;
+            }
+        }
+        return count;
     }
 
     static Answer answer(Rule rule, ReadContext context, Request request) {
@@ -94,7 +112,7 @@ final class SetAlgebra {
         return RedisType.update(
                 writing,
                 Sets.KIND.key(request, 1),
-                new AddWinsSet.Operation.Add(List.copyOf(members)),
+                new AddWinsSet.Operation.Add(members),
                 () -> Answer.number(members.size()));
     }
 
@@ -122,8 +140,7 @@ final class SetAlgebra {
         if (sets.isEmpty()) {
             return Errors.WRONG_TYPE;
         }
-        var size = combined(Rule.INTER, sets).size();
         var most = limit.getAsLong();
-        return Answer.number(most == 0 ? size : Math.min(size, most));
+        return Answer.number(select(Rule.INTER, sets, most == 0 ? Long.MAX_VALUE : most, _ -> {}));
     }
 }

@@ -2,6 +2,7 @@ package io.minidote.doors.redis.data;
 
 import io.minidote.base.Bytes;
 import io.minidote.crdt.AddWinsSet;
+import io.minidote.doors.heap.FreeHeap;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Command.Keys;
 import io.minidote.doors.redis.command.Command.Manner;
@@ -48,7 +49,7 @@ public final class Sets {
                             Manner.READS,
                             Keys.ONE,
                             "Returns all members, ordered by their bytes.",
-                            (context, request) -> KIND.look(context, request, Answer.Value::new)),
+                            (context, request) -> KIND.look(context, request, Sets::sorted)),
                     SET.read(
                             "sismember key member",
                             Manner.READS_AT_ONCE,
@@ -218,16 +219,15 @@ public final class Sets {
                                 () -> Answer.ONE));
     }
 
-    private static List<Bytes> taken(List<Integer> picked, AddWinsSet set) {
-        return RandomSelection.taken(
-                picked,
-                set.size(),
-                set.members()::at,
-                () -> {
-                    var members = new ArrayList<Bytes>(set.size());
-                    set.members().forEach((member, _) -> members.add(member));
-                    return members;
-                });
+    private static Answer sorted(AddWinsSet set) {
+        FreeHeap.toCopy(set.size(), set.weight());
+        var all = new ArrayList<Answer>(set.size());
+        set.members().names().forEachByName(entry -> all.add(new Answer.Bulk(entry.name())));
+        return new Answer.Distinct(all);
+    }
+
+    private static List<Bytes> taken(int[] picked, AddWinsSet set) {
+        return RandomSelection.taken(picked, set.members()::at);
     }
 
     private static Answer pop(Writing writing, Request request) {

@@ -138,7 +138,7 @@ final class SortedSetAdds {
             var before =
                     scores.containsKey(pair.member())
                             ? OptionalDouble.of(scores.get(pair.member()).number())
-                            : SortedSets.score(set, pair.member());
+                            : set.score(pair.member());
             if (wanted(options, before, pair.score())) {
                 scores.put(pair.member(), new Score(pair.score()));
                 if (before.isEmpty()) {
@@ -176,7 +176,7 @@ final class SortedSetAdds {
             ScoredSet set,
             Set<Option> options,
             Scored by) {
-        var before = SortedSets.score(set, by.member());
+        var before = set.score(by.member());
         var after = before.orElse(0) + by.score();
         if (Double.isNaN(after) && !options.contains(Option.NX)) {
             return NOT_A_NUMBER;
@@ -190,9 +190,7 @@ final class SortedSetAdds {
                 Double.isInfinite(by.score())
                         ? addition(writing, options, Map.of(by.member(), new Score(by.score())))
                         : new Operation.Increase(by.member(), by.score()),
-                () ->
-                        new Answer.Real(
-                                SortedSets.score(writing.read(key), by.member()).orElseThrow()));
+                () -> new Answer.Real(writing.read(key).score(by.member()).orElseThrow()));
     }
 
     /// Whether the options allow the new score.

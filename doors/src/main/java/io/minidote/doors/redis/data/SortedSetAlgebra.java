@@ -6,6 +6,7 @@ import io.minidote.crdt.ScoredSet;
 import io.minidote.crdt.ScoredSet.Score;
 import io.minidote.crdt.ScoredSet.Scored;
 import io.minidote.doors.heap.FreeHeap;
+import io.minidote.doors.heap.HeapMeter;
 import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
@@ -22,6 +23,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /// The combinations of several sorted sets: ZINTER, ZUNION, ZDIFF and their variants. They accept
@@ -29,6 +31,9 @@ import java.util.function.Consumer;
 final class SortedSetAlgebra {
 
     private static final double SCORE_IN_SETS = 1;
+
+    /// The number of members that are read at a time.
+    private static final int SOME = 16;
 
     private SortedSetAlgebra() {}
 
@@ -39,7 +44,24 @@ final class SortedSetAlgebra {
 
         OptionalDouble score(Bytes member);
 
-        void forEach(Consumer<Scored> action);
+        /// Shows some members from a place on, and returns the next place; 0 at the end.
+        long walk(long place, Consumer<Scored> action);
+
+        /// Shows members until there are no more, or until `isDone`. The order is the same in all
+        /// sets, so a search in another one reads its leaves one after the other.
+        default void forEach(BooleanSupplier isDone, Consumer<Scored> action) {
+            var meter = new HeapMeter();
+            var place = 0L;
+            do {
+                place =
+                        walk(
+                                place,
+                                scored -> {
+                                    meter.step();
+                                    action.accept(scored);
+                                });
+            } while (place != 0 && !isDone.getAsBoolean());
+        }
 
         record Ranked(ScoredSet set) implements Operand {
             @Override
@@ -49,12 +71,12 @@ final class SortedSetAlgebra {
 
             @Override
             public OptionalDouble score(Bytes member) {
-                return SortedSets.score(set, member);
+                return set.score(member);
             }
 
             @Override
-            public void forEach(Consumer<Scored> action) {
-                set.ranking().forEach(action);
+            public long walk(long place, Consumer<Scored> action) {
+                return set.walk(place, SOME, action);
             }
         }
 
@@ -72,9 +94,12 @@ final class SortedSetAlgebra {
             }
 
             @Override
-            public void forEach(Consumer<Scored> action) {
-                set.members()
-                        .forEach((member, _) -> action.accept(new Scored(SCORE_IN_SETS, member)));
+            public long walk(long place, Consumer<Scored> action) {
+                return set.members()
+                        .walk(
+                                place,
+                                SOME,
+                                member -> action.accept(new Scored(SCORE_IN_SETS, member)));
             }
         }
     }
@@ -175,8 +200,7 @@ final class SortedSetAlgebra {
         var wrong = options.read(request, at + 1 + count);
         return wrong.isPresent()
                 ? new Asked.Not(wrong.get())
-                : new Asked.Result(
-                        combined(form.rule(), options.weighted(sets), options.aggregate), options);
+                : new Asked.Result(combined(form.rule(), options.weighted(sets), options), options);
     }
 
     private static Optional<Operand> operand(ReadContext context, Bytes bucket, Bytes key) {
@@ -285,36 +309,38 @@ final class SortedSetAlgebra {
     /// floating-point numbers depends on the order.
     ///
     /// @param sets at least one
-    private static Map<Bytes, Double> combined(
-            Rule rule, List<Weighted> sets, Aggregate aggregate) {
+    private static Map<Bytes, Double> combined(Rule rule, List<Weighted> sets, Options options) {
         var bySize =
                 sets.stream()
                         .sorted(Comparator.comparingInt(weighted -> weighted.set().size()))
                         .toList();
         return switch (rule) {
-            case INTER -> inter(bySize, aggregate);
-            case UNION -> union(bySize, aggregate);
+            case INTER -> inter(bySize, options.aggregate, options.limit);
+            case UNION -> union(bySize, options.aggregate);
             case DIFF -> diff(sets);
         };
     }
 
-    private static Map<Bytes, Double> inter(List<Weighted> sets, Aggregate aggregate) {
+    /// @param limit the number of members that is enough; 0 for all
+    private static Map<Bytes, Double> inter(List<Weighted> sets, Aggregate aggregate, long limit) {
         var scores = new HashMap<Bytes, Double>();
         var rest = sets.subList(1, sets.size());
         sets.getFirst()
                 .set()
-                .forEach(scored -> {
-                    var score = sets.getFirst().first(scored.score());
-                    for (var other : rest) {
-                        var more = other.set().score(scored.member());
-                        if (more.isEmpty()) {
-                            return;
-                        }
-                        score = aggregate.of(score, more.getAsDouble() * other.weight());
-                    }
-                    scores.put(scored.member(), score);
-                    FreeHeap.toGrow(scores.size());
-                });
+                .forEach(
+                        () -> limit > 0 && scores.size() >= limit,
+                        scored -> {
+                            var score = sets.getFirst().first(scored.score());
+                            for (var other : rest) {
+                                var more = other.set().score(scored.member());
+                                if (more.isEmpty()) {
+                                    return;
+                                }
+                                score = aggregate.of(score, more.getAsDouble() * other.weight());
+                            }
+                            scores.put(scored.member(), score);
+                            FreeHeap.toGrow(scores.size());
+                        });
         return scores;
     }
 
@@ -323,11 +349,13 @@ final class SortedSetAlgebra {
         for (var weighted : sets) {
             FreeHeap.toList((long) scores.size() + weighted.set().size());
             weighted.set()
-                    .forEach(scored ->
-                            scores.merge(
-                                    scored.member(),
-                                    weighted.first(scored.score()),
-                                    aggregate::of));
+                    .forEach(
+                            () -> false,
+                            scored ->
+                                    scores.merge(
+                                            scored.member(),
+                                            weighted.first(scored.score()),
+                                            aggregate::of));
         }
         return scores;
     }
@@ -337,13 +365,17 @@ final class SortedSetAlgebra {
         var rest = sets.subList(1, sets.size());
         sets.getFirst()
                 .set()
-                .forEach(scored -> {
-                    if (rest.stream()
-                            .noneMatch(other -> other.set().score(scored.member()).isPresent())) {
-                        scores.put(scored.member(), scored.score());
-                        FreeHeap.toGrow(scores.size());
-                    }
-                });
+                .forEach(
+                        () -> false,
+                        scored -> {
+                            for (var other : rest) {
+                                if (other.set().score(scored.member()).isPresent()) {
+                                    return;
+                                }
+                            }
+                            scores.put(scored.member(), scored.score());
+                            FreeHeap.toGrow(scores.size());
+                        });
         return scores;
     }
 }

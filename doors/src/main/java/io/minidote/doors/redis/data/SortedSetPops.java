@@ -31,8 +31,8 @@ final class SortedSetPops {
             var most = (int) Math.min(count, size);
             FreeHeap.toWrite(most);
             return this == MIN
-                    ? set.ranking().slice(0, most)
-                    : set.ranking().slice(size - most, size).reversed();
+                    ? SortedSets.slice(set, 0, most)
+                    : SortedSets.slice(set, size - most, size).reversed();
         }
 
         private static Optional<End> named(String word) {
@@ -65,11 +65,9 @@ final class SortedSetPops {
 
     /// A flat reply with one member and its score, in RESP3 too.
     private static Answer flat(List<Scored> popped) {
-        return new Answer.Many(popped.stream().flatMap(each -> pair(each).stream()).toList());
-    }
-
-    private static List<Answer> pair(Scored scored) {
-        return List.of(new Answer.Bulk(scored.member()), new Answer.Real(scored.score()));
+        return popped.isEmpty()
+                ? Answer.NOTHING
+                : new Answer.Many(SortedSets.pair(popped.getFirst()));
     }
 
     /// ZMPOP: removes members of the first set that is not empty.
@@ -149,7 +147,7 @@ final class SortedSetPops {
 
     /// A flat reply with the key, one member and its score.
     static Answer triple(Bytes key, List<Scored> popped) {
-        var pair = pair(popped.getFirst());
+        var pair = SortedSets.pair(popped.getFirst());
         return new Answer.Many(List.of(new Answer.Bulk(key), pair.getFirst(), pair.getLast()));
     }
 
@@ -161,7 +159,7 @@ final class SortedSetPops {
                         new Answer.Bulk(key),
                         new Answer.Many(
                                 popped.stream()
-                                        .<Answer>map(each -> new Answer.Many(pair(each)))
+                                        .<Answer>map(each -> new Answer.Many(SortedSets.pair(each)))
                                         .toList())));
     }
 
@@ -195,8 +193,7 @@ final class SortedSetPops {
     }
 
     private static List<Scored> chosen(ScoredSet set, Request request, long count) {
-        return RandomSelection.of(request.chance(), set.size(), count).stream()
-                .map(set.ranking()::at)
-                .toList();
+        return RandomSelection.taken(
+                RandomSelection.of(request.chance(), set.size(), count), set.ranking()::at);
     }
 }

@@ -2,7 +2,6 @@ package io.minidote.doors.redis.data;
 
 import io.minidote.crdt.ScoredSet;
 import io.minidote.crdt.ScoredSet.Scored;
-import io.minidote.doors.heap.FreeHeap;
 import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
@@ -45,8 +44,7 @@ final class SortedSetRanges {
                 }
                 var size = most < 0 ? left : Math.min(most, left);
                 var from = backwards ? range.to() - skipped - size : range.from() + skipped;
-                FreeHeap.toList(size);
-                return set.ranking().slice((int) from, (int) (from + size));
+                return SortedSets.slice(set, (int) from, (int) (from + size));
             }
         }
 

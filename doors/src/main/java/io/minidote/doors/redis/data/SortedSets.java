@@ -20,8 +20,8 @@ import io.minidote.doors.redis.data.SetAlgebra.Rule;
 import io.minidote.doors.redis.data.SortedSetPops.End;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.replica.Writing;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.OptionalDouble;
 import java.util.TreeMap;
 import java.util.function.Function;
 
@@ -276,13 +276,8 @@ public final class SortedSets {
 
     private SortedSets() {}
 
-    static OptionalDouble score(ScoredSet set, Bytes member) {
-        var found = set.find(member);
-        return found.isPresent() ? OptionalDouble.of(found.get().score()) : OptionalDouble.empty();
-    }
-
     private static Answer shown(ScoredSet set, Bytes member) {
-        var score = score(set, member);
+        var score = set.score(member);
         return score.isPresent() ? new Answer.Real(score.getAsDouble()) : Answer.NIL;
     }
 
@@ -342,13 +337,12 @@ public final class SortedSets {
             Key<ScoredSet, Operation, Effect> key,
             List<Scored> members,
             Function<List<Scored>, Answer> answer) {
+        var names = new ArrayList<Bytes>(members.size());
+        members.forEach(each -> names.add(each.member()));
         return members.isEmpty()
                 ? answer.apply(members)
                 : RedisType.update(
-                        writing,
-                        key,
-                        new Operation.Remove(members.stream().map(Scored::member).toList()),
-                        () -> answer.apply(members));
+                        writing, key, new Operation.Remove(names), () -> answer.apply(members));
     }
 
     /// Replaces the content of the key in word 1 by these members.
@@ -371,17 +365,27 @@ public final class SortedSets {
     }
 
     static Answer answer(List<Scored> members, boolean withScores) {
-        return withScores
-                ? new Answer.Tuples(
-                        members.stream()
-                                .map(each ->
-                                        List.<Answer>of(
-                                                new Answer.Bulk(each.member()),
-                                                new Answer.Real(each.score())))
-                                .toList())
-                : new Answer.Many(
-                        members.stream()
-                                .<Answer>map(each -> new Answer.Bulk(each.member()))
-                                .toList());
+        if (withScores) {
+            var pairs = new ArrayList<List<Answer>>(members.size());
+            for (var each : members) {
+                pairs.add(pair(each));
+            }
+            return new Answer.Tuples(pairs);
+        }
+        var names = new ArrayList<Answer>(members.size());
+        for (var each : members) {
+            names.add(new Answer.Bulk(each.member()));
+        }
+        return new Answer.Many(names);
+    }
+
+    static List<Answer> pair(Scored scored) {
+        return List.of(new Answer.Bulk(scored.member()), new Answer.Real(scored.score()));
+    }
+
+    /// The members with ranks from `from` up to `to`, if the heap has room for their copies.
+    static List<Scored> slice(ScoredSet set, int from, int to) {
+        FreeHeap.toCopy(to - from, set.weight() / 2 / Math.max(1, set.size()) * (to - from));
+        return set.ranking().slice(from, to);
     }
 }

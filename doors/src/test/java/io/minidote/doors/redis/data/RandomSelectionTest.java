@@ -1,14 +1,11 @@
 package io.minidote.doors.redis.data;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.fail;
 
-import java.util.List;
+import io.minidote.base.Bytes;
+import java.util.Arrays;
 import java.util.Random;
 import java.util.TreeMap;
-import java.util.function.IntFunction;
-import java.util.function.Supplier;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class RandomSelectionTest {
@@ -18,7 +15,7 @@ class RandomSelectionTest {
         var times = new TreeMap<String, Integer>();
         var chance = new Random(1);
         for (var i = 0; i < 10_000; i++) {
-            times.merge(RandomSelection.distinct(chance, 5, 2).toString(), 1, Integer::sum);
+            times.merge(Arrays.toString(RandomSelection.distinct(chance, 5, 2)), 1, Integer::sum);
         }
         assertThat(times).hasSize(10);
         assertThat(times.values()).allMatch(count -> count > 850 && count < 1150);
@@ -32,19 +29,14 @@ class RandomSelectionTest {
     }
 
     @Test
-    void fewAreTakenByThemselvesAndManyFromACopy() {
-        var all = IntStream.range(0, 100).boxed().toList();
-        IntFunction<Integer> none = _ -> fail("there is a copy");
-        Supplier<List<Integer>> noCopy = () -> fail("they are few");
-        assertThat(RandomSelection.taken(List.of(3, 99), 100, all::get, noCopy))
-                .containsExactly(3, 99);
-        assertThat(RandomSelection.taken(List.of(3, 4, 5), 100, none, () -> all))
-                .containsExactly(3, 4, 5);
-        assertThat(RandomSelection.taken(List.of(), 0, none, List::of)).isEmpty();
+    void repeatedElementsShareTheirCopy() {
+        var taken = RandomSelection.taken(new int[] {9, 3, 3}, index -> Bytes.of(index));
+        assertThat(taken).containsExactly(Bytes.of(9), Bytes.of(3), Bytes.of(3));
+        assertThat(taken.get(2)).isSameAs(taken.get(1));
     }
 
     @Test
     void aNegativeCountMayTakeTheSameOneAgain() {
-        assertThat(RandomSelection.of(new Random(1), 1, -3)).isEqualTo(List.of(0, 0, 0));
+        assertThat(RandomSelection.of(new Random(1), 1, -3)).containsExactly(0, 0, 0);
     }
 }

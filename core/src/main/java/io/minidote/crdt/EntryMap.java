@@ -1,0 +1,442 @@
+package io.minidote.crdt;
+
+import io.minidote.base.ByteTree;
+import io.minidote.base.Bytes;
+import io.minidote.base.PersistentMap;
+import io.minidote.base.PersistentSortedSet;
+import io.minidote.base.TreeCursor;
+import io.minidote.base.TreeEditor;
+import io.minidote.base.TreeEntry;
+import io.minidote.base.Weighed;
+import io.minidote.clock.CausalReader;
+import io.minidote.clock.CausalWriter;
+import io.minidote.clock.DotSet;
+import io.minidote.clock.ReplicaNumbers;
+import io.minidote.clock.VectorClock;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Set;
+import java.util.StringJoiner;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// The entries of a set, a sorted set or a map: an immutable map whose values are bytes in a
+/// [ByteTree], in the order of their [places][PersistentMap#place].
+///
+/// An update finds one entry, decodes it, applies the rule of its type, and encodes it. Concurrent
+/// values, increments and removals that are not yet stable only make an entry longer.
+final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed> implements Weighed {
+
+    /// This object with its numbers, its bound and a decoded entry.
+    private static final long OWN_WEIGHT = 300;
+
+    private record Decoded<K, V>(K key, V value) {}
+
+    /// A summary of [EntryForm#dots].
+    ///
+    /// @param dots covers those of all entries
+    /// @param named the number of entries that a reset must name
+    private record Bound(VectorClock dots, int named) {
+        static final Bound NONE = new Bound(VectorClock.EMPTY, 0);
+
+        Bound with(@Nullable DotSet more) {
+            if (more == null) {
+                return new Bound(dots, named + 1);
+            }
+            var clock = dots;
+            for (var dot : more.list()) {
+                clock = clock.with(dot);
+            }
+            return new Bound(clock, named);
+        }
+    }
+
+    private final EntryForm<K, V> form;
+    private final ByteTree tree;
+
+    /// The replicas that the entries name. They never change.
+    private final ReplicaNumbers numbers;
+
+    /// The [large][EntryForm#isLarge] values. Their entries end behind the key.
+    private final PersistentMap<K, V> large;
+
+    private final Waits<K> waits;
+    private final DotSet awaited;
+
+    /// Null in a small map from a record, which is quickly searched instead.
+    private final @Nullable Bound bound;
+
+    /// The entry that was used last: a command needs its entry several times. Threads replace it
+    /// without ordering.
+    private @Nullable Decoded<K, V> latest;
+
+    private EntryMap(
+            EntryForm<K, V> form,
+            ByteTree tree,
+            ReplicaNumbers numbers,
+            PersistentMap<K, V> large,
+            Waits<K> waits,
+            DotSet awaited,
+            @Nullable Bound bound) {
+        this.form = form;
+        this.tree = tree;
+        this.numbers = numbers;
+        this.large = large;
+        this.waits = waits;
+        this.awaited = awaited;
+        this.bound = bound;
+    }
+
+    static <K extends Comparable<K> & Weighed, V extends Weighed> EntryMap<K, V> empty(
+            EntryForm<K, V> form) {
+        return new EntryMap<>(
+                form,
+                ByteTree.NARROW,
+                new ReplicaNumbers(),
+                PersistentMap.empty(),
+                Waits.none(),
+                DotSet.EMPTY,
+                Bound.NONE);
+    }
+
+    int size() {
+        return tree.size();
+    }
+
+    @Override
+    public long weight() {
+        return tree.isEmpty() ? 0 : OWN_WEIGHT + tree.weight() + large.weight() + waits.weight();
+    }
+
+    // --- reading
+
+    /// For readers of names alone.
+    ByteTree tree() {
+        return tree;
+    }
+
+    private TreeCursor seek(K key) {
+        return tree.seek(PersistentMap.place(key), form.name(key));
+    }
+
+    boolean contains(K key) {
+        return seek(key).isFound();
+    }
+
+    V get(K key) {
+        var known = latest;
+        return known != null && known.key().equals(key) ? known.value() : find(key);
+    }
+
+    private V find(K key) {
+        var at = seek(key);
+        if (!at.isFound()) {
+            return form.nothing(key);
+        }
+        var in = reader(at);
+        var _ = form.readKey(form.name(key), in);
+        var value = value(key, at, in);
+        remember(new Decoded<>(key, value));
+        return value;
+    }
+
+    /// A long name is not kept a second time.
+    private void remember(Decoded<K, V> entry) {
+        if (form.name(entry.key()).length() <= ByteTree.SMALL_BYTES) {
+            latest = entry;
+        }
+    }
+
+    private CausalReader reader(TreeEntry entry) {
+        var in = new CausalReader(entry.leaf(), numbers);
+        in.returnTo(entry.valueFrom());
+        return in;
+    }
+
+    private V value(K key, TreeEntry entry, CausalReader in) {
+        return !large.isEmpty() && in.position() == entry.valueTo()
+                ? large.find(key).orElseThrow()
+                : form.read(key, in);
+    }
+
+    K key(TreeEntry entry) {
+        return form.readKey(entry.name(), reader(entry));
+    }
+
+    void decode(TreeEntry entry, BiConsumer<K, V> action) {
+        var in = reader(entry);
+        var key = form.readKey(entry.name(), in);
+        action.accept(key, value(key, entry, in));
+    }
+
+    /// In the order of places.
+    void forEach(BiConsumer<K, V> action) {
+        for (var at = tree.at(0); at.hasEntry(); at.next()) {
+            decode(at, action);
+        }
+    }
+
+    /// In the order of keys.
+    void forEachSorted(BiConsumer<K, V> action) {
+        tree.forEachByName(entry -> decode(entry, action));
+    }
+
+    /// Passes the keys of this map and another one to `action`, each once with its value here.
+    void forEachOfBoth(EntryMap<K, V> other, BiConsumer<K, V> action) {
+        forEach(action);
+        for (var at = other.tree.at(0); at.hasEntry(); at.next()) {
+            var key = other.key(at);
+            if (!contains(key)) {
+                action.accept(key, form.nothing(key));
+            }
+        }
+    }
+
+    /// See [PersistentMap#walk].
+    long walk(long place, int count, Consumer<TreeEntry> action) {
+        PersistentMap.checkWalk(count);
+        if (!PersistentMap.isPlace(place)) {
+            return PersistentMap.START;
+        }
+        var left = count;
+        var before = -1L;
+        for (var at = tree.seek(place, Bytes.EMPTY); at.hasEntry(); at.next()) {
+            if (left-- <= 0 && at.order() != before) {
+                return at.order();
+            }
+            before = at.order();
+            action.accept(at);
+        }
+        return PersistentMap.START;
+    }
+
+    // --- stability and resets
+
+    /// See [Crdt#awaitsStability].
+    DotSet awaitsStability() {
+        return awaited;
+    }
+
+    /// The keys with metadata that waits for an event in `stable`.
+    Set<K> awaiting(VectorClock stable) {
+        return awaited.isEmpty() ? Collections.emptySet() : waits.due(stable);
+    }
+
+    private Bound bound() {
+        if (bound != null) {
+            return bound;
+        }
+        var all = new Bound[] {Bound.NONE};
+        forEach((_, value) -> all[0] = all[0].with(form.dots(value)));
+        return all[0];
+    }
+
+    /// Whether a reset must name some entries: see [EntryForm#dots].
+    boolean needsNames() {
+        return bound().named() > 0;
+    }
+
+    /// Whether a reset certainly leaves nothing, in constant time.
+    boolean isSeenBy(Stamp reset) {
+        var all = bound();
+        return all.named() == 0 && reset.sawAll(all.dots());
+    }
+
+    // --- changes
+
+    Editor<K, V> edit() {
+        return new Editor<>(this);
+    }
+
+    /// Any number of changes, in any order.
+    static final class Editor<K extends Comparable<K> & Weighed, V extends Weighed> {
+
+        private final EntryMap<K, V> base;
+        private final TreeEditor tree;
+        private @Nullable CausalWriter out;
+        private PersistentMap<K, V> large;
+        private Waits<K> waits;
+        private @Nullable Bound bound;
+        private @Nullable Decoded<K, V> latest;
+
+        private Editor(EntryMap<K, V> base) {
+            this.base = base;
+            tree = base.tree.edit();
+            large = base.large;
+            waits = base.waits;
+            bound = base.bound;
+        }
+
+        /// @param before the value of the key so far
+        void put(K key, V before, V after) {
+            var form = base.form;
+            if (bound != null && !form.isNothing(key, before) && form.dots(before) == null) {
+                bound = new Bound(bound.dots(), bound.named() - 1);
+            }
+            if (!large.isEmpty()) {
+                large = large.without(key);
+            }
+            var isNothing = form.isNothing(key, after);
+            if (isNothing) {
+                tree.remove(PersistentMap.place(key), form.name(key));
+            } else {
+                tree.put(PersistentMap.place(key), form.name(key), encode(key, after));
+                bound = bound == null ? null : bound.with(form.dots(after));
+            }
+            waits = waits.with(key, form.awaitsStability(before), form.awaitsStability(after));
+            latest = new Decoded<>(key, isNothing ? form.nothing(key) : after);
+        }
+
+        private Bytes encode(K key, V value) {
+            if (out == null) {
+                out = new CausalWriter(base.numbers.fork());
+            }
+            out.clear();
+            base.form.writeRest(key, out);
+            if (base.form.isLarge(value)) {
+                large = large.with(key, value);
+            } else {
+                base.form.write(key, value, out);
+            }
+            return out.toBytes();
+        }
+
+        /// Ends the changes. Without any it returns the map that they began with.
+        @SuppressWarnings("ReferenceEquality")
+        EntryMap<K, V> build() {
+            if (latest == null) {
+                return base;
+            }
+            var numbers =
+                    out == null || out.replicas() == base.numbers.size()
+                            ? base.numbers
+                            : out.numbers();
+            var awaited = waits == base.waits ? base.awaited : waits.firsts();
+            var map =
+                    new EntryMap<>(base.form, tree.build(), numbers, large, waits, awaited, bound);
+            if (bound == null && !map.tree.isSmall()) {
+                map =
+                        new EntryMap<>(
+                                base.form, map.tree, numbers, large, waits, awaited, map.bound());
+            }
+            map.remember(latest);
+            return map;
+        }
+    }
+
+    // --- bytes
+
+    /// Writes the number of entries, and the entries in the order of their keys.
+    void write(CausalWriter out) {
+        out.writeVarint(size());
+        BiConsumer<K, V> encode =
+                (key, value) -> {
+                    out.writeBytes(form.name(key));
+                    form.writeRest(key, out);
+                    form.write(key, value, out);
+                };
+        tree.forEachByName(entry -> {
+            if (large.isEmpty() && out.numbers().includes(numbers)) {
+                entry.write(out);
+            } else {
+                decode(entry, encode);
+            }
+        });
+    }
+
+    /// Checks the bytes of [#write], and passes the entries to `action`.
+    ///
+    /// @param what the keys, for messages
+    static <K extends Comparable<K>, V> void read(
+            EntryForm<K, V> form, String what, CausalReader in, BiConsumer<K, V> action) {
+        K before = null;
+        for (var left = in.readCount(what); left > 0; left--) {
+            var start = in.position();
+            var key = form.readKey(in.readBytes(), in);
+            var valueFrom = in.position();
+            var value = form.read(key, in);
+            if (form.isNothing(key, value)) {
+                throw in.malformed(valueFrom, "something of '" + form.name(key) + "'", "nothing");
+            }
+            if (before != null && before.compareTo(key) >= 0) {
+                throw in.malformed(start, what + " in ascending order", before + " before " + key);
+            }
+            action.accept(key, value);
+            before = key;
+        }
+    }
+
+    /// Whether it is one leaf without large values, which [#writeKept] needs.
+    boolean isSmall() {
+        return tree.isSmall() && large.isEmpty();
+    }
+
+    /// See [DataType#writeKept].
+    void writeKept(CausalWriter out) {
+        numbers.write(out);
+        tree.write(out);
+        out.writeVarint(waits.waits().size());
+        if (!awaited.isEmpty()) {
+            waits.waits()
+                    .forEach(wait -> {
+                        out.writeDot(wait.dot());
+                        out.writeBytes(form.name(wait.key()));
+                        form.writeRest(wait.key(), out);
+                    });
+        }
+    }
+
+    static <K extends Comparable<K> & Weighed, V extends Weighed> EntryMap<K, V> readKept(
+            EntryForm<K, V> form, CausalReader in) {
+        var numbers = ReplicaNumbers.read(in);
+        var tree = ByteTree.read(in);
+        var waits = Waits.<K>none();
+        if (!in.skip(0)) {
+            var all = new ArrayList<Waits.Wait<K>>();
+            for (var left = in.readVarint(); left > 0; left--) {
+                all.add(new Waits.Wait<>(in.readDot(), form.readKey(in.readBytes(), in)));
+            }
+            waits = new Waits<>(PersistentSortedSet.of(all));
+        }
+        return new EntryMap<>(
+                form, tree, numbers, PersistentMap.empty(), waits, waits.firsts(), null);
+    }
+
+    /// The numbers of the replicas may differ.
+    @Override
+    @SuppressWarnings("unchecked") // one form has one type of keys and values
+    public boolean equals(Object other) {
+        return this == other
+                || other instanceof EntryMap<?, ?> that
+                        && size() == that.size()
+                        && form == that.form
+                        && hasEntriesOf((EntryMap<K, V>) that);
+    }
+
+    private boolean hasEntriesOf(EntryMap<K, V> other) {
+        if (large.size() == other.large.size()
+                && (numbers.includes(other.numbers) || other.numbers.includes(numbers))) {
+            return tree.equals(other.tree) && large.equals(other.large);
+        }
+        for (var at = tree.at(0); at.hasEntry(); at.next()) {
+            var key = key(at);
+            if (!get(key).equals(other.get(key))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    @Override
+    public int hashCode() {
+        return tree.isEmpty() ? 0 : 31 * size() + Long.hashCode(tree.at(0).order());
+    }
+
+    @Override
+    public String toString() {
+        var text = new StringJoiner(", ", "{", "}");
+        forEachSorted((key, value) -> text.add(key + "=" + value));
+        return text.toString();
+    }
+}

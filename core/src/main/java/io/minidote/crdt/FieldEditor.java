@@ -1,0 +1,99 @@
+package io.minidote.crdt;
+
+import io.minidote.base.Bytes;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// Changes objects of [Fields], with their counts and their expiry index.
+///
+/// The changes of one name must follow each other. Only a string and its expiry may change twice.
+final class FieldEditor {
+
+    private final Fields base;
+    private final EntryMap.Editor<Field<?, ?, ?>, Crdt<?, ?, ?>> objects;
+    private int shown;
+    private int strings;
+    private FieldExpiryIndex dues;
+
+    /// The name of the latest change, with its string and its expiry if these have changed.
+    private @Nullable Bytes name;
+
+    private @Nullable StringValue string;
+    private @Nullable Expiry expiry;
+
+    FieldEditor(Fields base) {
+        this.base = base;
+        objects = base.objects().edit();
+        shown = base.shown();
+        strings = base.strings();
+        dues = base.dues();
+    }
+
+    private StringValue string(Bytes of) {
+        return string != null && Objects.equals(of, name) ? string : base.string(of);
+    }
+
+    private Expiry expiry(Bytes of) {
+        return expiry != null && Objects.equals(of, name) ? expiry : base.lives(of);
+    }
+
+    <S extends Crdt<S, O, E>, O, E> void apply(Field.Effect<S, O, E> effect, Stamp stamp) {
+        var field = effect.field();
+        if (field.type() == Deletions.TYPE) {
+            removeString(field.key());
+        }
+        if (!base.isDeleted(field, stamp)) {
+            var before = base.get(field);
+            put(field, before, before.apply(effect.effect(), stamp));
+        }
+    }
+
+    /// Removes a string and its expiry, with all their metadata.
+    void removeString(Bytes of) {
+        put(new Field<>(of, StringValue.TYPE), string(of), StringValue.EMPTY);
+        put(new Field<>(of, Expiry.TYPE), expiry(of), Expiry.EMPTY);
+    }
+
+    void put(Field<?, ?, ?> field, Crdt<?, ?, ?> before, Crdt<?, ?, ?> after) {
+        if (after == before) {
+            return;
+        }
+        objects.put(field, before, after);
+        var key = field.key();
+        if (!Objects.equals(key, name)) {
+            name = key;
+            string = null;
+            expiry = null;
+        }
+        if (before instanceof Expiry old && after instanceof Expiry young) {
+            var beside = string(key);
+            dues =
+                    dues.with(
+                            key,
+                            FieldExpiryIndex.due(old, beside),
+                            FieldExpiryIndex.due(young, beside));
+            expiry = young;
+            return;
+        }
+        var more = (after.exists() ? 1 : 0) - (before.exists() ? 1 : 0);
+        shown += more;
+        if (before instanceof StringValue old && after instanceof StringValue young) {
+            var lives = expiry(key);
+            dues =
+                    dues.with(
+                            key,
+                            FieldExpiryIndex.due(lives, old),
+                            FieldExpiryIndex.due(lives, young));
+            strings += more;
+            string = young;
+        }
+    }
+
+    Fields build() {
+        if (name == null) {
+            return base;
+        }
+        var changed = objects.build();
+        return changed.size() == 0 ? Fields.NONE : new Fields(changed, shown, strings, dues);
+    }
+}

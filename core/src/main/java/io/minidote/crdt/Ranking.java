@@ -1,0 +1,83 @@
+package io.minidote.crdt;
+
+import io.minidote.base.ByteTree;
+import io.minidote.base.TreeEntry;
+import io.minidote.crdt.ScoredSet.Scored;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/// The members of a [ScoredSet] in the order of the scores that clients see, and those of one score
+/// in the order of their bytes.
+public final class Ranking {
+
+    private final ByteTree tree;
+
+    Ranking(ByteTree tree) {
+        this.tree = tree;
+    }
+
+    /// A number that sorts like the score. Both zeros are the same.
+    static long order(double score) {
+        return flip(Double.doubleToRawLongBits(score + 0.0));
+    }
+
+    private static long flip(long bits) {
+        return bits < 0 ? bits ^ Long.MAX_VALUE : bits;
+    }
+
+    private static Scored scored(TreeEntry entry) {
+        return new Scored(Double.longBitsToDouble(flip(entry.order())), entry.name());
+    }
+
+    public int size() {
+        return tree.size();
+    }
+
+    public Scored at(int rank) {
+        return scored(tree.at(Objects.checkIndex(rank, size())));
+    }
+
+    /// The number of members with a lower score.
+    public int countBelow(double score) {
+        return tree.countUpTo(order(score) - 1);
+    }
+
+    /// The number of members with a lower or the same score.
+    public int countUpTo(double score) {
+        return tree.countUpTo(order(score));
+    }
+
+    /// The number of members that meet a condition. These must come before all others.
+    public int count(Predicate<Scored> condition) {
+        var at = tree.at(-1);
+        var low = 0;
+        for (var high = size(); low < high; ) {
+            at.moveTo(low + high >>> 1);
+            if (condition.test(scored(at))) {
+                low = at.rank() + 1;
+            } else {
+                high = at.rank();
+            }
+        }
+        return low;
+    }
+
+    /// The members with ranks from `from` up to `to`.
+    public List<Scored> slice(int from, int to) {
+        Objects.checkFromToIndex(from, to, size());
+        var slice = new ArrayList<Scored>(to - from);
+        for (var at = tree.at(from); at.rank() < to; at.next()) {
+            slice.add(scored(at));
+        }
+        return slice;
+    }
+
+    public void forEach(Consumer<Scored> action) {
+        for (var at = tree.at(0); at.hasEntry(); at.next()) {
+            action.accept(scored(at));
+        }
+    }
+}
