@@ -58,6 +58,7 @@ final class FrameWords implements Function<Frame, String> {
             case Transaction.Joined(var replica, var brings) ->
                     "lets %s join, which brings %s".formatted(replica, brings);
             case Transaction.Forgotten(var replica) -> "begins the removal of " + replica;
+            case Transaction.Assembled(var parts) -> "applies the changes in " + parts + " parts";
             case Transaction.Destroyed(var replica) ->
                     "says that the disk of %s is destroyed".formatted(replica);
             case Transaction.Ceased(var upTo) -> "accepts no more updates of " + upTo;

@@ -16,14 +16,17 @@ public record Frame(Dot first, int dots, Bytes bytes) {
     /// No transaction takes more dots than this.
     public static final int MAX_DOTS = 1 << 20;
 
+    /// The same for a transaction in parts, from format level 2 on.
+    public static final int MAX_DOTS_IN_PARTS = 1 << 27;
+
     /// Estimated memory of the objects, maps and expanded clocks around a frame.
     private static final int OVERHEAD = 256;
 
     public Frame {
         Invariant.check(
-                dots >= 1 && dots <= MAX_DOTS,
+                dots >= 1 && dots <= MAX_DOTS_IN_PARTS,
                 "a transaction takes from 1 to %s dots, not %s",
-                MAX_DOTS,
+                MAX_DOTS_IN_PARTS,
                 dots);
     }
 

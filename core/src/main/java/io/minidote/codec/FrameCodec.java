@@ -1,5 +1,6 @@
 package io.minidote.codec;
 
+import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
 import io.minidote.broadcast.Frame;
@@ -19,6 +20,7 @@ import io.minidote.transaction.Announcement;
 import io.minidote.transaction.Effect;
 import io.minidote.transaction.RequestRecord;
 import io.minidote.transaction.Transaction;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -48,6 +50,10 @@ public final class FrameCodec {
     private static final int ANNOUNCED = 8;
 
     private static final int DESTROYED = 9;
+    private static final int ASSEMBLED = 10;
+
+    /// Maximum length of a transaction in parts: it is decoded from one array.
+    public static final int MOST_IN_PARTS = 2_000 << 20;
 
     private FrameCodec() {}
 
@@ -114,6 +120,10 @@ public final class FrameCodec {
                 out.writeByte(DESTROYED);
                 out.writeReplica(replica);
             }
+            case Transaction.Assembled(var parts) -> {
+                out.writeByte(ASSEMBLED);
+                out.writeVarint(parts);
+            }
             case Transaction.Ceased(var upTo) -> {
                 out.writeByte(CEASED);
                 writeCounters(upTo, out);
@@ -150,6 +160,31 @@ public final class FrameCodec {
                             time,
                             readPayload(in, frame.dots()));
                 });
+    }
+
+    /// The bytes of a transaction without its clocks; empty if they are more than `most`.
+    public static Optional<Bytes> writePayloadWithin(int most, Transaction payload) {
+        var out = new CausalWriter(128);
+        out.limit(most);
+        try {
+            writePayload(payload, out);
+        } catch (ByteWriter.TooLong tooLong) {
+            return Optional.empty();
+        }
+        return out.length() > most ? Optional.empty() : Optional.of(out.toBytes());
+    }
+
+    /// Reads these bytes from their parts.
+    public static Decoded<Transaction> readParts(List<Bytes> parts, int dots) {
+        var length = parts.stream().mapToLong(Bytes::length).sum();
+        if (length > MOST_IN_PARTS) {
+            return new Decoded.Malformed<>(
+                    0, "at most " + MOST_IN_PARTS + " bytes", length + " bytes");
+        }
+        var whole = ByteBuffer.allocate((int) length);
+        parts.forEach(part -> part.copyTo(whole));
+        return Decoded.of(
+                new CausalReader(Bytes.owning(whole.array())), in -> readPayload(in, dots));
     }
 
     /// Reads a frame whose predecessor no longer exists. The transaction has no clocks and no time.
@@ -219,6 +254,9 @@ public final class FrameCodec {
             case JOINED -> new Transaction.Joined(in.readReplica(), in.readClock());
             case FORGOTTEN -> new Transaction.Forgotten(in.readReplica());
             case DESTROYED -> new Transaction.Destroyed(in.readReplica());
+            case ASSEMBLED ->
+                    new Transaction.Assembled(
+                            (int) in.readVarint(Integer.MAX_VALUE, "a number of parts"));
             case CEASED -> new Transaction.Ceased(readCounters(in));
             case RETIRED -> new Transaction.Retired(in.readReplica(), readEvents(in));
             default -> throw in.malformed(start, "a kind of transaction", "kind " + kind);

@@ -418,7 +418,7 @@ public final class PeerCodec {
         for (var i = 0; i < count; i++) {
             var start = in.position();
             var first = new Dot(origin, in.readCounter());
-            var dots = (int) in.readVarint(Frame.MAX_DOTS, "a number of dots");
+            var dots = (int) in.readVarint(Frame.MAX_DOTS_IN_PARTS, "a number of dots");
             if (dots == 0) {
                 throw in.malformed(start, "at least one dot", "none");
             }

@@ -403,7 +403,7 @@ public final class SavedCodec {
         /// @return whether it is new
         private <S extends Crdt<S, O, E>, O, E> boolean put(Objects.Entry<S, O, E> object) {
             var key = object.key();
-            if (!scope.has(key.key())) {
+            if (!scope.needs(key)) {
                 return true;
             }
             objects.beginLoading(key.bucket(), 0);

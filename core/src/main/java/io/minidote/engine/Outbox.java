@@ -98,6 +98,11 @@ final class Outbox {
         this.reserve = reserve;
     }
 
+    /// Sets the room to its value before frames for which the log will grow.
+    void restoreRoom(long bytes) {
+        room = bytes;
+    }
+
     /// Publishes the first view, after the replay.
     void begin(View view) {
         published = view;

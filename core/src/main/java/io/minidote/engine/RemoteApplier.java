@@ -8,6 +8,7 @@ import io.minidote.broadcast.PeerMessage;
 import io.minidote.broadcast.PeerMessage.Phase;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
+import io.minidote.execution.Parts;
 import io.minidote.replica.Action;
 import io.minidote.state.SavedState;
 import io.minidote.state.View;
@@ -162,7 +163,7 @@ final class RemoteApplier {
     }
 
     private void deliver(CausalBroadcast.Delivery<Transaction> delivery) {
-        var tagged = delivery.tagged();
+        var tagged = Parts.assemble(context.state, delivery.tagged());
         if (tagged.payload() instanceof Transaction.Joined(var replica, _)
                 && replica.equals(context.self)) {
             var donor = tagged.first().replica();

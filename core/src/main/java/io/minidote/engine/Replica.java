@@ -9,6 +9,7 @@ import io.minidote.broadcast.Tagged;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.codec.FrameCodec;
+import io.minidote.execution.Parts;
 import io.minidote.execution.UnchangedObjects;
 import io.minidote.membership.JoinDecision;
 import io.minidote.replica.Action;
@@ -122,7 +123,8 @@ public final class Replica {
         }
     }
 
-    private void replay(Tagged<Transaction> tagged) {
+    private void replay(Tagged<Transaction> logged) {
+        var tagged = Parts.assemble(context.state, logged);
         Invariant.check(
                 !context.hasBegun(), "%s was replayed after the first step", tagged.first());
         context.broadcast.deliver(tagged);
@@ -240,8 +242,9 @@ public final class Replica {
         return writer.isInterrupted() || writer.mustAppendFirst();
     }
 
-    private void room(long bytes, long reserve) {
-        context.outbox.room(bytes, reserve);
+    private void room(Input.Room room) {
+        context.outbox.room(room.bytes(), room.reserve());
+        writer.parts.room(room.growth());
         writer.resume();
         while (!postponed.isEmpty() && !mustAppendFirst()) {
             handle(postponed.remove());
@@ -281,7 +284,7 @@ public final class Replica {
             }
             case Input.Received(var envelope) -> receive(envelope);
             case Input.Persisted(var appends) -> context.outbox.persisted(appends);
-            case Input.Room(var bytes, var reserve) -> room(bytes, reserve);
+            case Input.Room room -> room(room);
             case Input.CheckIdentity(var atMost) -> identityHandler.begin(atMost);
             case Input.NameInUse(var isInUse) -> context.identityCheck.nameInUse(isInUse);
             case Input.Fetched(var fetch, var frames, var wholeFrom) ->
@@ -340,6 +343,7 @@ public final class Replica {
         peerReports.tick();
         expiryCollector.tick();
         writer.evictor.tick();
+        writer.parts.discardLeftOver();
         rightsHandler.tick();
     }
 

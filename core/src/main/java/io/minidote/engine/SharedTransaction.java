@@ -3,7 +3,10 @@ package io.minidote.engine;
 import static java.util.Objects.requireNonNull;
 
 import io.minidote.base.Bytes;
+import io.minidote.broadcast.OwnFrame;
+import io.minidote.broadcast.Tagged;
 import io.minidote.clock.CausalWriter;
+import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.VectorClock;
 import io.minidote.codec.GrowingFrame;
@@ -19,6 +22,7 @@ import io.minidote.state.Objects;
 import io.minidote.state.View;
 import io.minidote.transaction.Effect;
 import io.minidote.transaction.RequestRecord;
+import io.minidote.transaction.Transaction;
 import io.minidote.watch.ChangedObjects;
 import java.util.ArrayList;
 import java.util.List;
@@ -93,6 +97,9 @@ final class SharedTransaction implements TransactionBuilder.Sharing {
                         at.now(),
                         context.hybridClock.latest());
         builder.settle(at.settled());
+        if (writer.parts.arePossible()) {
+            builder.allowParts();
+        }
         if (isShared) {
             builder.share(this);
         }
@@ -141,6 +148,27 @@ final class SharedTransaction implements TransactionBuilder.Sharing {
         if (length > limit) {
             return frame.isEmpty() ? length : Integer.MAX_VALUE;
         }
+        apply(request, first);
+        return length;
+    }
+
+    /// Applies a request whose parts are in the log, and logs the transaction that assembles them.
+    void addAssembled(TransactionBuilder request, Tagged<Transaction> whole, OwnFrame own) {
+        apply(request, whole.first());
+        commit(whole, own, !context.hasOldView && context.state.isAlone());
+    }
+
+    private void commit(Tagged<Transaction> tagged, OwnFrame own, boolean isSettled) {
+        context.broadcast.deliver(tagged);
+        context.state.remember(tagged);
+        context.applied(tagged, own, changed.build());
+        if (isSettled) {
+            context.settledUpTo = own.whole().last();
+            context.settledAfter = tagged.after();
+        }
+    }
+
+    private void apply(TransactionBuilder request, Dot first) {
         var effects = request.effects();
         for (var i = 0; i < effects.size(); i++) {
             changed.add(effects.get(i).key(), request.leavesAsItIs(effects.get(i)));
@@ -149,7 +177,6 @@ final class SharedTransaction implements TransactionBuilder.Sharing {
         request.install(context.state);
         context.keyChangeFeed.after(first, request);
         context.blockedUpdates.delivered(effects);
-        return length;
     }
 
     /// Whether earlier requests have changes in it.
@@ -219,7 +246,7 @@ final class SharedTransaction implements TransactionBuilder.Sharing {
                         (int) (stamp.dot().counter() - stamp.first().counter()),
                         key,
                         new StringValue.Effect.Assign(update.value(), List.of()));
-        var most = writer.mostBytes(false);
+        var most = writer.limit.mostBytes(false);
         if (open.frame().add(List.of(effect), Optional.empty(), List.of(), most) > most) {
             return false;
         }
@@ -257,14 +284,7 @@ final class SharedTransaction implements TransactionBuilder.Sharing {
         used.clear();
         if (!at.frame().isEmpty()) {
             var tagged = at.frame().transaction();
-            var own = writer.own(tagged, at.frame().end());
-            context.broadcast.deliver(tagged);
-            context.state.remember(tagged);
-            context.applied(tagged, own, changed.build());
-            if (!at.settled().isEmpty()) {
-                context.settledUpTo = own.whole().last();
-                context.settledAfter = tagged.after();
-            }
+            commit(tagged, writer.own(tagged, at.frame().end()), !at.settled().isEmpty());
         }
         if (isLarge) {
             isLarge = false;

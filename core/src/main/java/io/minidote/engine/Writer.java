@@ -45,8 +45,8 @@ final class Writer {
 
     private static final String LEAVING = "this replica is leaving the cluster: use another";
 
-    /// Every replica accepts transactions of this size.
-    private static final int SMALL = 1024;
+    /// Never sent: the request is made again, with dots left to its parts.
+    private static final Response NEEDS_PARTS = new Response.Refused("too long for one frame");
 
     /// Up to this number of replicas the brief form of a transaction saves nothing.
     private static final int FEW = 4;
@@ -60,24 +60,23 @@ final class Writer {
     private final ReplicaContext context;
     private final Deque<Committing> committing = new ArrayDeque<>();
     private final SharedTransaction shared;
+    final FrameLimit limit;
     final Evictor evictor;
+    final PartsWriter parts;
 
     /// The rest of a batch for which the log may have no room in this step, and the updates behind
     /// it. Each returns whether it is done.
     private final Deque<BooleanSupplier> interrupted = new ArrayDeque<>();
-
-    /// The members' limits from which [#mostBytes] was computed: they rarely change.
-    private Optional<Upgrade> limitsFrom = Optional.empty();
-
-    private int mostBytes;
 
     /// How many updates of clients were refused for want of memory.
     private long outOfMemory;
 
     Writer(ReplicaContext context) {
         this.context = context;
+        limit = new FrameLimit(context);
         shared = new SharedTransaction(context, this);
         evictor = new Evictor(context, this);
+        parts = new PartsWriter(context, this, shared);
     }
 
     long outOfMemory() {
@@ -255,10 +254,8 @@ final class Writer {
     private Optional<Intent.Outcome.Expects> execute(
             CallId id, @Nullable View view, Intent intent) {
         Invariant.check(!context.hasEnded, "%s gives out no more dots", context.self);
-        var request = intent.request();
-        var isApart =
-                view != null || request.isPresent(); // a frame has one view and one request id
-        if (isApart) {
+        if (view != null
+                || intent.request().isPresent()) { // a frame has one view and one request id
             shared.end();
             if (answerAgain(id, intent)) {
                 return Optional.empty();
@@ -269,17 +266,31 @@ final class Writer {
             return Optional.empty();
         }
         evictor.beforeRequest();
+        return execute(id, view, intent, shared.draft(view));
+    }
+
+    private TransactionBuilder draftForParts(@Nullable View view) {
+        shared.end();
         var builder = shared.draft(view);
+        builder.beginParts();
+        return builder;
+    }
+
+    private Optional<Intent.Outcome.Expects> execute(
+            CallId id, @Nullable View view, Intent intent, TransactionBuilder builder) {
+        var request = intent.request();
         var outcome = intent.on(builder);
         if (outcome instanceof Intent.Outcome.Done(var result)) {
-            commit(id, builder, request, result);
+            if (!commit(id, builder, request, result)) {
+                return execute(id, view, intent, draftForParts(view));
+            }
             if (!intent.onlyLooks()) {
                 evictor.afterRequest(builder);
             }
         } else if (outcome instanceof Intent.Outcome.Refused(var why)) {
             context.reply(id, new Response.Refused(why));
         }
-        if (isApart) {
+        if (view != null || request.isPresent()) {
             shared.end();
         }
         if (outcome instanceof Intent.Outcome.Expects expects) {
@@ -300,22 +311,28 @@ final class Writer {
     }
 
     /// Adds the drafted changes to the open transaction and answers the request, or refuses it.
-    private void commit(
+    ///
+    /// @return false if it is not answered, because it needs parts
+    private boolean commit(
             CallId id, TransactionBuilder builder, Optional<NamedRequest> request, Object result) {
-        var effects = builder.end();
+        var _ = builder.end();
         var once =
                 request.isEmpty()
                         ? Optional.<RequestRecord>empty()
-                        : Optional.of(request.get().record(remembered((Bytes) result, effects)));
+                        : Optional.of(request.get().record(remembered((Bytes) result, builder)));
         var refusal = install(builder, once);
+        if (refusal == NEEDS_PARTS) {
+            return false;
+        }
         if (refusal != null) {
             outOfMemory += refusal instanceof Response.OutOfMemory ? 1 : 0;
             context.reply(id, refusal);
-            return;
+            return true;
         }
         replyUpdated(id, result);
         // The clock of a batch covers its later parts anyway.
         shared.use(builder, !(id instanceof BatchPart part) || part.isLast());
+        return true;
     }
 
     /// Checks a request that has ended, and applies it.
@@ -339,10 +356,16 @@ final class Writer {
         if (!context.identityCheck.isPassed()) {
             return new Response.Loading(context.progress());
         }
+        if (builder.hasParts()) {
+            return parts.install(builder, once);
+        }
+        if (dots(effects) > Frame.MAX_DOTS) {
+            return NEEDS_PARTS;
+        }
         var removes = builder.removes();
         // If this replica is forgotten, a transaction with a removal can't be reissued.
         var isApart = removes && !context.state.isAlone();
-        var most = mostBytes(removes);
+        var most = limit.mostBytes(removes);
         var length =
                 isApart && shared.hasChanges()
                         ? Integer.MAX_VALUE
@@ -353,7 +376,9 @@ final class Writer {
             return install(builder, once);
         }
         if (length > most) {
-            return refusal(length);
+            return length > limit.mostBytes() && parts.suit(builder, once)
+                    ? NEEDS_PARTS
+                    : limit.refusal(length);
         }
         endRightsDemand(effects);
         if (isApart) {
@@ -362,11 +387,17 @@ final class Writer {
         return null;
     }
 
-    private Bytes remembered(Bytes answer, List<Effect<?, ?, ?>> effects) {
+    private Bytes remembered(Bytes answer, TransactionBuilder builder) {
         if (!answer.equals(NamedRequest.CLOCK_AS_ANSWER)) {
             return answer;
         }
-        var after = context.delivered().join(VectorClock.upTo(nextDot().plus(dots(effects) - 1L)));
+        var after =
+                context.delivered()
+                        .join(
+                                VectorClock.upTo(
+                                        builder.start()
+                                                .first()
+                                                .plus(dots(builder.effects()) - 1L)));
         return Bytes.of(ClockText.print(context.membership().abridged(after)));
     }
 
@@ -398,13 +429,22 @@ final class Writer {
     /// @return the number of the first ones that were committed
     <T> int commitUnasked(List<T> what, BiConsumer<TransactionBuilder, List<T>> change) {
         shared.end();
-        var builder = shared.draft(null);
+        return commitUnasked(what, change, shared.draft(null));
+    }
+
+    private <T> int commitUnasked(
+            List<T> what,
+            BiConsumer<TransactionBuilder, List<T>> change,
+            TransactionBuilder builder) {
         change.accept(builder, what);
         var _ = builder.end();
         var refusal = install(builder, Optional.empty());
         shared.end();
         if (refusal == null) {
             return builder.effects().isEmpty() ? 0 : what.size();
+        }
+        if (refusal == NEEDS_PARTS) {
+            return commitUnasked(what, change, draftForParts(null));
         }
         return what.size() > 1 ? commitUnasked(what.subList(0, what.size() / 2), change) : 0;
     }
@@ -436,7 +476,7 @@ final class Writer {
     }
 
     /// The transaction as it is logged, and in the brief form for peers if that is shorter.
-    private OwnFrame encode(Tagged<Transaction> tagged) {
+    OwnFrame encode(Tagged<Transaction> tagged) {
         return own(tagged, FrameCodec.write(tagged, context.broadcast.head(context.self)));
     }
 
@@ -478,88 +518,6 @@ final class Writer {
                 + context.state.upgrade().awaited();
     }
 
-    /// Refuses a transaction that is too long for a member: it would drop it, and with it all that
-    /// follows.
-    private Optional<Response> refuseForOthers(int bytes) {
-        if (context.settings.release().announces()
-                && bytes > Math.min(SMALL, context.settings.limits().earlierTransactionBytes())) {
-            var smallest =
-                    context.state
-                            .upgrade()
-                            .smallest(context.settings.limits().earlierTransactionBytes())
-                            .filter(each -> each.getValue() < bytes)
-                            .filter(each -> !each.getKey().equals(context.self));
-            if (smallest.isPresent()) {
-                return Optional.of(
-                        new Response.Refused(
-                                "the transaction takes %d bytes, but %s accepts at most %d: upgrade it, or raise limit.value and the heap there"
-                                        .formatted(
-                                                bytes,
-                                                smallest.get().getKey(),
-                                                smallest.get().getValue())));
-            }
-        }
-        return Optional.empty();
-    }
-
-    /// The maximum length of a transaction that every member accepts.
-    private int mostBytes() {
-        var limits = context.settings.limits();
-        if (!context.settings.release().announces()) {
-            return limits.transactionBytes();
-        }
-        var upgrade = context.state.upgrade();
-        if (limitsFrom.isEmpty() || limitsFrom.get() != upgrade) {
-            limitsFrom = Optional.of(upgrade);
-            mostBytes =
-                    upgrade.smallest(limits.earlierTransactionBytes())
-                            .filter(least -> !least.getKey().equals(context.self))
-                            .map(least ->
-                                    Math.min(
-                                            Math.max(
-                                                    least.getValue(),
-                                                    Math.min(
-                                                            SMALL,
-                                                            limits.earlierTransactionBytes())),
-                                            limits.transactionBytes()))
-                            .orElse(limits.transactionBytes());
-        }
-        return mostBytes;
-    }
-
-    /// The maximum length of the next frame: every member accepts it, and the log has room for it.
-    ///
-    /// @param removes whether it only removes data
-    long mostBytes(boolean removes) {
-        return Math.min(
-                mostBytes(), context.roomForRemoval() - (removes ? 0 : context.outbox.reserve()));
-    }
-
-    /// The refusal of a frame that is longer than that.
-    private Response refusal(int bytes) {
-        var limit = context.settings.limits().transactionBytes();
-        if (bytes == Integer.MAX_VALUE) {
-            return tooLarge("more than " + limit);
-        }
-        return refuseForOthers(bytes)
-                .orElseGet(() ->
-                        bytes > limit ? tooLarge(Integer.toString(bytes)) : new Response.NoRoom());
-    }
-
-    private Optional<Response> refuse(Frame frame, boolean removes) {
-        if (!context.identityCheck.isPassed()) {
-            return Optional.of(new Response.Loading(context.progress()));
-        }
-        var bytes = frame.bytes().length();
-        return bytes > mostBytes(removes) ? Optional.of(refusal(bytes)) : Optional.empty();
-    }
-
-    private Response tooLarge(String bytes) {
-        return new Response.Refused(
-                "the transaction takes %s bytes, but limit.transaction is %d"
-                        .formatted(bytes, context.settings.limits().transactionBytes()));
-    }
-
     /// Commits a transaction about the members. If there is no room, the caller tries again later.
     ///
     /// @return the reason if it was refused
@@ -575,7 +533,7 @@ final class Writer {
                         context.self, dots, context.delivered(), context.nextTime(), transaction);
         var own = encode(tagged);
         // Membership changes may use the reserve: without a forgotten member the log can be pruned.
-        var refusal = refuse(own.whole(), !(transaction instanceof Transaction.Reissued));
+        var refusal = limit.refuse(own.whole(), !(transaction instanceof Transaction.Reissued));
         if (refusal.isEmpty()) {
             context.broadcast.deliver(tagged);
             context.beforeApply(tagged);

@@ -26,9 +26,6 @@ import org.jspecify.annotations.Nullable;
 /// change its place in the transaction.
 final class OpenKeys implements IntFunction<Stamp> {
 
-    private static final String TOO_MANY =
-            "a transaction has at most " + Frame.MAX_DOTS + " changes";
-
     /// Up to this number, keys are searched one by one.
     private static final int FEW = 8;
 
@@ -64,6 +61,8 @@ final class OpenKeys implements IntFunction<Stamp> {
 
     /// The place of the next change.
     int next;
+
+    int mostChanges = Frame.MAX_DOTS;
 
     /// @param start the stamp of the first change
     OpenKeys(BaseState base, @Nullable View view, Stamp start) {
@@ -176,8 +175,8 @@ final class OpenKeys implements IntFunction<Stamp> {
     /// Prepares an operation as the next change.
     <S extends Crdt<S, O, E>, O, E> Prepared<E> change(
             OpenKey key, DataType<S, O, E> type, O operation) {
-        if (next == Frame.MAX_DOTS) {
-            return Prepared.refused(TOO_MANY);
+        if (next == mostChanges) {
+            return tooMany();
         }
         var among = type.among(operation, base::remaining);
         if (!(among instanceof Prepared.Effect<O>(var named))) {
@@ -195,6 +194,10 @@ final class OpenKeys implements IntFunction<Stamp> {
         return prepared;
     }
 
+    private <E> Prepared<E> tooMany() {
+        return Prepared.refused("a transaction has at most " + mostChanges + " changes");
+    }
+
     private void noteLacking(OpenKey key, long wanted) {
         var more = wanted - key.state(BoundedCounter.TYPE).spendable(start.dot().replica());
         if (more > 0) {
@@ -207,8 +210,8 @@ final class OpenKeys implements IntFunction<Stamp> {
     /// has.
     <S extends Crdt<S, O, E>, O, E> Prepared<E> changeAll(
             OpenKey key, DataType<S, O, E> type, List<O> steps) {
-        if (next + steps.size() > Frame.MAX_DOTS) {
-            return Prepared.refused(TOO_MANY);
+        if (next + steps.size() > mostChanges) {
+            return tooMany();
         }
         var prepared = draft(key, type).update(steps, next);
         next += prepared instanceof Prepared.Effect<E> ? steps.size() : 0;

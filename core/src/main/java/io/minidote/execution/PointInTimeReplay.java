@@ -113,7 +113,11 @@ public final class PointInTimeReplay {
         if (over || refusal.isPresent()) {
             return false;
         }
-        state.apply(tagged.with(tagged.payload().only(each -> scope.has(each.key().key()))));
+        state.apply(
+                tagged.with(
+                        Parts.assemble(state, tagged)
+                                .payload()
+                                .only(each -> scope.needs(each.key()))));
         heads.put(tagged.first().replica(), Head.of(tagged));
         clock = clock.with(tagged.last());
         latest = latest.max(tagged.time());

@@ -1,6 +1,7 @@
 package io.minidote.execution;
 
 import io.minidote.base.Bytes;
+import io.minidote.broadcast.Frame;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
@@ -60,6 +61,9 @@ public final class TransactionBuilder implements Writing {
 
     private static final long LARGE = 1 << 20;
 
+    /// A copy of this weight is made for parts at once, so that it need not be made twice.
+    private static final long LARGE_COPY = 16 << 20;
+
     /// An operation so far, and those before it.
     private record Step<S extends Crdt<S, O, E>, O, E>(
             Key<S, O, E> key, O operation, int count, @Nullable Step<?, ?, ?> before) {
@@ -91,6 +95,10 @@ public final class TransactionBuilder implements Writing {
 
     /// Whether it has read a whole bucket.
     private boolean scans;
+
+    private boolean copies;
+    private boolean mayHaveParts;
+    private boolean hasParts;
 
     private List<Announcement> announced = List.of();
     private List<Effect<?, ?, ?>> effects = List.of();
@@ -136,6 +144,49 @@ public final class TransactionBuilder implements Writing {
                 steps.repeat(this);
             }
         }
+    }
+
+    /// Allows it to become a transaction in [Parts].
+    public void allowParts() {
+        mayHaveParts = true;
+    }
+
+    /// Leaves the next dots to the parts, before its first change.
+    public void beginParts() {
+        separate();
+        var start = keys.start();
+        var first = start.first().plus(Parts.DOTS);
+        var seen =
+                view == null
+                        ? start.seen().with(first.replica(), first.counter() - 1)
+                        : start.seen();
+        keys.restart(new Stamp(first, first, seen, start.time()));
+        keys.mostChanges = Frame.MAX_DOTS_IN_PARTS;
+        hasParts = true;
+    }
+
+    @Override
+    public void copies(long weight) {
+        copies = true;
+        if (mayHaveParts && !hasParts) {
+            keys.mostChanges = Frame.MAX_DOTS_IN_PARTS;
+            if (weight > LARGE_COPY && next().equals(keys.start().dot())) {
+                beginParts();
+            }
+        }
+    }
+
+    public boolean hasParts() {
+        return hasParts;
+    }
+
+    public boolean isCopy() {
+        return copies;
+    }
+
+    /// The stamp of its first change.
+    public Stamp start() {
+        return keys.start();
     }
 
     // --- reading

@@ -272,9 +272,12 @@ public final class WorkingState implements BaseState {
                                     ? membership.forgotten(replica).ended(replica)
                                     : membership.forgotten(replica);
             case Transaction.Destroyed(var replica) -> membership = membership.ended(replica);
+            case Transaction.Assembled _ -> {} // Parts.assemble has found no changes in it
             case Transaction.Ceased(var upTo) -> membership = membership.ceased(origin, upTo);
-            case Transaction.Retired(var replica, var at) ->
-                    membership = membership.retired(replica, at, tagged.first());
+            case Transaction.Retired(var replica, var at) -> {
+                membership = membership.retired(replica, at, tagged.first());
+                var _ = Parts.take(this, replica);
+            }
             case Transaction.Reissued(var of, var upTo, var time, var effects, _) -> {
                 membership = membership.reissued(of, upTo);
                 apply(effects, tagged, time);

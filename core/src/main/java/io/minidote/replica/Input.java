@@ -152,7 +152,15 @@ public sealed interface Input {
     /// because requests may wait for it.
     ///
     /// @param reserve the part that is only for removals, so that a full disk can be cleared
-    record Room(long bytes, long reserve) implements Input {
+    /// @param growth the bytes by which the log can probably grow beyond that, for a transaction in
+    ///   parts; [#FIXED] if it takes none
+    record Room(long bytes, long reserve, long growth) implements Input {
+        public static final long FIXED = -1;
+
+        public Room(long bytes, long reserve) {
+            this(bytes, reserve, FIXED);
+        }
+
         public Room(long bytes) {
             this(bytes, 0);
         }

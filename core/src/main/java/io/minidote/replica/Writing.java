@@ -48,6 +48,12 @@ public interface Writing {
         return level() > 0;
     }
 
+    /// Declares that the next changes copy stored data. Unlike data that a client sends, a copy may
+    /// exceed `limit.transaction`.
+    ///
+    /// @param weight of the data, about
+    default void copies(long weight) {}
+
     /// Prepares an operation as the next change. Where it is refused, the transaction is as before.
     <S extends Crdt<S, O, E>, O, E> Prepared<E> update(Key<S, O, E> key, O operation);
 }

@@ -1,6 +1,9 @@
 package io.minidote.state;
 
 import io.minidote.base.Bytes;
+import io.minidote.crdt.Key;
+import io.minidote.crdt.StringValue;
+import io.minidote.membership.Upgrade;
 import java.util.Collections;
 import java.util.Optional;
 import java.util.SortedSet;
@@ -25,6 +28,13 @@ public record Scope(Optional<SortedSet<Bytes>> keys) {
 
     public boolean has(Bytes key) {
         return keys.isEmpty() || keys.get().contains(key);
+    }
+
+    /// Whether a replay needs an object. The reserved strings are the parts of long transactions,
+    /// which may change any key.
+    public boolean needs(Key<?, ?, ?> object) {
+        return has(object.key())
+                || object.type() == StringValue.TYPE && Upgrade.isAnnouncement(object);
     }
 
     /// Whether a view with this scope contains all keys of a view with the scope `other`.

@@ -46,7 +46,8 @@ public sealed interface Transaction {
             case Changes(_, var once, _) -> new Changes(kept, once);
             case Reissued(var of, var upTo, var time, _, var once) ->
                     new Reissued(of, upTo, time, kept, once);
-            case Founded _, Joined _, Forgotten _, Destroyed _, Ceased _, Retired _ -> this;
+            case Founded _, Joined _, Forgotten _, Destroyed _, Ceased _, Retired _, Assembled _ ->
+                    this;
         };
     }
 
@@ -68,6 +69,19 @@ public sealed interface Transaction {
 
         public Changes(List<Effect<?, ?, ?>> effects) {
             this(effects, Optional.empty());
+        }
+    }
+
+    /// Changes that are too long for one frame. The transactions before this one have stored their
+    /// bytes.
+    ///
+    /// @param parts the number of these transactions; 0 discards the parts that a crash has left
+    record Assembled(int parts) implements Transaction {
+        public static final int LEVEL = 2;
+
+        @Override
+        public int level() {
+            return LEVEL;
         }
     }
 

@@ -5,6 +5,7 @@ import io.minidote.base.Decoded;
 import io.minidote.broadcast.AntiEntropy;
 import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.Frame;
+import io.minidote.broadcast.Limits;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
@@ -52,6 +53,9 @@ final class Cluster {
     /// Of machines that are made or restarted from now on.
     Layout layout = InEachLayout.Runs.LAYOUT.get();
 
+    /// The same.
+    Limits limits = Limits.DEFAULT;
+
     record Asked(String what) implements CallId {}
 
     /// One replica with its log, which is on disk as soon as it is appended unless `holdDisk`.
@@ -98,6 +102,7 @@ final class Cluster {
         final Map<String, PeerMessage> sent = new TreeMap<>();
 
         long room = 1 << 30;
+        long growth = Input.Room.FIXED;
 
         /// How much its clock is ahead of the others'.
         Duration ahead = Duration.ZERO;
@@ -122,7 +127,7 @@ final class Cluster {
                     settings.seeds(),
                     settings.startedOver(),
                     settings.freshCluster() + (lives++ << 32),
-                    settings.limits(),
+                    limits,
                     settings.maxDrift(),
                     settings.waitingRequests(),
                     settings.expectingRequests(),
@@ -168,7 +173,7 @@ final class Cluster {
         void step(Input... inputs) {
             var batch = new ArrayList<Input>();
             batch.add(new Input.Tick(now, now.plus(ahead)));
-            batch.add(new Input.Room(room));
+            batch.add(new Input.Room(room, 0, growth));
             batch.addAll(List.of(inputs));
             carryOut(replica.step(batch));
             persist();
@@ -178,7 +183,11 @@ final class Cluster {
             while (told < synced || !holdDisk && synced < appended()) {
                 synced = holdDisk ? synced : appended();
                 told = synced;
-                carryOut(replica.step(List.of(new Input.Persisted(synced), new Input.Room(room))));
+                carryOut(
+                        replica.step(
+                                List.of(
+                                        new Input.Persisted(synced),
+                                        new Input.Room(room, 0, growth))));
             }
         }
 

@@ -109,6 +109,14 @@ final class SkippedChangesFile implements Closeable {
         }
     }
 
+    /// A transaction in parts is not reissued.
+    void tooLong(Dot first) throws IOException {
+        var words = first + " copied or removed a large key, and is not reissued";
+        if (!titles.contains(words)) {
+            write(words + END);
+        }
+    }
+
     void finish(String words) throws IOException {
         write(words + END);
         disk.rename(UNFINISHED, FILE);

@@ -259,6 +259,11 @@ final class UpdateReissuer implements Runnable {
 
         void next(Frame frame) {
             var whole = decode(frame);
+            if (frame.first().counter() > cut
+                    && whole.payload() instanceof Transaction.Assembled(var parts)
+                    && parts > 0) {
+                skipLong(frame);
+            }
             var update =
                     whole.with(
                             whole.payload().only(effect -> !Upgrade.isAnnouncement(effect.key())));
@@ -279,6 +284,16 @@ final class UpdateReissuer implements Runnable {
             } catch (IOException failed) {
                 throw new UncheckedIOException(failed);
             }
+        }
+
+        private void skipLong(Frame frame) {
+            try {
+                notes.tooLong(frame.first());
+            } catch (IOException failed) {
+                throw new UncheckedIOException(failed);
+            }
+            last = last.with(0, frame.dots());
+            show(last);
         }
 
         /// Decodes a frame. If the frame before it was pruned, the transaction has neither clocks

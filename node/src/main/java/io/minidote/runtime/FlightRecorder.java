@@ -89,7 +89,7 @@ final class FlightRecorder {
             case Input.Disconnected(var peer) -> Entry.of("disconnected", peer);
             case Input.Received(var envelope) -> received(envelope);
             case Input.Persisted(var appends) -> Entry.of("persisted", appends);
-            case Input.Room(var bytes, var reserve) ->
+            case Input.Room(var bytes, var reserve, _) ->
                     Entry.of("room", bytes, "of it for removals", reserve);
             case Input.CheckIdentity(var atMost) -> Entry.of("check identity", atMost);
             case Input.NameInUse(var isInUse) -> Entry.of("name in use", isInUse);

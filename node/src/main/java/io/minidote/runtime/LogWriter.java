@@ -57,6 +57,10 @@ public final class LogWriter {
     /// Set while the data must not grow although the log has room: see [Archive#isCramped].
     private volatile boolean cramped;
 
+    /// The bytes that a transaction in parts may take: half of the disk's free space, because a
+    /// snapshot will need as much.
+    private volatile long growth;
+
     /// Whether the disk has been without room for a spare since the start.
     private final AtomicBoolean hasLackedSpare = new AtomicBoolean();
 
@@ -139,7 +143,7 @@ public final class LogWriter {
     /// The room as an input of the replica. On a full disk a part of it is reserved for removals.
     Input.Room roomInput(long room) {
         var last = diskFull ? removalRoom() : 0;
-        return new Input.Room(room, cramped ? room : last);
+        return new Input.Room(room, cramped ? room : last, diskFull() ? 0 : growth);
     }
 
     /// The bytes that the log can take for certain. Waits for a new segment only if a turn may need
@@ -152,7 +156,7 @@ public final class LogWriter {
         var appended = appendedBytes.get();
         if (appended - measuredAt >= options.segmentBytes() / 32) {
             measuredAt = appended;
-            reserve();
+            measureGrowth(incarnation, reserve());
             cramped = archive.isCramped(incarnation);
         }
         var room = incarnation.log().room();
@@ -183,13 +187,20 @@ public final class LogWriter {
             return;
         }
         var incarnation = current.get();
-        incarnation.log().append(frames);
-        if (always) {
-            sync(incarnation);
-        }
         var bytes = 0L;
         for (var frame : frames) {
             bytes += OperationLog.cost(frame);
+        }
+        if (bytes <= incarnation.log().room()) {
+            incarnation.log().append(frames);
+        } else {
+            // A transaction in parts may need several segments, and one append begins at most one.
+            for (var frame : frames) {
+                incarnation.log().append(List.of(frame));
+            }
+        }
+        if (always) {
+            sync(incarnation);
         }
         appendedBytes.addAndGet(bytes);
     }
@@ -233,6 +244,7 @@ public final class LogWriter {
     /// Deletes old files before the disk is full, and more of them when it is.
     private void lookAfterRoom(Incarnation incarnation) throws IOException {
         var reserve = reserve();
+        measureGrowth(incarnation, reserve);
         cramped = archive.isCramped(incarnation);
         if (cramped || !incarnation.log().prepareSpare(reserve)) {
             archive.relieve(incarnation, gateway.view().stable(), appendedBytes.get());
@@ -242,6 +254,10 @@ public final class LogWriter {
             archive.relax();
         }
         makeRoom(incarnation);
+    }
+
+    private void measureGrowth(Incarnation incarnation, long reserve) throws IOException {
+        growth = Math.max(0, (incarnation.log().free() - reserve) / 2 - options.segmentBytes());
     }
 
     /// The bytes that must stay free on the disk.

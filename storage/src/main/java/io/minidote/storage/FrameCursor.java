@@ -39,7 +39,7 @@ final class FrameCursor {
             readNewcomer();
         }
         counter = readVarint(Long.MAX_VALUE / 2, "a counter");
-        dots = (int) readVarint(Frame.MAX_DOTS, "a number of dots");
+        dots = (int) readVarint(Frame.MAX_DOTS_IN_PARTS, "a number of dots");
         if (counter == 0 || dots == 0) {
             throw new MalformedBytes(position, "a counter and dots from 1", "0");
         }

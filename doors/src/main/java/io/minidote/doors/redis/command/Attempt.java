@@ -142,6 +142,11 @@ public final class Attempt implements Writing, ReadContext {
     }
 
     @Override
+    public void copies(long weight) {
+        writing.copies(weight);
+    }
+
+    @Override
     public boolean isOnlyWriter() {
         return writing.isOnlyWriter();
     }

@@ -136,6 +136,7 @@ final class NothingGoneTooEarly extends Checker {
             case Transaction.Changes changes -> changed(tagged, changes);
             case Transaction.Reissued _,
                     Transaction.Destroyed _,
+                    Transaction.Assembled _,
                     Transaction.Ceased _,
                     Transaction.Retired _ -> {}
         }

@@ -88,6 +88,7 @@ public final class P8Available extends Checker {
                     case Transaction.Founded _,
                             Transaction.Changes _,
                             Transaction.Destroyed _,
+                            Transaction.Assembled _,
                             Transaction.Ceased _,
                             Transaction.Retired _,
                             Transaction.Reissued _ -> {}

@@ -47,6 +47,7 @@ final class P9Bootstrap extends Checker {
                     case Transaction.Changes _,
                             Transaction.Forgotten _,
                             Transaction.Destroyed _,
+                            Transaction.Assembled _,
                             Transaction.Ceased _,
                             Transaction.Retired _,
                             Transaction.Reissued _ -> {}

@@ -1,0 +1,106 @@
+package io.minidote.engine;
+
+import io.minidote.broadcast.Frame;
+import io.minidote.membership.Upgrade;
+import io.minidote.replica.Response;
+import java.util.Optional;
+
+/// The maximum length of this replica's frames, and the refusals of longer ones.
+final class FrameLimit {
+
+    /// Every replica accepts transactions of this size.
+    private static final int SMALL = 1024;
+
+    private final ReplicaContext context;
+
+    /// The members' limits from which [#mostBytes] was computed: they rarely change.
+    private Optional<Upgrade> limitsFrom = Optional.empty();
+
+    private int mostBytes;
+
+    FrameLimit(ReplicaContext context) {
+        this.context = context;
+    }
+
+    /// Refuses a transaction that is too long for a member: it would drop it, and with it all that
+    /// follows.
+    private Optional<Response> refuseForOthers(int bytes) {
+        if (context.settings.release().announces()
+                && bytes > Math.min(SMALL, context.settings.limits().earlierTransactionBytes())) {
+            var smallest =
+                    context.state
+                            .upgrade()
+                            .smallest(context.settings.limits().earlierTransactionBytes())
+                            .filter(each -> each.getValue() < bytes)
+                            .filter(each -> !each.getKey().equals(context.self));
+            if (smallest.isPresent()) {
+                return Optional.of(
+                        new Response.Refused(
+                                "the transaction takes %d bytes, but %s accepts at most %d: upgrade it, or raise limit.value and the heap there"
+                                        .formatted(
+                                                bytes,
+                                                smallest.get().getKey(),
+                                                smallest.get().getValue())));
+            }
+        }
+        return Optional.empty();
+    }
+
+    /// The maximum length of a transaction that every member accepts.
+    int mostBytes() {
+        var limits = context.settings.limits();
+        if (!context.settings.release().announces()) {
+            return limits.transactionBytes();
+        }
+        var upgrade = context.state.upgrade();
+        if (limitsFrom.isEmpty() || limitsFrom.get() != upgrade) {
+            limitsFrom = Optional.of(upgrade);
+            mostBytes =
+                    upgrade.smallest(limits.earlierTransactionBytes())
+                            .filter(least -> !least.getKey().equals(context.self))
+                            .map(least ->
+                                    Math.min(
+                                            Math.max(
+                                                    least.getValue(),
+                                                    Math.min(
+                                                            SMALL,
+                                                            limits.earlierTransactionBytes())),
+                                            limits.transactionBytes()))
+                            .orElse(limits.transactionBytes());
+        }
+        return mostBytes;
+    }
+
+    /// The maximum length of the next frame: every member accepts it, and the log has room for it.
+    ///
+    /// @param removes whether it only removes data
+    long mostBytes(boolean removes) {
+        return Math.min(
+                mostBytes(), context.roomForRemoval() - (removes ? 0 : context.outbox.reserve()));
+    }
+
+    /// The refusal of a frame that is longer than that.
+    Response refusal(int bytes) {
+        var limit = context.settings.limits().transactionBytes();
+        if (bytes == Integer.MAX_VALUE) {
+            return tooLarge("more than " + limit);
+        }
+        return refuseForOthers(bytes)
+                .orElseGet(() ->
+                        bytes > limit ? tooLarge(Integer.toString(bytes)) : new Response.NoRoom());
+    }
+
+    Optional<Response> refuse(Frame frame, boolean removes) {
+        if (!context.identityCheck.isPassed()) {
+            return Optional.of(new Response.Loading(context.progress()));
+        }
+        var bytes = frame.bytes().length();
+        return bytes > mostBytes(removes) ? Optional.of(refusal(bytes)) : Optional.empty();
+    }
+
+    private Response tooLarge(String bytes) {
+        return new Response.Refused(
+                "the transaction takes %s bytes, but limit.transaction is %d"
+                        .formatted(bytes, context.settings.limits().transactionBytes()));
+    }
+}

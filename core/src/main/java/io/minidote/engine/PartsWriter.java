@@ -1,0 +1,122 @@
+package io.minidote.engine;
+
+import io.minidote.clock.HybridTime;
+import io.minidote.codec.FrameCodec;
+import io.minidote.execution.Parts;
+import io.minidote.execution.TransactionBuilder;
+import io.minidote.replica.Input;
+import io.minidote.replica.Response;
+import io.minidote.transaction.RequestRecord;
+import io.minidote.transaction.Transaction;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// Logs a copy or a removal that exceeds `limit.transaction` in [Parts], all in one step.
+///
+/// The log has not reserved room for them, but has measured the free space of its disk. If another
+/// program takes that space meanwhile, the node stops as after any failed write. The request then
+/// has no effect.
+final class PartsWriter {
+
+    private static final int PART_BYTES = 1 << 20;
+
+    private final ReplicaContext context;
+    private final Writer writer;
+    private final SharedTransaction shared;
+
+    /// See [Input.Room#growth].
+    private long growth = Input.Room.FIXED;
+
+    private boolean mayHaveLeftOver = true;
+
+    PartsWriter(ReplicaContext context, Writer writer, SharedTransaction shared) {
+        this.context = context;
+        this.writer = writer;
+        this.shared = shared;
+    }
+
+    void room(long growth) {
+        this.growth = growth;
+    }
+
+    boolean arePossible() {
+        return growth != Input.Room.FIXED && context.state.level() >= Transaction.Assembled.LEVEL;
+    }
+
+    /// Whether a request that is too long for a frame may be made again for parts: its length is
+    /// due to stored data.
+    boolean suit(TransactionBuilder request, Optional<RequestRecord> once) {
+        if (!arePossible() || request.isCopy()) {
+            return arePossible();
+        }
+        var added = request.effects().stream().filter(effect -> !effect.removes()).toList();
+        return added.size() < request.effects().size()
+                && FrameCodec.writePayloadWithin(
+                                writer.limit.mostBytes(),
+                                new Transaction.Changes(added, once, request.announced()))
+                        .isPresent();
+    }
+
+    /// Logs and applies a request that has left dots to its parts.
+    ///
+    /// @return the refusal, if there is one
+    @Nullable Response install(TransactionBuilder request, Optional<RequestRecord> once) {
+        shared.end();
+        var size = Math.min(PART_BYTES, writer.limit.mostBytes() / 2);
+        var most = (int) Math.min(FrameCodec.MOST_IN_PARTS, (long) size * Parts.DOTS);
+        var changes = new Transaction.Changes(request.effects(), once, request.announced());
+        var bytes = FrameCodec.writePayloadWithin(most, changes).orElse(null);
+        if (bytes == null) {
+            return new Response.Refused(
+                    "a copy or removal takes at most %d bytes in the log".formatted(most));
+        }
+        var count = Math.ceilDiv(bytes.length(), size);
+        var cost = bytes.length() + 2L * Outbox.FRAME_OVERHEAD * (count + 1);
+        if (cost > growth) {
+            return new Response.NoRoom();
+        }
+        growth -= cost;
+        var room = context.outbox.room();
+        var start = request.start();
+        for (var i = 0; i < count; i++) {
+            var part = bytes.slice(i * size, Math.min(bytes.length(), (i + 1) * size));
+            log(
+                    Parts.store(context.self, i, part),
+                    i < count - 1 ? 1 : Parts.DOTS - i,
+                    start.time());
+        }
+        var _ = Parts.take(context.state, context.self);
+        var whole =
+                context.broadcast.tag(
+                        context.self,
+                        Writer.dots(request.effects()),
+                        start.seen(),
+                        start.time(),
+                        changes);
+        shared.addAssembled(
+                request, whole, writer.encode(whole.with(new Transaction.Assembled(count))));
+        context.outbox.restoreRoom(room);
+        return null;
+    }
+
+    /// A part is not applied here, because the same step would remove it again.
+    private void log(Transaction part, int dots, HybridTime time) {
+        var tagged = context.broadcast.tag(context.self, dots, context.delivered(), time, part);
+        var own = writer.encode(tagged);
+        context.broadcast.deliver(tagged);
+        context.beforeApply(tagged);
+        context.applied(tagged, own);
+    }
+
+    /// Removes the parts of a transaction that a crash has interrupted.
+    void discardLeftOver() {
+        if (mayHaveLeftOver
+                && context.serves()
+                && context.leave.isEmpty()
+                && (!Parts.exist(context.state, context.self)
+                        || writer.issue(new Transaction.Assembled(0)).isEmpty())) {
+            var _ = Parts.take(context.state, context.self);
+            mayHaveLeftOver = false;
+        }
+    }
+}

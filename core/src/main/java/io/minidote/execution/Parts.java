@@ -1,0 +1,71 @@
+package io.minidote.execution;
+
+import io.minidote.base.Bytes;
+import io.minidote.base.Decoded;
+import io.minidote.broadcast.Tagged;
+import io.minidote.clock.ReplicaId;
+import io.minidote.codec.FrameCodec;
+import io.minidote.crdt.Key;
+import io.minidote.crdt.StringValue;
+import io.minidote.membership.Upgrade;
+import io.minidote.transaction.Effect;
+import io.minidote.transaction.Transaction;
+import java.util.ArrayList;
+import java.util.List;
+
+/// The parts of a transaction that is too long for one frame.
+///
+/// Its origin cuts the bytes into parts, and assigns each to a string that clients can't see. These
+/// are ordinary transactions, so the parts are logged, sent, saved and merged like other data. Then
+/// [Transaction.Assembled] takes their place, and every replica applies the whole at once.
+public final class Parts {
+
+    /// The dots that precede a transaction in parts, and so the maximum number of its parts.
+    public static final int DOTS = 1 << 16;
+
+    private Parts() {}
+
+    private static Key<StringValue, StringValue.Operation, StringValue.Effect> key(
+            ReplicaId origin, int index) {
+        return new Key<>(
+                Upgrade.BUCKET, Bytes.of("part " + index + " of " + origin), StringValue.TYPE);
+    }
+
+    /// The transaction that stores one part.
+    public static Transaction store(ReplicaId origin, int index, Bytes part) {
+        return new Transaction.Changes(
+                List.of(
+                        new Effect<>(
+                                0,
+                                key(origin, index),
+                                new StringValue.Effect.Assign(part, List.of()))));
+    }
+
+    public static boolean exist(WorkingState state, ReplicaId origin) {
+        return state.get(key(origin, 0)).exists();
+    }
+
+    /// Removes the parts of an origin from the state, and returns them.
+    public static List<Bytes> take(WorkingState state, ReplicaId origin) {
+        var parts = new ArrayList<Bytes>();
+        for (var key = key(origin, 0); state.get(key).exists(); key = key(origin, parts.size())) {
+            parts.add(state.get(key).value());
+            state.put(key, StringValue.EMPTY);
+        }
+        return parts;
+    }
+
+    /// The transaction to apply in place of a delivered one. Parts that make no sense change
+    /// nothing, at every replica alike.
+    public static Tagged<Transaction> assemble(WorkingState state, Tagged<Transaction> tagged) {
+        if (!(tagged.payload() instanceof Transaction.Assembled(var count))) {
+            return tagged;
+        }
+        var parts = take(state, tagged.first().replica());
+        return count <= parts.size()
+                        && FrameCodec.readParts(parts.subList(0, count), tagged.dots())
+                                instanceof Decoded.Value<Transaction>(Transaction.Changes whole)
+                ? tagged.with(whole)
+                : tagged;
+    }
+}
