@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 
 /// Keeps the data within its memory: admits changes, and evicts keys as `maxmemory-policy` says.
@@ -49,6 +50,11 @@ final class Evictor {
         @Override
         public Objects objects() {
             return state.objects();
+        }
+
+        @Override
+        public void forEachAt(Bytes bucket, int place, BiConsumer<Bytes, Slot> action) {
+            state.forEachAt(bucket, place, action);
         }
 
         @Override
@@ -216,7 +222,7 @@ final class Evictor {
             for (var effect : tagged.payload().effects()) {
                 if (!effect.removes()) {
                     eviction.changed(effect.key().bucket(), effect.key().key());
-                } else if (isNearlyFull) {
+                } else if (isNearlyFull && effect.key().type() != Expiry.TYPE) {
                     remains.add(Location.of(effect.key()), tagged.first().replica());
                 }
             }

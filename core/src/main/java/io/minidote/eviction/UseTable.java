@@ -43,7 +43,11 @@ final class UseTable {
     /// A hash of 32 bits. It follows the key's place, so a walk through a bucket reads the entries
     /// in order.
     static long hash(Bytes bucket, Bytes key) {
-        return PersistentMap.place(key) + bucket.hashCode() * GOLDEN & 0xFFFF_FFFFL;
+        return hash(bucket, (int) PersistentMap.place(key));
+    }
+
+    static long hash(Bytes bucket, int place) {
+        return place + bucket.hashCode() * GOLDEN & 0xFFFF_FFFFL;
     }
 
     /// Spreads consecutive numbers over all bits.

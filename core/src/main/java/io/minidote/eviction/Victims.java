@@ -1,7 +1,7 @@
 package io.minidote.eviction;
 
 import io.minidote.base.Bytes;
-import io.minidote.clock.CausalReader;
+import io.minidote.base.PersistentMap;
 import io.minidote.clock.HybridTime;
 import io.minidote.crdt.Expiry;
 import io.minidote.state.Location;
@@ -16,13 +16,14 @@ import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.SequencedSet;
+import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 
 /// Chooses the keys to evict: expired ones first, then by the policy.
 ///
-/// A cursor moves through each bucket and takes a sample of some hundred names, without decoding
-/// their values. The least valuable eighth of a sample is evicted before the next one is taken.
+/// A cursor moves through each bucket and takes a sample of some hundred places, without reading
+/// their records. The least valuable eighth of a sample is evicted before the next one is taken.
 public final class Victims {
 
     /// The newest data.
@@ -30,6 +31,8 @@ public final class Victims {
         Objects objects();
 
         Slot slot(Location key);
+
+        void forEachAt(Bytes bucket, int place, BiConsumer<Bytes, Slot> action);
 
         /// Keys with a deadline from `from` to `upTo`, the earliest first. A left-over expiry has a
         /// negative one.
@@ -52,7 +55,7 @@ public final class Victims {
 
     /// @param worth by its use, when the sample was taken
     /// @param rank decides between keys of equal worth
-    private record Candidate(Location key, long hash, long worth, long rank)
+    private record Candidate(Bytes bucket, int place, long worth, long rank)
             implements Comparable<Candidate> {
         @Override
         public int compareTo(Candidate other) {
@@ -90,7 +93,7 @@ public final class Victims {
         var choice = new Choice(bytes, allowed);
         for (var key : data.expiring(Long.MIN_VALUE, now.millis(), MOST_KEYS, eviction::covers)) {
             if (!choice.isComplete()) {
-                var _ = choice.offer(key);
+                var _ = choice.offer(key, data.slot(key));
             }
         }
         // More expired keys may follow, and the next choice begins with them.
@@ -115,8 +118,15 @@ public final class Victims {
     private void takeFromSample(Choice choice) {
         while (quota > 0 && !sample.isEmpty() && !choice.isComplete()) {
             var next = sample.remove();
-            if (eviction.worth(next.hash()) <= next.worth() && choice.offer(next.key())) {
-                quota--;
+            if (eviction.worth(UseTable.hash(next.bucket(), next.place())) <= next.worth()) {
+                data.forEachAt(
+                        next.bucket(),
+                        next.place(),
+                        (key, slot) ->
+                                quota -=
+                                        choice.offer(new Location(next.bucket(), key), slot)
+                                                ? 1
+                                                : 0);
             }
         }
     }
@@ -132,11 +142,10 @@ public final class Victims {
         }
 
         boolean isComplete() {
-            return lacking <= 0 || keys.size() == MOST_KEYS;
+            return lacking <= 0 || keys.size() >= MOST_KEYS;
         }
 
-        boolean offer(Location key) {
-            var slot = data.slot(key);
+        boolean offer(Location key, Slot slot) {
             if (!isEvictable(slot) || !allowed.test(key, slot) || !keys.add(key)) {
                 return false;
             }
@@ -206,7 +215,7 @@ public final class Victims {
                 // Rounded by chance, so that a key of a tiny bucket is sampled as often as any
                 // other.
                 var share = ((long) SAMPLE * keys.size() + draw() % all) / all;
-                sampleBucket(bucket, keys, Math.min(share, keys.size()), found);
+                sampleBucket(bucket, keys, Math.min(share, keys.size()), isRetry, found);
             }
             quota = (int) (1 + found.size() * eligible / Math.max(1, all) / COMPARED);
         }
@@ -217,46 +226,41 @@ public final class Victims {
     private void sampleDeadlines(long from, int count, List<Candidate> found) {
         var keys = data.expiring(from, Expiry.LATEST, count, eviction::covers);
         var isRandom = eviction.policy() == EvictionPolicy.VOLATILE_RANDOM;
-        keys.forEach(key -> found.add(candidate(key, isRandom ? draw() : found.size())));
+        keys.forEach(key ->
+                found.add(
+                        candidate(
+                                key.bucket(),
+                                (int) PersistentMap.place(key.key()),
+                                isRandom ? draw() : found.size())));
         nextDeadline = keys.size() < count ? 0 : data.slot(keys.getLast()).deadline() + 1;
         if (keys.size() < count && from > 0) {
             sampleDeadlines(0, count - keys.size(), found);
         }
     }
 
-    private void sampleBucket(Bytes bucket, KeyMap<Slot> keys, long count, List<Candidate> found) {
+    private void sampleBucket(
+            Bytes bucket, KeyMap<Slot> keys, long count, boolean isRetry, List<Candidate> found) {
         var until = found.size() + count;
-        var names =
-                new KeyMap.Sink<Slot>() {
-                    @Override
-                    public boolean isFull() {
-                        return found.size() >= until;
-                    }
-
-                    @Override
-                    public void accept(Bytes key, Slot value) {
-                        add(key);
-                    }
-
-                    @Override
-                    public void accept(Bytes key, CausalReader value, int mark) {
-                        add(key);
-                    }
-
-                    private void add(Bytes key) {
-                        found.add(candidate(new Location(bucket, key), draw()));
-                    }
-                };
-        long place = cursors.computeIfAbsent(bucket, _ -> draw());
-        for (var lap = 0; lap < 2 && !names.isFull(); lap++) {
-            place = keys.send(place, names);
+        long from = cursors.computeIfAbsent(bucket, _ -> draw());
+        for (var lap = 0; lap < 2 && found.size() < until; lap++) {
+            keys.walkPlaces(
+                    lap == 0 ? from : 0,
+                    place -> {
+                        var candidate = candidate(bucket, place, draw());
+                        // An evicted key keeps its place for a moment, but has no worth.
+                        if (candidate.worth() > 0 && !isRetry || keys.isUsed(place)) {
+                            found.add(candidate);
+                        }
+                        return found.size() < until;
+                    });
         }
-        cursors.put(bucket, place);
+        if (count > 0) {
+            cursors.put(bucket, Integer.toUnsignedLong(found.getLast().place() + 1));
+        }
     }
 
-    private Candidate candidate(Location key, long rank) {
-        var hash = UseTable.hash(key.bucket(), key.key());
-        return new Candidate(key, hash, eviction.worth(hash), rank);
+    private Candidate candidate(Bytes bucket, int place, long rank) {
+        return new Candidate(bucket, place, eviction.worth(UseTable.hash(bucket, place)), rank);
     }
 
     /// The next of a fixed sequence of scattered numbers of 32 bits.

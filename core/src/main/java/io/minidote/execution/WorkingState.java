@@ -39,6 +39,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.BiConsumer;
 
 /// The working state: everything that this replica has applied, persisted or not. Only the thread
 /// that steps the replica uses it; clients read a [View] of it once that is on disk.
@@ -173,6 +174,11 @@ public final class WorkingState implements BaseState {
             announced = Optional.of(new Announced(upgrade, release.writes(upgrade)));
         }
         return announced.get();
+    }
+
+    /// See [ObjectsBuilder#forEachAt].
+    public void forEachAt(Bytes bucket, int place, BiConsumer<Bytes, Slot> action) {
+        objects.forEachAt(bucket, place, action);
     }
 
     public ExpiryIndex expiryIndex() {

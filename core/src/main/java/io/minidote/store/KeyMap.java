@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.function.BiConsumer;
 import java.util.function.IntConsumer;
+import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
 /// The keys of one bucket and their values at one moment. It never changes, any thread may read it,
@@ -52,6 +53,25 @@ public interface KeyMap<V extends Weighed> extends Weighed {
     ///
     /// @return the place to continue at; [PersistentMap#START] at the end
     long walk(long place, int count, BiConsumer<? super Bytes, ? super V> action);
+
+    /// Passes places to `action` in their order, as long as it returns true, without reading their
+    /// entries. Some may be [unused][#isUsed].
+    default void walkPlaces(long from, IntPredicate action) {
+        var continues = new boolean[] {true};
+        var next = from;
+        do {
+            next =
+                    walk(
+                            next,
+                            1,
+                            (key, _) -> continues[0] = action.test((int) PersistentMap.place(key)));
+        } while (continues[0] && next != PersistentMap.START);
+    }
+
+    /// Whether a place that [#walkPlaces] has passed has an entry.
+    default boolean isUsed(int place) {
+        return true;
+    }
 
     /// Receives entries one after the other. Values that are kept as bytes are passed as bytes.
     interface Sink<V> {

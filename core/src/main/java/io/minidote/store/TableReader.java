@@ -198,6 +198,15 @@ final class TableReader<V extends Weighed> {
         }
     }
 
+    void walkPlaces(int from, Places.Visitor visitor) {
+        places.walk(from, visitor);
+    }
+
+    boolean isUsed(int place, long version) {
+        var record = asOf(place, version);
+        return record != 0 && records.form(record) != Records.GONE;
+    }
+
     /// See [KeyMap#send].
     long send(long version, Boxes.Version boxes, long from, KeyMap.Sink<V> sink) {
         var sending = new Sending(version, boxes, sink);

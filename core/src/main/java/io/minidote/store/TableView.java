@@ -6,6 +6,7 @@ import java.lang.ref.Reference;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.IntPredicate;
 
 /// One version of a [Table]. While it is reachable, its content stays in memory: see [Views]. So
 /// each method keeps the view reachable until it has finished reading.
@@ -58,6 +59,20 @@ final class TableView<V extends Weighed> implements KeyMap<V> {
             places[i] = Places.place(keys.get(i));
         }
         return table.reader().load(places, places.length);
+    }
+
+    @Override
+    public void walkPlaces(long from, IntPredicate action) {
+        table.reader().walkPlaces((int) from, action::test);
+    }
+
+    @Override
+    public boolean isUsed(int place) {
+        try {
+            return table.reader().isUsed(place, version);
+        } finally {
+            Reference.reachabilityFence(this);
+        }
     }
 
     @Override

@@ -27,7 +27,7 @@ interface LimitSettings {
                     "limit.transaction",
                     SettingType.bytes(KIB, GIB),
                     31 * MIB,
-                    "maximum size of a transaction");
+                    "maximum size of a transaction, except for copies and removals");
 
     Setting<Long> LIMIT_WAITING =
             new Setting<>(
