@@ -7,6 +7,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.IntUnaryOperator;
+import java.util.regex.Pattern;
 
 /// A number in adjacent bits of a string, the highest bit first.
 ///
@@ -39,6 +40,8 @@ public record BitField(boolean signed, int width, long offset) implements Weighe
 
     private static final int SIGN = 0x80;
 
+    private static final Pattern TYPE = Pattern.compile("[iu][1-9][0-9]?");
+
     public BitField {
         if (width < 1 || width > widest(signed) || offset < 0) {
             throw new IllegalArgumentException(
@@ -55,7 +58,7 @@ public record BitField(boolean signed, int width, long offset) implements Weighe
     ///
     /// @param offset from 0
     public static Optional<BitField> of(String bits, long offset) {
-        if (!bits.matches("[iu][1-9][0-9]?")) {
+        if (!TYPE.matcher(bits).matches()) {
             return Optional.empty();
         }
         var signed = bits.startsWith("i");
@@ -83,7 +86,7 @@ public record BitField(boolean signed, int width, long offset) implements Weighe
     }
 
     /// The number that the lowest `width` bits of `n` represent.
-    private long wrapped(long n) {
+    long wrapped(long n) {
         var highest = n << Long.SIZE - width;
         return signed ? highest >> Long.SIZE - width : highest >>> Long.SIZE - width;
     }

@@ -6,7 +6,6 @@ import io.minidote.clock.CausalWriter;
 import io.minidote.clock.Dot;
 import io.minidote.clock.DotSet;
 import io.minidote.clock.VectorClock;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -87,26 +86,21 @@ record Claims(DotMap<Claims.Claim> live, Waits<Claims.Claim> waits) implements W
         return equals(other) ? this : of(live.merge(mine, other.live, theirs));
     }
 
-    /// The claims with a stable dot.
-    List<Claim> due(VectorClock stable) {
-        return List.copyOf(waits.due(stable));
-    }
-
-    /// The claims after dropping the stable dots of some of them.
-    Claims settled(List<Claim> due, VectorClock stable) {
+    /// Drops the stable dots.
+    Claims stabilize(VectorClock stable) {
+        if (this == NONE) {
+            return this;
+        }
         var changed = new TreeMap<Claim, DotSet>();
-        due.forEach(claim -> changed.put(claim, live.get(claim).without(stable::contains)));
-        return with(changed);
-    }
-
-    /// Whether there is a claim for the same register that is at least as high.
-    boolean covers(int claim) {
-        var highest = claim - Registers.rank(claim) + Registers.HIGHEST;
-        return IntStream.rangeClosed(claim, highest)
-                .anyMatch(number -> live.contains(new Claim(number)));
+        waits.due(stable)
+                .forEach(claim -> changed.put(claim, live.get(claim).without(stable::contains)));
+        return changed.isEmpty() ? this : with(changed);
     }
 
     Registers registers() {
+        if (this == NONE) {
+            return Registers.NONE;
+        }
         var numbers = IntStream.builder();
         live.forEach((claim, _) -> numbers.add(claim.number));
         return Registers.of(numbers.build());

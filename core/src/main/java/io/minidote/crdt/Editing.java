@@ -2,126 +2,87 @@ package io.minidote.crdt;
 
 import io.minidote.base.Bytes;
 import io.minidote.clock.ReplicaId;
-import java.util.Arrays;
 import java.util.List;
 import java.util.TreeMap;
 
-/// The visible bytes of a string while they are computed: the bytes of an assignment, if there is
-/// one, and one edit after another.
+/// The bytes of a string after some of its edits: the bytes of an assignment, if there is one, and
+/// one edit after another.
 ///
 /// An edit was made on the value that its issuer saw, including increments. So the increments that
 /// it has seen are added before it, unless that was done already or the bytes are no integer at
 /// that point.
-final class Editing {
-
-    /// Maximum length of a number.
-    private static final int LONGEST = Decimal.LONGEST;
-
-    private final OriginTotals totals;
-
-    /// The increments that were added, or that the assignment includes.
-    private final TreeMap<ReplicaId, OriginTotals.Base> counted = new TreeMap<>();
-
-    private boolean exists;
-    private byte[] bytes;
-    private int length;
+///
+/// @param counted the increments that were added, or that the assignment includes, in the order of
+///   their origins
+record Editing(
+        PatchedBytes bytes, boolean exists, OriginTotals totals, List<OriginTotals.Base> counted) {
 
     /// Begins with the newest assignment, or without any bytes if there is none.
-    Editing(Adjusted<Bytes> adjusted) {
-        totals = adjusted.totals();
-        var newest = DotFun.newest(adjusted.assigned()).map(DotFun.Entry::value);
-        exists = newest.isPresent();
-        var assigned = newest.map(Adjusted.Assigned::value).orElse(Bytes.EMPTY);
-        length = assigned.length();
-        bytes = new byte[length + length / 8];
-        assigned.copyTo(bytes, 0);
-        newest.ifPresent(entry -> entry.bases().forEach(this::count));
+    static Editing of(Adjusted<Bytes> adjusted) {
+        var newest = DotFun.newest(adjusted.assigned()).map(DotFun.Entry::value).orElse(null);
+        return newest == null
+                ? new Editing(PatchedBytes.of(Bytes.EMPTY), false, adjusted.totals(), List.of())
+                : new Editing(
+                        PatchedBytes.of(newest.value()), true, adjusted.totals(), newest.bases());
     }
 
-    int length() {
-        return length;
+    Editing apply(Edits.Entry entry) {
+        var after = countedWith(entry.seen());
+        var before =
+                after.equals(counted)
+                        ? bytes
+                        : plus(Sums.minus(totals.sum(counted), totals.sum(after)));
+        return new Editing(apply(before, entry.edit()), true, totals, after);
     }
 
-    private void count(OriginTotals.Base base) {
-        counted.merge(
-                base.origin(), base, (one, other) -> one.upTo() >= other.upTo() ? one : other);
-    }
-
-    /// The increments that were added, in the order of their origins.
-    List<OriginTotals.Base> counted() {
-        return List.copyOf(counted.values());
-    }
-
-    void apply(Edits.Entry entry) {
-        add(entry.seen());
-        exists = true;
-        switch (entry.edit()) {
-            case Edit.Append(var more) -> write(length, more);
-            case Edit.SetRange(var offset, var range) -> write((int) offset, range);
-            case Edit.SetBit(var offset, var on) -> writeBit(offset, on);
-            case Edit.SetField(var field, var n) -> {
-                reach((int) field.reaches());
-                field.write(bytes, n);
-            }
+    private static PatchedBytes apply(PatchedBytes bytes, Edit edit) {
+        return switch (edit) {
+            case Edit.Append(var more) -> bytes.with(bytes.length(), more);
+            case Edit.SetRange(var offset, var range) -> bytes.with((int) offset, range);
+            case Edit.SetBit(var offset, var on) ->
+                    write(bytes, new BitField(false, 1, offset), on ? 1 : 0);
+            case Edit.SetField(var field, var n) -> write(bytes, field, n);
             case Edit.IncrementField(var field, var n, var overflow) -> {
-                reach((int) field.reaches());
-                field.plus(field.read(at -> bytes[at]), n, overflow)
-                        .ifPresent(sum -> field.write(bytes, sum));
+                var before = field.read(bytes::at);
+                yield write(bytes, field, field.plus(before, n, overflow).orElse(before));
             }
-        }
+        };
     }
 
-    private void add(List<OriginTotals.Base> seen) {
+    private static PatchedBytes write(PatchedBytes bytes, BitField field, long n) {
+        var from = (int) (field.offset() / Byte.SIZE);
+        var range = new byte[(int) field.reaches() - from];
+        for (var i = 0; i < range.length; i++) {
+            range[i] = bytes.at(from + i);
+        }
+        new BitField(field.signed(), field.width(), field.offset() % Byte.SIZE).write(range, n);
+        return bytes.with(from, Bytes.owning(range));
+    }
+
+    private List<OriginTotals.Base> countedWith(List<OriginTotals.Base> seen) {
         if (seen.isEmpty()) {
-            return;
+            return counted;
         }
-        var before = counted();
-        seen.forEach(this::count);
-        var after = counted();
-        if (!after.equals(before)) {
-            add(Sums.minus(totals.sum(before), totals.sum(after)));
+        var all = new TreeMap<ReplicaId, OriginTotals.Base>();
+        counted.forEach(base -> all.put(base.origin(), base));
+        for (var base : seen) {
+            all.merge(
+                    base.origin(), base, (one, other) -> one.upTo() >= other.upTo() ? one : other);
         }
+        return List.copyOf(all.values());
     }
 
-    private void add(Number n) {
-        var there = exists ? length > LONGEST ? Bytes.EMPTY : bytes() : Bytes.of(0);
-        StringValue.sum(there, n)
-                .ifPresent(sum -> {
-                    bytes = Bytes.of(sum.toString()).toArray();
-                    length = bytes.length;
-                    exists = true;
-                });
-    }
-
-    private void write(int offset, Bytes range) {
-        reach(offset + range.length());
-        range.copyTo(bytes, offset);
-    }
-
-    private void writeBit(long offset, boolean on) {
-        var at = (int) (offset / Byte.SIZE);
-        var bit = 1 << Byte.SIZE - 1 - (int) (offset % Byte.SIZE);
-        reach(at + 1);
-        bytes[at] = (byte) (on ? bytes[at] | bit : bytes[at] & ~bit);
-    }
-
-    private void reach(int end) {
-        if (end > bytes.length) {
-            bytes = Arrays.copyOf(bytes, Math.max(end, bytes.length + bytes.length / 2));
+    private PatchedBytes plus(Number n) {
+        if (bytes.length() > Decimal.LONGEST) {
+            return bytes;
         }
-        length = Math.max(length, end);
-    }
-
-    /// The bytes so far.
-    Bytes bytes() {
-        return Bytes.copyOf(bytes, 0, length);
+        return StringValue.sum(exists ? bytes.whole() : Bytes.of(0), n)
+                .map(sum -> PatchedBytes.of(Bytes.of(sum.toString())))
+                .orElse(bytes);
     }
 
     /// The bytes with the remaining increments, which no edit has seen.
-    Bytes shown() {
-        if (!totals.isEmpty()) {
-            add(totals.sum(counted()));
-        }
-        return bytes();
+    PatchedBytes shown() {
+        return totals.isEmpty() ? bytes : plus(totals.sum(counted));
     }
 }

@@ -1,16 +1,18 @@
 package io.minidote.crdt;
 
-import io.minidote.base.PersistentSortedSet;
+import io.minidote.base.Bytes;
 import io.minidote.base.Weighed;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
 import io.minidote.clock.Dot;
 import io.minidote.clock.DotSet;
 import io.minidote.clock.VectorClock;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.Objects;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
+import org.jspecify.annotations.Nullable;
 
 /// The edits of a string that no assignment and no reset has seen, in the order in which they are
 /// applied.
@@ -22,25 +24,24 @@ import java.util.function.Predicate;
 /// The stable edits at the beginning are _settled_: no further edit comes between or before them,
 /// and an effect that silences one of them silences all. So they need no names, and are _folded_
 /// from time to time into the bytes of the assignment to which they apply.
-///
-/// @param folded position of the last edit in those bytes
-/// @param settled the settled edits after it
-/// @param open the edits that are not settled
-/// @param appended number of bytes that both append
-/// @param furthest minimum length of any string after both, before any append
-record Edits(
-        Folded folded,
-        PersistentSortedSet<Edits.Entry> settled,
-        PersistentSortedSet<Edits.Entry> open,
-        long appended,
-        long furthest)
-        implements Weighed {
+final class Edits implements Weighed {
 
     /// Ranks are decoded like counters, with a limit far below an overflow.
     private static final long HIGHEST_RANK = Long.MAX_VALUE / 2;
 
     static final Edits NONE =
-            of(Folded.NOTHING, PersistentSortedSet.empty(), PersistentSortedSet.empty());
+            new Edits(Folded.NOTHING, EditLog.EMPTY, EditLog.EMPTY, EditCache.NONE);
+
+    /// The position of the last edit in the bytes of the assignment.
+    private final Folded folded;
+
+    /// The settled edits after it.
+    private final EditLog settled;
+
+    private final EditLog open;
+
+    /// Derived from the edits. Threads may replace it concurrently: each version is immutable.
+    private EditCache cache;
 
     /// @param seen the increments that its issuer had seen and that are not undone
     record Entry(long rank, Dot dot, Edit edit, List<OriginTotals.Base> seen)
@@ -55,6 +56,7 @@ record Edits(
             return order != 0 ? order : dot.compareTo(other.dot);
         }
 
+        /// Decides when edits are folded, and so must be equal in all releases.
         @Override
         public long weight() {
             return Weighed.object(20) + dot.weight() + edit.weight() + Weighed.list(seen);
@@ -71,6 +73,11 @@ record Edits(
         /// Even the assignment to which the edits apply is not known to be stable.
         record Nothing() implements Folded {
             @Override
+            public long rank() {
+                return 0;
+            }
+
+            @Override
             public long weight() {
                 return 0;
             }
@@ -86,7 +93,9 @@ record Edits(
 
         Folded NOTHING = new Nothing();
 
-        private boolean reaches(long rank, Dot dot) {
+        long rank();
+
+        default boolean reaches(long rank, Dot dot) {
             return this instanceof UpTo to
                     && (to.rank > rank || to.rank == rank && to.dot.compareTo(dot) >= 0);
         }
@@ -104,30 +113,39 @@ record Edits(
         }
     }
 
-    private static Edits of(
-            Folded folded, PersistentSortedSet<Entry> settled, PersistentSortedSet<Entry> open) {
-        var sums = new long[2];
-        Consumer<Entry> count =
-                entry -> {
-                    sums[0] += entry.edit.appends();
-                    sums[1] = Math.max(sums[1], entry.edit.reaches());
-                };
-        settled.forEach(count);
-        open.forEach(count);
-        return new Edits(folded, settled, open, sums[0], sums[1]);
+    private Edits(Folded folded, EditLog settled, EditLog open, EditCache cache) {
+        this.folded = folded;
+        this.settled = settled;
+        this.open = open;
+        this.cache = cache;
     }
 
     /// @param settledUpTo position of the last settled edit
-    private static Edits of(Folded folded, Folded settledUpTo, List<Entry> entries) {
-        var settled = new ArrayList<Entry>();
-        var open = new ArrayList<Entry>();
-        for (var entry : entries) {
-            (settledUpTo.reaches(entry) ? settled : open).add(entry);
-        }
-        return of(
-                folded,
-                PersistentSortedSet.<Entry>empty().with(settled),
-                PersistentSortedSet.<Entry>empty().with(open));
+    private static Edits of(Folded folded, Folded settledUpTo, Stream<Entry> entries) {
+        var logs = new EditLog[] {EditLog.EMPTY, EditLog.EMPTY};
+        entries.forEachOrdered(entry -> {
+            var log = settledUpTo.reaches(entry) ? 0 : 1;
+            logs[log] = logs[log].with(entry);
+        });
+        return new Edits(folded, logs[0], logs[1], EditCache.NONE);
+    }
+
+    Folded folded() {
+        return folded;
+    }
+
+    EditLog settled() {
+        return settled;
+    }
+
+    /// Number of bytes that the edits append.
+    long appended() {
+        return settled.sums().appended() + open.sums().appended();
+    }
+
+    /// The minimum length of any string after the edits, before any append.
+    long furthest() {
+        return Math.max(settled.sums().furthest(), open.sums().furthest());
     }
 
     /// Whether there are no edits apart from folded ones.
@@ -139,51 +157,49 @@ record Edits(
     public long weight() {
         return isEmpty() && folded instanceof Folded.Nothing
                 ? 0
-                : Weighed.object(28) + folded.weight() + settled.weight() + open.weight();
+                : Weighed.object(16)
+                        + folded.weight()
+                        + settled.weight()
+                        + open.weight()
+                        + cacheWeight();
     }
 
-    /// The length of a string of length `before` after these edits.
-    long length(long before) {
-        var length = new long[] {before};
-        forEach(entry ->
-                length[0] = Math.max(length[0], entry.edit().reaches()) + entry.edit().appends());
-        return length[0];
+    /// The cache has a copy of each changed page.
+    private long cacheWeight() {
+        return appended()
+                + Math.min(furthest(), 2 * (settled.sums().weight() + open.sums().weight()));
     }
 
-    void forEach(Consumer<Entry> action) {
-        settled.forEach(action);
-        open.forEach(action);
+    /// The bytes after all edits, of which there is at least one.
+    Editing applyTo(Adjusted<Bytes> adjusted) {
+        var ascend =
+                settled.isEmpty() || open.isEmpty() || settled.last().compareTo(open.first()) < 0;
+        var completed = (ascend ? cache : EditCache.NONE).completed(adjusted, settled, open);
+        if (ascend) {
+            cache = completed;
+        }
+        return completed.editing();
     }
 
-    private List<Entry> list() {
-        var list = new ArrayList<>(settled.list());
-        list.addAll(open.list());
-        return list;
-    }
-
-    private List<Entry> list(Predicate<Entry> condition) {
-        var list = list();
-        list.removeIf(condition.negate());
-        return list;
-    }
-
-    private boolean contains(Entry entry) {
-        return settled.contains(entry) || open.contains(entry);
+    private Stream<Entry> stream() {
+        return Stream.concat(
+                StreamSupport.stream(settled.spliterator(), false),
+                StreamSupport.stream(open.spliterator(), false));
     }
 
     /// Whether all increments that the edits have seen are integers.
     boolean areWhole() {
-        return list().stream().allMatch(entry -> OriginTotals.areWhole(entry.seen));
+        return isEmpty() || stream().allMatch(entry -> OriginTotals.areWhole(entry.seen));
     }
 
     boolean contains(Dot dot) {
-        return list().stream().anyMatch(entry -> entry.dot.equals(dot));
+        return stream().anyMatch(entry -> entry.dot.equals(dot));
     }
 
     /// Whether there are edits, including folded ones, that `saw` does not accept.
     boolean hasOthers(Predicate<Dot> saw) {
         return folded instanceof Folded.UpTo(_, var dot) && !saw.test(dot)
-                || list().stream().anyMatch(entry -> !saw.test(entry.dot));
+                || stream().anyMatch(entry -> !saw.test(entry.dot));
     }
 
     /// The rank of the next edit, which has seen all of these.
@@ -193,19 +209,11 @@ record Edits(
 
     private long highestRank() {
         var last = open.isEmpty() ? settled : open;
-        if (!last.isEmpty()) {
-            return last.at(last.size() - 1).rank;
-        }
-        return folded instanceof Folded.UpTo(var rank, _) ? rank : 0;
+        return last.isEmpty() ? folded.rank() : last.last().rank;
     }
 
     Edits with(Entry entry) {
-        return new Edits(
-                folded,
-                settled,
-                open.with(entry),
-                appended + entry.edit.appends(),
-                Math.max(furthest, entry.edit.reaches()));
+        return new Edits(folded, settled, open.with(entry), cache.before(entry));
     }
 
     /// Silences the edits that `saw` accepts.
@@ -213,33 +221,35 @@ record Edits(
         if (isEmpty()) {
             return this;
         }
-        return of(folded, settledUpTo(), list(entry -> !saw.test(entry.dot)));
+        return of(folded, settledUpTo(), stream().filter(entry -> !saw.test(entry.dot)));
     }
 
     /// The same edits, applied to another assignment.
     Edits unsettled() {
-        return isEmpty() ? NONE : of(Folded.NOTHING, Folded.NOTHING, list());
+        return isEmpty() ? NONE : of(Folded.NOTHING, Folded.NOTHING, stream());
     }
 
     /// The position of the last edit that is settled or folded.
     private Folded settledUpTo() {
-        return settled.isEmpty() ? folded : settled.at(settled.size() - 1).place();
+        return settled.isEmpty() ? folded : settled.last().place();
     }
 
     /// Drops seen increments that have no effect beside `totals`, so that equal histories give
     /// equal states.
     Edits relevant(OriginTotals totals) {
-        if (isEmpty()) {
+        if (isEmpty() || stream().allMatch(entry -> totals.relevant(entry.seen) == entry.seen)) {
             return this;
         }
-        var relevant = new ArrayList<Entry>();
-        var changed = false;
-        for (var entry : list()) {
-            var seen = totals.relevant(entry.seen);
-            changed |= seen != entry.seen;
-            relevant.add(new Entry(entry.rank, entry.dot, entry.edit, seen));
-        }
-        return changed ? of(folded, settledUpTo(), relevant) : this;
+        return of(
+                folded,
+                settledUpTo(),
+                stream()
+                        .map(entry ->
+                                new Entry(
+                                        entry.rank,
+                                        entry.dot,
+                                        entry.edit,
+                                        totals.relevant(entry.seen))));
     }
 
     /// Either both sides apply to the same assignment, or the assignment of one side is not
@@ -249,20 +259,36 @@ record Edits(
             return this;
         }
         var further = folded.further(other.folded);
-        var merged = list(entry -> other.contains(entry) || !theirs.contains(entry.dot));
-        merged.addAll(other.list(entry -> !contains(entry) && !mine.contains(entry.dot)));
-        merged.removeIf(further::reaches);
-        return of(further, settledUpTo().further(other.settledUpTo()), merged);
+        var kept =
+                Stream.concat(
+                        stream().filter(other.has().or(entry -> !theirs.contains(entry.dot))),
+                        other.stream()
+                                .filter(has().negate().and(entry -> !mine.contains(entry.dot))));
+        return of(
+                further,
+                settledUpTo().further(other.settledUpTo()),
+                kept.filter(entry -> !further.reaches(entry)));
+    }
+
+    /// A test for the edits here. It must be called in ascending order.
+    private Predicate<Entry> has() {
+        var rest = stream().iterator();
+        return new Predicate<>() {
+            private @Nullable Entry reached;
+
+            @Override
+            public boolean test(Entry entry) {
+                while ((reached == null || reached.compareTo(entry) < 0) && rest.hasNext()) {
+                    reached = rest.next();
+                }
+                return reached != null && reached.compareTo(entry) == 0;
+            }
+        };
     }
 
     /// The remaining edits after those up to `upTo` were folded.
     Edits folded(Folded upTo) {
-        return of(upTo, behind(settled, upTo), behind(open, upTo));
-    }
-
-    private static PersistentSortedSet<Entry> behind(
-            PersistentSortedSet<Entry> entries, Folded upTo) {
-        return entries.without(entries.slice(0, entries.count(upTo::reaches)));
+        return new Edits(upTo, settled.behind(upTo), open.behind(upTo), EditCache.NONE);
     }
 
     /// The dot that must be stable before something more can be settled.
@@ -274,24 +300,28 @@ record Edits(
         }
         return folded instanceof Folded.Nothing && !on.isEmpty()
                 ? on
-                : open.isEmpty() ? DotSet.EMPTY : open.at(0).dot;
+                : open.isEmpty() ? DotSet.EMPTY : open.first().dot;
     }
 
     /// Settles the edits as far as `stable` allows.
     Edits settle(VectorClock stable, DotSet on) {
-        var left = this;
-        while (left.awaits(on).anyMatch(stable::contains)) {
-            left = left.settleNext(on);
+        if (!awaits(on).anyMatch(stable::contains)) {
+            return this;
         }
-        return left;
-    }
-
-    private Edits settleNext(DotSet on) {
-        if (folded instanceof Folded.Nothing && on instanceof Dot assigned) {
-            return new Edits(new Folded.UpTo(0, assigned), settled, open, appended, furthest);
+        var more = settled;
+        var upTo = Folded.NOTHING;
+        for (var entry : open) {
+            if (!stable.contains(entry.dot)) {
+                break;
+            }
+            more = more.with(entry);
+            upTo = entry.place();
         }
-        var next = open.at(0);
-        return new Edits(folded, settled.with(next), open.without(next), appended, furthest);
+        var start =
+                folded instanceof Folded.Nothing && on instanceof Dot assigned
+                        ? new Folded.UpTo(0, assigned)
+                        : folded;
+        return new Edits(start, more, open.behind(upTo), cache);
     }
 
     /// Nearly all strings have no edits, which takes one byte.
@@ -309,7 +339,7 @@ record Edits(
         }
     }
 
-    private static void write(PersistentSortedSet<Entry> entries, CausalWriter out) {
+    private static void write(EditLog entries, CausalWriter out) {
         out.writeVarint(entries.size());
         entries.forEach(entry -> {
             out.writeVarint(entry.rank);
@@ -325,19 +355,31 @@ record Edits(
             return NONE;
         }
         if (kind > 1) {
-            return of(new Folded.UpTo(kind - 2, in.readDot()), readEntries(in), readEntries(in));
+            return new Edits(
+                    new Folded.UpTo(kind - 2, in.readDot()),
+                    readEntries(in),
+                    readEntries(in),
+                    EditCache.NONE);
         }
         var start = in.position();
         var open = readEntries(in);
         if (open.isEmpty()) {
             throw in.malformed(start, "at least one edit", "none");
         }
-        return of(Folded.NOTHING, PersistentSortedSet.empty(), open);
+        return new Edits(Folded.NOTHING, EditLog.EMPTY, open, EditCache.NONE);
     }
 
-    private static PersistentSortedSet<Entry> readEntries(CausalReader in) {
-        return PersistentSortedSet.<Entry>empty()
-                .with(in.readAscending("edits", Edits::readEntry, entry -> entry));
+    private static EditLog readEntries(CausalReader in) {
+        var log = EditLog.EMPTY;
+        for (var left = in.readCount("edits"); left > 0; left--) {
+            var start = in.position();
+            var entry = readEntry(in);
+            if (!log.isEmpty() && log.last().compareTo(entry) >= 0) {
+                throw in.malformed(start, "edits in ascending order", entry.dot.toString());
+            }
+            log = log.with(entry);
+        }
+        return log;
     }
 
     private static Entry readEntry(CausalReader in) {
@@ -345,5 +387,24 @@ record Edits(
         var dot = in.readDot();
         var edit = Edit.read(in);
         return new Entry(rank, dot, edit, OriginTotals.readBases(in, Codes.Sum.MIXED));
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return this == other
+                || other instanceof Edits that
+                        && folded.equals(that.folded)
+                        && settled.equals(that.settled)
+                        && open.equals(that.open);
+    }
+
+    @Override
+    public int hashCode() {
+        return Objects.hash(folded, settled, open);
+    }
+
+    @Override
+    public String toString() {
+        return "folded %s, settled %s, open %s".formatted(folded, settled, open);
     }
 }

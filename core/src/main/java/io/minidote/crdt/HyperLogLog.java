@@ -25,9 +25,9 @@ import java.util.function.Predicate;
 /// ([OriginTotals]).
 ///
 /// @param adds the adds of each replica, and the part that is undone; all totals are 0
-/// @param settled the highest stable claims of the registers without an open claim that is as high
-/// @param open the other claims
-public record HyperLogLog(OriginTotals adds, Registers settled, Claims open)
+/// @param registers the highest claim of each register. It is settled unless it is open
+/// @param open the claims with their dots
+public record HyperLogLog(OriginTotals adds, Registers registers, Claims open)
         implements Crdt<HyperLogLog, HyperLogLog.Operation, HyperLogLog.Effect> {
 
     public static final HyperLogLog EMPTY =
@@ -95,15 +95,30 @@ public record HyperLogLog(OriginTotals adds, Registers settled, Claims open)
     @Override
     public HyperLogLog apply(Effect effect, Stamp stamp) {
         return switch (effect) {
-            case Effect.Add(var registers, var begins) ->
+            case Effect.Add(var added, var begins) ->
                     new HyperLogLog(
                             adds.plus(Sums.ZERO, begins, stamp.dot()),
-                            settled.above(registers),
-                            open.with(registers, stamp));
+                            registers.with(added),
+                            open.with(added, stamp));
             case Effect.Reset(var seen) ->
-                    new HyperLogLog(
-                            adds.without(seen, stamp), Registers.NONE, open.without(stamp::saw));
+                    of(adds.without(seen, stamp), Registers.NONE, open.without(stamp::saw));
         };
+    }
+
+    @Override
+    public HyperLogLog applySettled(Effect effect, Stamp stamp, VectorClock settled) {
+        var after =
+                effect instanceof Effect.Add(var added, var begins)
+                        ? new HyperLogLog(
+                                adds.plus(Sums.ZERO, begins, stamp.dot()),
+                                registers.with(added),
+                                open)
+                        : apply(effect, stamp);
+        return after.stabilize(settled);
+    }
+
+    static HyperLogLog of(OriginTotals adds, Registers settled, Claims open) {
+        return new HyperLogLog(adds, settled.with(open.registers()), open);
     }
 
     @Override
@@ -115,45 +130,34 @@ public record HyperLogLog(OriginTotals adds, Registers settled, Claims open)
 
     @Override
     public HyperLogLog merge(VectorClock mine, HyperLogLog other, VectorClock theirs) {
-        var here = adds.undoneIn(other.adds, theirs) ? Registers.NONE : settled;
-        var there = other.adds.undoneIn(adds, mine) ? Registers.NONE : other.settled;
+        var here = adds.undoneIn(other.adds, theirs) ? Registers.NONE : settled();
+        var there = other.adds.undoneIn(adds, mine) ? Registers.NONE : other.settled();
         var left = open.merge(mine, other.open, theirs);
-        return new HyperLogLog(
-                adds.merge(mine, other.adds, theirs),
-                here.with(there).above(left.registers()),
-                left);
+        return of(adds.merge(mine, other.adds, theirs), here.with(there), left);
     }
 
     @Override
     public HyperLogLog stabilize(VectorClock stable) {
         var rest = adds.stabilize(stable);
-        var due = open.due(stable);
-        if (due.isEmpty()) {
-            return rest == adds ? this : new HyperLogLog(rest, settled, open);
-        }
-        var left = open.settled(due, stable);
-        var highest =
-                due.stream().mapToInt(Claims.Claim::number).filter(claim -> !left.covers(claim));
-        return new HyperLogLog(rest, settled.with(Registers.of(highest)), left);
+        var left = open.stabilize(stable);
+        return rest == adds && left == open ? this : new HyperLogLog(rest, registers, left);
     }
 
     @Override
     public DotSet awaitsStability() {
-        return open.waits().firsts().with(adds.awaitsStability()).firsts();
+        return open == Claims.NONE
+                ? adds.awaitsStability()
+                : open.waits().firsts().with(adds.awaitsStability()).firsts();
     }
 
-    /// The registers after all adds that count.
-    public Registers registers() {
-        return settled.with(open.registers());
+    /// The highest stable claims of the registers without an open claim that is as high.
+    public Registers settled() {
+        return registers.above(open.registers());
     }
 
     /// Whether adding the elements of these registers would leave the estimate unchanged.
-    public boolean covers(Registers registers) {
-        return registers
-                .claims()
-                .allMatch(claim ->
-                        settled.rankOf(Registers.register(claim)) >= Registers.rank(claim)
-                                || open.covers(claim));
+    public boolean covers(Registers others) {
+        return registers.covers(others);
     }
 
     /// The estimated number of different elements, with a standard error of 0.81 %.
@@ -169,7 +173,7 @@ public record HyperLogLog(OriginTotals adds, Registers settled, Claims open)
 
     @Override
     public long weight() {
-        return Weighed.object(12) + adds.weight() + settled.weight() + open.weight();
+        return Weighed.object(12) + adds.weight() + registers.weight() + open.weight();
     }
 
     @Override

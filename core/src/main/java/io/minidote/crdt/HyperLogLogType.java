@@ -72,8 +72,20 @@ final class HyperLogLogType implements DataType<HyperLogLog, Operation, Effect> 
 
     @Override
     public HyperLogLog readState(CausalReader in) {
-        return new HyperLogLog(
-                OriginTotals.read(in, Codes.Sum.WHOLE), Registers.read(in), Claims.read(in));
+        var adds = OriginTotals.read(in, Codes.Sum.WHOLE);
+        var start = in.position();
+        var settled = Registers.read(in);
+        var state = HyperLogLog.of(adds, settled, Claims.read(in));
+        if (!state.settled().equals(settled)) {
+            throw in.malformed(start, "settled claims above the open ones", settled.toString());
+        }
+        return state;
+    }
+
+    /// Each use decodes all claims, so only about a hundred are kept as bytes.
+    @Override
+    public int longestKept(HyperLogLog state) {
+        return state.open() == Claims.NONE && state.registers().weight() <= 512 ? 1_024 : 0;
     }
 
     @Override

@@ -6,7 +6,6 @@ import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
 /// The registers of a HyperLogLog, which estimate the number of different elements (Flajolet, Fusy,
@@ -27,43 +26,62 @@ public final class Registers implements Weighed {
     /// The rank of an element whose remaining hash is zero.
     static final int HIGHEST = Long.SIZE - INDEX_BITS + 1;
 
-    public static final Registers NONE = new Registers(new int[0], new byte[0]);
+    public static final Registers NONE = new Registers(new int[0], new byte[0][], new int[0]);
 
     static final String A_CLAIM =
             "a register below %d with a rank from 1 to %d".formatted(COUNT, HIGHEST);
 
     private static final int RANK_BITS = 6;
 
-    /// This many claims take as much memory as the ranks of all registers.
-    private static final int MOST_CLAIMS = COUNT / Integer.BYTES;
+    /// A change copies all claims, so more than these are kept as pages of ranks.
+    private static final int MOST_CLAIMS = 2_048;
+
+    /// Number of registers in a page. A change copies one page.
+    private static final int PAGE = 256;
 
     /// The claims in ascending order, one for each register that has a rank; empty if there are
     /// more than [#MOST_CLAIMS].
     private final int[] claims;
 
     /// The rank of each register, or 0, if there are more claims than that; otherwise empty.
-    private final byte[] ranks;
+    private final byte[][] pages;
 
-    private Registers(int[] claims, byte[] ranks) {
+    /// Number of registers with each rank, if there are pages.
+    private final int[] counts;
+
+    /// The estimate once it was needed, if it fits; otherwise 0.
+    private int estimate;
+
+    private Registers(int[] claims, byte[][] pages, int[] counts) {
         this.claims = claims;
-        this.ranks = ranks;
+        this.pages = pages;
+        this.counts = counts;
     }
 
     /// The registers after adding these elements.
     public static Registers of(Collection<Bytes> elements) {
-        return of(elements.stream().mapToInt(Registers::claim));
+        var claims = new int[elements.size()];
+        var size = 0;
+        for (var element : elements) {
+            claims[size++] = claim(element);
+        }
+        Arrays.sort(claims);
+        return ofHighest(claims);
     }
 
     /// @param claims in any order, possibly several for one register
     public static Registers of(IntStream claims) {
-        var sorted = claims.sorted().toArray();
+        return ofHighest(claims.sorted().toArray());
+    }
+
+    private static Registers ofHighest(int[] sorted) {
         var size = 0;
         for (var i = 0; i < sorted.length; i++) {
             if (i + 1 == sorted.length || register(sorted[i]) != register(sorted[i + 1])) {
                 sorted[size++] = sorted[i];
             }
         }
-        return ofSorted(Arrays.copyOf(sorted, size));
+        return ofSorted(size == sorted.length ? sorted : Arrays.copyOf(sorted, size));
     }
 
     private static Registers ofSorted(int[] claims) {
@@ -71,13 +89,22 @@ public final class Registers implements Weighed {
             return NONE;
         }
         if (claims.length <= MOST_CLAIMS) {
-            return new Registers(claims, NONE.ranks);
+            return new Registers(claims, NONE.pages, NONE.counts);
         }
-        var ranks = new byte[COUNT];
+        var pages = new byte[COUNT / PAGE][PAGE];
         for (var claim : claims) {
-            ranks[register(claim)] = (byte) rank(claim);
+            pages[register(claim) / PAGE][register(claim) % PAGE] = (byte) rank(claim);
         }
-        return new Registers(NONE.claims, ranks);
+        return new Registers(NONE.claims, pages, counts(claims));
+    }
+
+    private static int[] counts(int[] claims) {
+        var counts = new int[HIGHEST + 1];
+        for (var claim : claims) {
+            counts[rank(claim)]++;
+        }
+        counts[0] = COUNT - claims.length;
+        return counts;
     }
 
     public static int claim(int register, int rank) {
@@ -103,7 +130,7 @@ public final class Registers implements Weighed {
     }
 
     private boolean hasRanks() {
-        return ranks.length > 0;
+        return pages.length > 0;
     }
 
     public boolean isEmpty() {
@@ -112,48 +139,115 @@ public final class Registers implements Weighed {
 
     /// In ascending order of registers.
     public IntStream claims() {
-        return hasRanks()
-                ? IntStream.range(0, COUNT)
-                        .filter(register -> ranks[register] > 0)
-                        .map(register -> claim(register, ranks[register]))
-                : Arrays.stream(claims);
+        return Arrays.stream(allClaims());
+    }
+
+    private int[] allClaims() {
+        if (!hasRanks()) {
+            return claims;
+        }
+        var all = new int[size()];
+        var size = 0;
+        for (var register = 0; size < all.length; register++) {
+            var rank = pages[register / PAGE][register % PAGE];
+            all[size] = claim(register, rank);
+            size += Integer.signum(rank);
+        }
+        return all;
+    }
+
+    private int size() {
+        return hasRanks() ? COUNT - counts[0] : claims.length;
     }
 
     /// The rank of a register; 0 if it has none.
     int rankOf(int register) {
         if (hasRanks()) {
-            return ranks[register];
+            return pages[register / PAGE][register % PAGE];
         }
         var index = -Arrays.binarySearch(claims, claim(register + 1, 0)) - 2;
         return index >= 0 && register(claims[index]) == register ? rank(claims[index]) : 0;
     }
 
+    /// Whether no register of `others` is higher.
+    boolean covers(Registers others) {
+        for (var claim : others.allClaims()) {
+            if (rankOf(register(claim)) < rank(claim)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     /// The registers after adding the elements of both.
     public Registers with(Registers others) {
-        if (others.claims().allMatch(claim -> rankOf(register(claim)) >= rank(claim))) {
+        if (size() < others.size()) {
+            return others.with(this);
+        }
+        if (others.hasRanks()) {
+            return withPages(others.pages);
+        }
+        if (covers(others)) {
             return this;
         }
-        if (!hasRanks()) {
-            return others.hasRanks()
-                    ? others.with(this)
-                    : of(IntStream.concat(claims(), others.claims()));
+        return hasRanks() ? raised(others.claims) : merged(others.claims);
+    }
+
+    private Registers withPages(byte[][] others) {
+        var higher = new byte[pages.length][];
+        var counted = new int[counts.length];
+        for (var number = 0; number < higher.length; number++) {
+            var page = pages[number].clone();
+            var other = others[number];
+            for (var i = 0; i < PAGE; i++) {
+                page[i] = (byte) Math.max(page[i], other[i]);
+                counted[page[i]]++;
+            }
+            higher[number] = page;
         }
-        var higher = ranks.clone();
-        others.claims()
-                .forEach(claim ->
-                        higher[register(claim)] =
-                                (byte) Math.max(higher[register(claim)], rank(claim)));
-        return new Registers(NONE.claims, higher);
+        return new Registers(NONE.claims, higher, counted);
+    }
+
+    private Registers raised(int[] others) {
+        var higher = pages.clone();
+        var counted = counts.clone();
+        for (var claim : others) {
+            var before = rankOf(register(claim));
+            if (before < rank(claim)) {
+                var page = register(claim) / PAGE;
+                if (higher[page] == pages[page]) {
+                    higher[page] = pages[page].clone();
+                }
+                higher[page][register(claim) % PAGE] = (byte) rank(claim);
+                counted[before]--;
+                counted[rank(claim)]++;
+            }
+        }
+        return new Registers(NONE.claims, higher, counted);
+    }
+
+    private Registers merged(int[] others) {
+        var all = new int[claims.length + others.length];
+        var size = 0;
+        var from = 0;
+        for (var claim : others) {
+            var to =
+                    -Arrays.binarySearch(claims, from, claims.length, claim(register(claim), 0))
+                            - 1;
+            System.arraycopy(claims, from, all, size, to - from);
+            size += to - from;
+            var isKnown = to < claims.length && register(claims[to]) == register(claim);
+            all[size++] = isKnown ? Math.max(claim, claims[to]) : claim;
+            from = isKnown ? to + 1 : to;
+        }
+        System.arraycopy(claims, from, all, size, claims.length - from);
+        size += claims.length - from;
+        return ofSorted(size == all.length ? all : Arrays.copyOf(all, size));
     }
 
     /// Only the registers with a higher rank than in `others`.
     Registers above(Registers others) {
-        IntPredicate hides =
-                claim -> {
-                    var rank = rankOf(register(claim));
-                    return rank > 0 && rank <= rank(claim);
-                };
-        return others.claims().noneMatch(hides)
+        return others.isEmpty()
                 ? this
                 : ofSorted(
                         claims().filter(claim -> others.rankOf(register(claim)) < rank(claim))
@@ -162,26 +256,31 @@ public final class Registers implements Weighed {
 
     /// The estimated number of different elements: see [Estimate].
     public long estimate() {
-        var counts = new int[HIGHEST + 1];
-        claims().forEach(claim -> counts[rank(claim)]++);
-        counts[0] = COUNT - Arrays.stream(counts).sum();
-        return Estimate.of(counts);
+        long known = estimate;
+        if (known == 0) {
+            known = Estimate.of(hasRanks() ? counts : counts(claims));
+            estimate = known == (int) known ? (int) known : 0;
+        }
+        return known;
     }
 
     @Override
     public long weight() {
-        return isEmpty()
-                ? 0
-                : Weighed.object(8)
-                        + Weighed.array(hasRanks() ? COUNT : (long) Integer.BYTES * claims.length);
+        var arrays =
+                hasRanks()
+                        ? Weighed.array(4L * pages.length)
+                                + pages.length * Weighed.array(PAGE)
+                                + Weighed.array(4L * counts.length)
+                        : Weighed.array(4L * claims.length);
+        return isEmpty() ? 0 : Weighed.object(16) + arrays;
     }
 
     /// Each claim is written as the distance from the previous register, and the rank. That is one
     /// byte each if all registers have a rank.
     void write(CausalWriter out) {
-        out.writeVarint(claims().count());
+        out.writeVarint(size());
         var next = 0;
-        for (var claim : claims().toArray()) {
+        for (var claim : allClaims()) {
             out.writeVarint(claim - claim(next, 0));
             next = register(claim) + 1;
         }
@@ -207,17 +306,17 @@ public final class Registers implements Weighed {
         return this == other
                 || other instanceof Registers that
                         && Arrays.equals(claims, that.claims)
-                        && Arrays.equals(ranks, that.ranks);
+                        && Arrays.deepEquals(pages, that.pages);
     }
 
     @Override
     public int hashCode() {
-        return 31 * Arrays.hashCode(claims) + Arrays.hashCode(ranks);
+        return 31 * Arrays.hashCode(claims) + Arrays.hashCode(counts);
     }
 
     /// Shows only the number of claims, because there may be thousands.
     @Override
     public String toString() {
-        return claims().count() + " of " + COUNT + " registers";
+        return size() + " of " + COUNT + " registers";
     }
 }

@@ -10,7 +10,6 @@ import io.minidote.clock.DotSet;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -324,9 +323,7 @@ public record StringValue(Adjusted<Bytes> adjusted, Edits edits)
     @Override
     public Bytes value() {
         if (!edits.isEmpty()) {
-            var editing = new Editing(adjusted);
-            edits.forEach(editing::apply);
-            return editing.shown();
+            return bytes().whole();
         }
         if (!exists()) {
             return Bytes.EMPTY;
@@ -338,16 +335,17 @@ public record StringValue(Adjusted<Bytes> adjusted, Edits edits)
         return number().map(number -> Bytes.of(number.toString())).orElseGet(newest::orElseThrow);
     }
 
-    /// The length of [#value]. Builds the value only if there are increments, which may change the
-    /// length.
+    /// The bytes of [#value], for reading parts of them without a copy of all.
+    public PatchedBytes bytes() {
+        return edits.isEmpty() ? PatchedBytes.of(value()) : edits.applyTo(adjusted).shown();
+    }
+
+    /// The length of [#value].
     public int length() {
-        if (!adjusted.totals().isEmpty()) {
-            return value().length();
-        }
-        return Math.toIntExact(
-                edits.furthest() <= assignedLength()
-                        ? assignedLength() + edits.appended() // nearly always
-                        : edits.length(assignedLength()));
+        var isExact =
+                adjusted.totals().isEmpty()
+                        && (edits.appended() == 0 || edits.furthest() <= assignedLength());
+        return isExact ? Math.toIntExact(lengthAtMost()) : bytes().length();
     }
 
     /// Whether integer increments apply. They do not if the number has a fraction, even if decimal
@@ -436,19 +434,18 @@ public record StringValue(Adjusted<Bytes> adjusted, Edits edits)
     /// Edits without an assignment become one that loses against every other.
     private StringValue fold() {
         var settled = edits.settled();
-        if (settled.isEmpty() || settled.elementWeight() * SHARE_FOLDED < assignedLength()) {
+        if (settled.isEmpty() || settled.sums().weight() * SHARE_FOLDED < assignedLength()) {
             return this;
         }
-        var editing = new Editing(adjusted);
+        var editing = Editing.of(adjusted);
         var upTo = edits.folded();
-        var waiting = new ArrayList<Edits.Entry>();
+        var ahead = editing;
         var weight = 0L;
-        for (var entry : settled.list()) {
-            waiting.add(entry);
+        for (var entry : settled) {
+            ahead = ahead.apply(entry);
             weight += entry.weight();
-            if (weight * SHARE_FOLDED >= editing.length()) {
-                waiting.forEach(editing::apply);
-                waiting.clear();
+            if (weight * SHARE_FOLDED >= editing.bytes().length()) {
+                editing = ahead;
                 weight = 0;
                 upTo = entry.place();
             }
@@ -457,9 +454,9 @@ public record StringValue(Adjusted<Bytes> adjusted, Edits edits)
         var folded =
                 new Adjusted.Assigned<>(
                         newest.map(entry -> entry.value().time()).orElse(HybridTime.ZERO),
-                        editing.bytes(),
+                        editing.bytes().whole(),
                         editing.counted());
-        var dot = newest.map(DotFun.Entry::dot).orElse(settled.at(0).dot());
+        var dot = newest.map(DotFun.Entry::dot).orElse(settled.first().dot());
         return new StringValue(with(dot, folded), edits.folded(upTo));
     }
 

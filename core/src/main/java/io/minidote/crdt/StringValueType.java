@@ -14,6 +14,8 @@ final class StringValueType implements DataType<StringValue, Operation, Effect> 
 
     private static final Optional<Operation> UNDOING = Optional.of(new Operation.Reset());
 
+    private static final int LONGEST_EDITED = 1_024;
+
     private static final int ASSIGN = 1;
     private static final int INCREMENT = 2;
     private static final int RESET = 3;
@@ -220,10 +222,14 @@ final class StringValueType implements DataType<StringValue, Operation, Effect> 
                 && state.edits().furthest() <= Edit.EARLIER_LONGEST;
     }
 
-    /// Strings of any length are kept as bytes, because these cost little to copy.
+    /// Strings of any length are kept as bytes, because these cost little to copy. A long string
+    /// that was edited is not: its next use is likely to need only a part.
     @Override
     public int longestKept(StringValue state) {
-        return state.edits().isEmpty() ? Integer.MAX_VALUE : 0;
+        var edits = state.edits();
+        return edits.isEmpty() && (edits.folded().rank() == 0 || state.length() <= LONGEST_EDITED)
+                ? Integer.MAX_VALUE
+                : 0;
     }
 
     @Override

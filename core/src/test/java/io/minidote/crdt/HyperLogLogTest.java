@@ -126,7 +126,7 @@ class HyperLogLogTest extends CrdtContract<HyperLogLog, Operation, Effect> {
                             HyperLogLog other,
                             VectorClock theirs) {
                         var merged = state.merge(mine, other, theirs);
-                        return new HyperLogLog(
+                        return HyperLogLog.of(
                                 merged.adds(),
                                 merged.settled().with(state.settled()),
                                 merged.open());

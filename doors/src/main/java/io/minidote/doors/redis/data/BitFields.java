@@ -5,6 +5,7 @@ import io.minidote.crdt.BitField;
 import io.minidote.crdt.BitField.Overflow;
 import io.minidote.crdt.Edit;
 import io.minidote.crdt.Key;
+import io.minidote.crdt.PatchedBytes;
 import io.minidote.crdt.StringValue;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Command.Keys;
@@ -16,7 +17,6 @@ import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.replica.Writing;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -163,17 +163,16 @@ public final class BitFields {
                     steps.stream().anyMatch(Step::writes)
                             ? Answer.error("BITFIELD_RO only supports the GET subcommand")
                             : Strings.KIND.look(
-                                    context, request, string -> numbers(string.value(), steps));
+                                    context, request, string -> numbers(string.bytes(), steps));
         };
     }
 
-    private static Answer numbers(Bytes bytes, List<Step> steps) {
-        return new Answer.Many(
-                steps.stream()
-                        .map(step ->
-                                step.field().read(at -> at < bytes.length() ? bytes.at(at) : 0))
-                        .map(Answer::number)
-                        .toList());
+    private static Answer numbers(PatchedBytes bytes, List<Step> steps) {
+        var numbers = new ArrayList<Answer>(steps.size());
+        for (var step : steps) {
+            numbers.add(Answer.number(step.field().read(bytes::at)));
+        }
+        return new Answer.Many(numbers);
     }
 
     private static Answer change(Writing writing, Request request) {
@@ -185,8 +184,8 @@ public final class BitFields {
                             request,
                             (key, string) ->
                                     steps.stream().anyMatch(Step::writes)
-                                            ? change(writing, key, string.value(), steps)
-                                            : numbers(string.value(), steps));
+                                            ? change(writing, key, string.length(), steps)
+                                            : numbers(string.bytes(), steps));
         };
     }
 
@@ -194,21 +193,18 @@ public final class BitFields {
     private static Answer change(
             Writing writing,
             Key<StringValue, StringValue.Operation, StringValue.Effect> key,
-            Bytes before,
+            int length,
             List<Step> steps) {
-        var furthest = steps.stream().mapToLong(step -> step.field().reaches()).max().orElse(0);
-        var bytes = Arrays.copyOf(before.toArray(), Math.max(before.length(), (int) furthest));
         var answers = new ArrayList<Answer>();
         for (var step : steps) {
             var field = step.field();
-            var old = field.read(at -> bytes[at]);
+            var old = field.read(writing.read(key).bytes()::at);
             var after = step.after(old);
-            after.ifPresent(n -> field.write(bytes, n));
             answers.add(
                     after.isEmpty()
                             ? Answer.NIL
                             : Answer.number(step.what() == What.SET ? old : after.getAsLong()));
-            var changes = step.writes() && (after.isPresent() || field.reaches() > before.length());
+            var changes = step.writes() && (after.isPresent() || field.reaches() > length);
             if (changes
                     && RedisType.update(writing, key, edit(step, after), () -> Answer.OK)
                             instanceof Answer.Failure failure) {

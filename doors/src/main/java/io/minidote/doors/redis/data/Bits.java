@@ -2,6 +2,7 @@ package io.minidote.doors.redis.data;
 
 import io.minidote.base.Bytes;
 import io.minidote.crdt.Edit;
+import io.minidote.crdt.PatchedBytes;
 import io.minidote.doors.heap.FreeHeap;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Command.Keys;
@@ -12,7 +13,11 @@ import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.replica.Writing;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -61,6 +66,12 @@ public final class Bits {
     static final Answer BAD_OFFSET = Answer.error("bit offset is not an integer or out of range");
     private static final Answer BAD_BIT = Answer.error("bit is not an integer or out of range");
 
+    /// Long ranges are read in pieces of this many bytes.
+    private static final int PIECE = 4_096;
+
+    private static final VarHandle LONGS =
+            MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.nativeOrder());
+
     private Bits() {}
 
     /// @param longest the maximum length of a string in bytes
@@ -73,10 +84,9 @@ public final class Bits {
                 : OptionalLong.empty();
     }
 
-    private static boolean at(Bytes bytes, long offset) {
-        var index = offset / Byte.SIZE;
-        return index < bytes.length()
-                && (bytes.at((int) index) >> Byte.SIZE - 1 - offset % Byte.SIZE & 1) == 1;
+    private static boolean at(PatchedBytes bytes, long offset) {
+        return (bytes.at((int) (offset / Byte.SIZE)) >> Byte.SIZE - 1 - offset % Byte.SIZE & 1)
+                == 1;
     }
 
     private static Answer set(Writing writing, Request request) {
@@ -91,12 +101,12 @@ public final class Bits {
         return Strings.KIND.change(
                 writing,
                 request,
-                (key, before) ->
-                        RedisType.update(
-                                writing,
-                                key,
-                                new Edit.SetBit(offset.getAsLong(), bit.getAsLong() == 1),
-                                () -> bit(at(before.value(), offset.getAsLong()))));
+                (key, before) -> {
+                    // Read first: the updated string inherits the bytes that the read has built.
+                    var old = bit(at(before.bytes(), offset.getAsLong()));
+                    var edit = new Edit.SetBit(offset.getAsLong(), bit.getAsLong() == 1);
+                    return RedisType.update(writing, key, edit, () -> old);
+                });
     }
 
     private static Answer bit(boolean on) {
@@ -108,7 +118,7 @@ public final class Bits {
         return offset.isEmpty()
                 ? BAD_OFFSET
                 : Strings.KIND.look(
-                        context, request, string -> bit(at(string.value(), offset.getAsLong())));
+                        context, request, string -> bit(at(string.bytes(), offset.getAsLong())));
     }
 
     /// The number of units in a byte, for BYTE or BIT; empty for any other word.
@@ -128,7 +138,7 @@ public final class Bits {
                     if (!string.exists()) {
                         return Answer.ZERO;
                     }
-                    var bytes = string.value();
+                    var bytes = string.bytes();
                     if (request.size() == 2) {
                         return Answer.number(count(bytes, 0, bytes.length() * 8L));
                     }
@@ -159,17 +169,32 @@ public final class Bits {
                 });
     }
 
-    private static long count(Bytes bytes, long from, long to) {
-        var count = 0L;
-        var at = from;
-        while (at < to) {
-            if (at % Byte.SIZE == 0 && at + Byte.SIZE <= to) {
-                count += Integer.bitCount(bytes.at((int) (at / Byte.SIZE)) & 0xFF);
-                at += Byte.SIZE;
-            } else {
-                count += at(bytes, at) ? 1 : 0;
-                at++;
-            }
+    private static long count(PatchedBytes bytes, long from, long to) {
+        var first = (int) (from / Byte.SIZE);
+        var end = (int) (to / Byte.SIZE);
+        long count = onesBefore(bytes, to) - onesBefore(bytes, from);
+        var piece = new byte[Math.min(PIECE, end - first)];
+        for (var at = first; at < end; at += PIECE) {
+            var length = Math.min(PIECE, end - at);
+            bytes.copyTo(at, at + length, piece);
+            count += ones(piece, length);
+        }
+        return count;
+    }
+
+    /// Number of ones before a bit in its byte.
+    private static int onesBefore(PatchedBytes bytes, long offset) {
+        return Integer.bitCount(
+                (bytes.at((int) (offset / Byte.SIZE)) & 0xFF) >> Byte.SIZE - offset % Byte.SIZE);
+    }
+
+    private static int ones(byte[] bytes, int length) {
+        var count = 0;
+        for (var i = 0; i < length / Long.BYTES; i++) {
+            count += Long.bitCount((long) LONGS.get(bytes, i * Long.BYTES));
+        }
+        for (var i = length - length % Long.BYTES; i < length; i++) {
+            count += Integer.bitCount(bytes[i] & 0xFF);
         }
         return count;
     }
@@ -188,12 +213,12 @@ public final class Bits {
                 request,
                 string ->
                         string.exists()
-                                ? position(string.value(), one, request)
+                                ? position(string.bytes(), one, request)
                                 : Answer.number(one ? -1 : 0));
     }
 
     /// Without an end, the string continues with zeros: a search for 0 always finds one.
-    private static Answer position(Bytes bytes, boolean one, Request request) {
+    private static Answer position(PatchedBytes bytes, boolean one, Request request) {
         if (request.size() > 6) {
             return Errors.SYNTAX;
         }
@@ -221,16 +246,35 @@ public final class Bits {
     }
 
     /// The position of the first bit that equals `one`, or `to` if there is none.
-    private static long first(Bytes bytes, boolean one, long from, long to) {
+    private static long first(PatchedBytes bytes, boolean one, long from, long to) {
         var others = (byte) (one ? 0 : 0xFF);
         var at = from;
         while (at < to) {
             if (at % Byte.SIZE == 0 && bytes.at((int) (at / Byte.SIZE)) == others) {
-                at += Byte.SIZE;
+                at =
+                        (long) Byte.SIZE
+                                * endOfRun(
+                                        bytes,
+                                        (int) (at / Byte.SIZE),
+                                        (int) Math.ceilDiv(to, Byte.SIZE));
             } else if (at(bytes, at) == one) {
                 return at;
             } else {
                 at++;
+            }
+        }
+        return to;
+    }
+
+    /// The index of the first byte that differs from the one at `from`, or `to` if there is none.
+    private static int endOfRun(PatchedBytes bytes, int from, int to) {
+        var piece = new byte[Math.min(PIECE, to - from)];
+        for (var at = from; at < to - 1; at += PIECE - 1) {
+            var length = Math.min(PIECE, to - at);
+            bytes.copyTo(at, at + length, piece);
+            var last = Arrays.mismatch(piece, 0, length - 1, piece, 1, length);
+            if (last >= 0) {
+                return at + last + 1;
             }
         }
         return to;

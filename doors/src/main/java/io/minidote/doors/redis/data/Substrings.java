@@ -126,7 +126,7 @@ public final class Substrings {
                 context,
                 request,
                 string -> {
-                    var bytes = string.value();
+                    var bytes = string.bytes();
                     return new Answer.Bulk(
                             Range.ofBytes(start.getAsLong(), end.getAsLong(), bytes.length())
                                     .map(range -> bytes.slice((int) range.from(), (int) range.to()))

@@ -1,0 +1,85 @@
+package io.minidote.crdt;
+
+import java.util.Arrays;
+
+/// Reads or appends numbers that take only the bits they need.
+final class BitCursor {
+
+    private long[] words;
+    private int position;
+
+    /// @param words are changed by writing, and must be zero from the position on for that
+    BitCursor(long[] words, int position) {
+        this.words = words;
+        this.position = position;
+    }
+
+    int position() {
+        return position;
+    }
+
+    /// The words, none of them beyond the last written bit.
+    long[] words() {
+        return words;
+    }
+
+    static int width(long unsigned) {
+        return Long.SIZE - Long.numberOfLeadingZeros(unsigned);
+    }
+
+    /// Writes the lowest `width` bits of `n`.
+    void write(long n, int width) {
+        if (width == 0) {
+            return;
+        }
+        var bits = n & -1L >>> -width;
+        var first = position / Long.SIZE;
+        var last = (position + width - 1) / Long.SIZE;
+        if (last == words.length) {
+            words = Arrays.copyOf(words, last + 1);
+        }
+        words[first] |= bits << position;
+        if (last > first) {
+            words[last] = bits >>> -position;
+        }
+        position += width;
+    }
+
+    long read(int width) {
+        if (width == 0) {
+            return 0;
+        }
+        var first = position / Long.SIZE;
+        var bits = words[first] >>> position;
+        if ((position + width - 1) / Long.SIZE > first) {
+            bits |= words[first + 1] << -position;
+        }
+        position += width;
+        return bits & -1L >>> -width;
+    }
+
+    /// Writes an unsigned number in twice its width; 0 takes one bit.
+    void writeSmall(long n) {
+        var width = width(n);
+        write(0, width);
+        write(1, 1);
+        write(n, Math.max(0, width - 1));
+    }
+
+    long readSmall() {
+        var width = 0;
+        while (read(1) == 0) {
+            width++;
+        }
+        return width == 0 ? 0 : 1L << width - 1 | read(width - 1);
+    }
+
+    void writeSigned(long n) {
+        writeSmall(n << 1 ^ n >> Long.SIZE - 1);
+    }
+
+    long readSigned() {
+        var n = readSmall();
+        return n >>> 1 ^ -(n & 1);
+    }
+}

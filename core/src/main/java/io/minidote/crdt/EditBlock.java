@@ -1,0 +1,214 @@
+package io.minidote.crdt;
+
+import io.minidote.base.Bytes;
+import io.minidote.base.Weighed;
+import io.minidote.clock.Dot;
+import io.minidote.clock.ReplicaId;
+import io.minidote.crdt.Edits.Entry;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The edits of one origin within one window of ranks, packed into bits. Each is written as its
+/// difference from the one before, so a `SETBIT` takes little more than the bits of its offset.
+///
+/// Immutable once [#with] has returned it.
+final class EditBlock implements Comparable<EditBlock>, Weighed {
+
+    private static final int WINDOW_BITS = 9;
+
+    /// The forms of edits. Those from [#RANGE] on have details above these bits.
+    private static final int KIND_BITS = 3;
+
+    private static final int BIT = 0;
+    private static final int UNPACKED = 1;
+    private static final int RANGE = 2;
+    private static final int SET = 3;
+
+    /// Plus the ordinal of the overflow.
+    private static final int INCREMENT = 4;
+
+    private static final List<BitField.Overflow> OVERFLOWS = List.of(BitField.Overflow.values());
+
+    /// The entries that packing would hardly shorten, the last one first.
+    private record Unpacked(Entry entry, @Nullable Unpacked before, long weight) {}
+
+    private final ReplicaId origin;
+    private long[] words = {};
+    private int bits;
+    private @Nullable Unpacked unpacked;
+
+    // Of the last entry. The next one is written relative to them.
+    private long rank;
+    private long counter;
+    private long step;
+    private int form;
+    private int offsetWidth;
+
+    private EditLog.Sums sums = EditLog.Sums.NONE;
+
+    /// An empty block for the window of this rank.
+    EditBlock(ReplicaId origin, long rank) {
+        this.origin = origin;
+        this.rank = window(rank) << WINDOW_BITS;
+    }
+
+    static long window(long rank) {
+        return rank >> WINDOW_BITS;
+    }
+
+    long window() {
+        return window(rank);
+    }
+
+    EditLog.Sums sums() {
+        return sums;
+    }
+
+    boolean endsBy(Edits.Folded place) {
+        return bits == 0 || place.reaches(rank, new Dot(origin, counter));
+    }
+
+    /// The block with other entries in place of its own.
+    EditBlock withOnly(List<Entry> ascending) {
+        return new EditBlock(origin, rank).with(ascending);
+    }
+
+    /// @param ascending entries after all of this block
+    EditBlock with(List<Entry> ascending) {
+        var more = new EditBlock(origin, rank);
+        more.unpacked = unpacked;
+        more.rank = rank;
+        more.counter = counter;
+        more.step = step;
+        more.form = form;
+        more.offsetWidth = offsetWidth;
+        more.sums = sums;
+        var out = new BitCursor(words.clone(), bits);
+        for (var entry : ascending) {
+            more.write(entry, out);
+        }
+        more.words = out.words();
+        more.bits = out.position();
+        return more;
+    }
+
+    private void write(Entry entry, BitCursor out) {
+        out.writeSigned(rank + 1 - entry.rank());
+        out.writeSigned(entry.dot().counter() - counter - step);
+        rank = entry.rank();
+        step = entry.dot().counter() - counter;
+        counter += step;
+        sums = sums.plus(entry);
+        var packs = entry.seen().isEmpty();
+        switch (entry.edit()) {
+            case Edit.SetBit(var offset, var on) when packs -> {
+                writeHead(BIT, offset, out);
+                out.write(on ? 1 : 0, 1);
+            }
+            case Edit.SetRange(var offset, var bytes)
+                    when packs && bytes.length() <= Long.BYTES -> {
+                writeHead(RANGE | bytes.length() << KIND_BITS, offset, out);
+                for (var i = 0; i < bytes.length(); i++) {
+                    out.write(bytes.at(i), Byte.SIZE);
+                }
+            }
+            case Edit.SetField(var field, var n) when packs -> {
+                writeHead(SET | details(field), field.offset(), out);
+                out.write(n, field.width());
+            }
+            case Edit.IncrementField(var field, var n, var overflow) when packs -> {
+                writeHead(INCREMENT + overflow.ordinal() | details(field), field.offset(), out);
+                out.writeSigned(n);
+            }
+            default -> {
+                writeHead(UNPACKED, 0, out);
+                var weight = unpackedWeight() + Weighed.object(16) + entry.weight();
+                unpacked = new Unpacked(entry, unpacked, weight);
+            }
+        }
+    }
+
+    private static int details(BitField field) {
+        return (field.width() << 1 | (field.signed() ? 1 : 0)) << KIND_BITS;
+    }
+
+    private void writeHead(int nextForm, long offset, BitCursor out) {
+        var wider = Math.max(0, BitCursor.width(offset) - offsetWidth);
+        var differs = nextForm != form || wider > 0;
+        out.write(differs ? 1 : 0, 1);
+        if (differs) {
+            out.writeSmall(nextForm);
+            out.writeSmall(wider);
+            form = nextForm;
+            offsetWidth += wider;
+        }
+        out.write(offset, offsetWidth);
+    }
+
+    /// A new list of the entries, in ascending order.
+    List<Entry> entries() {
+        var others = new ArrayDeque<Entry>();
+        for (var each = unpacked; each != null; each = each.before) {
+            others.addFirst(each.entry);
+        }
+        var entries = new ArrayList<Entry>();
+        var reader = new EditBlock(origin, rank);
+        for (var in = new BitCursor(words, 0); in.position() < bits; ) {
+            entries.add(reader.read(in, others));
+        }
+        return entries;
+    }
+
+    private Entry read(BitCursor in, ArrayDeque<Entry> others) {
+        rank += 1 - in.readSigned();
+        step += in.readSigned();
+        counter += step;
+        if (in.read(1) == 1) {
+            form = (int) in.readSmall();
+            offsetWidth += (int) in.readSmall();
+        }
+        var offset = in.read(offsetWidth);
+        return form == UNPACKED
+                ? others.removeFirst()
+                : new Entry(rank, new Dot(origin, counter), readEdit(in, offset), List.of());
+    }
+
+    private Edit readEdit(BitCursor in, long offset) {
+        var kind = form & (1 << KIND_BITS) - 1;
+        var details = form >> KIND_BITS;
+        if (kind == BIT) {
+            return new Edit.SetBit(offset, in.read(1) == 1);
+        }
+        if (kind == RANGE) {
+            var bytes = new byte[details];
+            for (var i = 0; i < bytes.length; i++) {
+                bytes[i] = (byte) in.read(Byte.SIZE);
+            }
+            return new Edit.SetRange(offset, Bytes.owning(bytes));
+        }
+        var field = new BitField((details & 1) == 1, details >> 1, offset);
+        return kind == SET
+                ? new Edit.SetField(field, field.wrapped(in.read(field.width())))
+                : new Edit.IncrementField(field, in.readSigned(), OVERFLOWS.get(kind - INCREMENT));
+    }
+
+    private long unpackedWeight() {
+        return unpacked == null ? 0 : unpacked.weight;
+    }
+
+    @Override
+    public long weight() {
+        return Weighed.object(52)
+                + EditLog.Sums.WEIGHT
+                + Weighed.array((long) Long.BYTES * words.length)
+                + unpackedWeight();
+    }
+
+    @Override
+    public int compareTo(EditBlock other) {
+        var order = Long.compare(window(), other.window());
+        return order != 0 ? order : origin.compareTo(other.origin);
+    }
+}
