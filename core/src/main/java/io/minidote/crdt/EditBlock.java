@@ -119,7 +119,10 @@ final class EditBlock implements Comparable<EditBlock>, Weighed {
                 out.write(n, field.width());
             }
             case Edit.IncrementField(var field, var n, var overflow) when packs -> {
-                writeHead(INCREMENT + overflow.ordinal() | details(field), field.offset(), out);
+                writeHead(
+                        INCREMENT + OVERFLOWS.indexOf(overflow) | details(field),
+                        field.offset(),
+                        out);
                 out.writeSigned(n);
             }
             default -> {

@@ -311,7 +311,7 @@ public final class Registers implements Weighed {
 
     @Override
     public int hashCode() {
-        return 31 * Arrays.hashCode(claims) + Arrays.hashCode(counts);
+        return 31 * Arrays.hashCode(claims) + Arrays.deepHashCode(pages);
     }
 
     /// Shows only the number of claims, because there may be thousands.

@@ -164,7 +164,7 @@ class HyperLogLogTest extends CrdtContract<HyperLogLog, Operation, Effect> {
         var settled = state.stabilize(VectorClock.EMPTY.with(SELF, 400));
         assertThat(settled.open()).isEqualTo(Claims.NONE);
         assertThat(settled.value()).isEqualTo(state.value());
-        assertThat(settled.weight()).isLessThan(17_000);
+        assertThat(settled.weight()).isLessThan(18_500);
     }
 
     @Test

@@ -35,7 +35,7 @@ class ReleasedStatesTest {
                                 4_000,
                                 ReleasedStatesTest::edit,
                                 (_, string) -> string.value().slice(0, string.length())))
-                .isEqualTo(1L);
+                .isEqualTo(4699381608L);
     }
 
     private static StringValue.Operation edit(Random random, StringValue string) {
@@ -68,7 +68,7 @@ class ReleasedStatesTest {
                                                 ? edit
                                                 : new Edit.SetBit(3, true),
                                 (_, string) -> string.value().slice(0, string.length())))
-                .isEqualTo(2L);
+                .isEqualTo(4163644957L);
     }
 
     private static Bytes bytes(Random random, int most) {
@@ -91,7 +91,7 @@ class ReleasedStatesTest {
                                                                 .limit(5)
                                                                 .toList()),
                                 (_, counted) -> Bytes.of(counted.value())))
-                .isEqualTo(3L);
+                .isEqualTo(4298460389L);
     }
 
     @Test
@@ -102,7 +102,7 @@ class ReleasedStatesTest {
                                 4_000,
                                 ReleasedStatesTest::change,
                                 ReleasedStatesTest::read))
-                .isEqualTo(4L);
+                .isEqualTo(6631198350L);
     }
 
     private static StreamId id(Random random, EntryStream stream) {

@@ -172,7 +172,7 @@ public final class Bits {
     private static long count(PatchedBytes bytes, long from, long to) {
         var first = (int) (from / Byte.SIZE);
         var end = (int) (to / Byte.SIZE);
-        long count = onesBefore(bytes, to) - onesBefore(bytes, from);
+        var count = (long) onesBefore(bytes, to) - onesBefore(bytes, from);
         var piece = new byte[Math.min(PIECE, end - first)];
         for (var at = first; at < end; at += PIECE) {
             var length = Math.min(PIECE, end - at);
