@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// The state of one replicated object: an immutable value.
 ///
@@ -56,6 +57,11 @@ public interface Crdt<S extends Crdt<S, O, E>, O, E> extends Weighed {
     /// [#undoes] selects none of the effects since then, and need not be called for each.
     default boolean mayDiffer(S earlier, O operation) {
         return true;
+    }
+
+    /// Null for an object without parts. Its effects are undone by applying the others again.
+    default @Nullable Parts<S, O, E, ?> parts() {
+        return null;
     }
 
     S apply(E effect, Stamp stamp);

@@ -62,6 +62,11 @@ public record GrowOnlyMap(Fields fields)
     }
 
     @Override
+    public Parts<GrowOnlyMap, Field.Change<?, ?, ?>, Field.Effect<?, ?, ?>, ?> parts() {
+        return new FieldParts.Growing();
+    }
+
+    @Override
     public GrowOnlyMap apply(Field.Effect<?, ?, ?> effect, Stamp stamp) {
         return new GrowOnlyMap(fields.apply(List.of(effect), stamp));
     }

@@ -460,6 +460,11 @@ public record RecursiveResetMap(Fields fields)
                 || fields.differs(earlier.fields, change.field());
     }
 
+    @Override
+    public Parts<RecursiveResetMap, Operation, Effect, ?> parts() {
+        return new FieldParts.Removable();
+    }
+
     private static boolean deletes(Effect effect) {
         return effect instanceof Effect.Remove removal && !removal.deletions().isEmpty();
     }

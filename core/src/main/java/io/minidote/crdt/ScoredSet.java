@@ -355,6 +355,11 @@ public final class ScoredSet implements Crdt<ScoredSet, ScoredSet.Operation, Sco
     }
 
     @Override
+    public Parts<ScoredSet, Operation, Effect, ?> parts() {
+        return new ScoreParts();
+    }
+
+    @Override
     public ScoredSet apply(Effect effect, Stamp stamp) {
         var editor = new ScoreEditor(this);
         switch (effect) {

@@ -1,0 +1,200 @@
+package io.minidote.crdt;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.management.ThreadMXBean;
+import io.minidote.base.Bytes;
+import io.minidote.clock.CausalReader;
+import io.minidote.clock.CausalWriter;
+import io.minidote.clock.Dot;
+import io.minidote.clock.HybridTime;
+import io.minidote.clock.ReplicaId;
+import io.minidote.clock.VectorClock;
+import java.lang.management.ManagementFactory;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/// The work on collections, as allocated bytes, does not grow with their sizes or histories.
+class CollectionCostTest {
+
+    private static final ReplicaId A = new ReplicaId("a", 1);
+
+    private static long allocated(Runnable work) {
+        var threads = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
+        var before = threads.getCurrentThreadAllocatedBytes();
+        work.run();
+        return threads.getCurrentThreadAllocatedBytes() - before;
+    }
+
+    /// One transaction of `steps` steps, after `before` events.
+    private static <S extends Crdt<S, O, E>, O, E> S transact(
+            S state, int before, int steps, IntFunction<List<O>> step) {
+        var first = new Dot(A, before + 1L);
+        var seen = VectorClock.EMPTY.with(A, before);
+        var time = HybridTime.at(Instant.parse("2030-01-01T00:00:00Z"));
+        var draft =
+                new Draft<>(
+                        state,
+                        state,
+                        A,
+                        offset -> new Stamp(first.plus(offset), first, seen, time));
+        var offset = 0;
+        for (var i = 0; i < steps; i++) {
+            for (var operation : step.apply(i)) {
+                draft.update(operation, offset++);
+            }
+        }
+        return draft.state();
+    }
+
+    private static <S extends Crdt<S, O, E>, O, E> void assertLinear(
+            S empty, IntFunction<List<O>> step) {
+        var few = allocated(() -> transact(empty, 0, 400, step));
+        assertThat(allocated(() -> transact(empty, 0, 4_000, step))).isLessThan(15 * few);
+    }
+
+    private static Bytes name(int number) {
+        return Bytes.of("player:" + (1_000_000 + number));
+    }
+
+    private static Field.Change<?, ?, ?> assign(int number) {
+        return new Field<>(name(number), StringValue.TYPE)
+                .change(new StringValue.Operation.Assign(Bytes.of(number)));
+    }
+
+    private static RecursiveResetMap.Operation set(int number) {
+        return new RecursiveResetMap.Operation.Update(assign(number));
+    }
+
+    private static ScoredSet.Operation add(int number) {
+        return new ScoredSet.Operation.Add(Map.of(name(number), new ScoredSet.Score(number)));
+    }
+
+    @Test
+    void rewritingOneFieldBesideNewOnesIsLinear() {
+        assertLinear(RecursiveResetMap.EMPTY, i -> List.of(set(i), set(-1)));
+        assertLinear(GrowOnlyMap.EMPTY, i -> List.of(assign(i), assign(-1)));
+    }
+
+    @Test
+    void removingEarlierFieldsIsLinear() {
+        assertLinear(
+                RecursiveResetMap.EMPTY,
+                i ->
+                        List.of(
+                                set(i),
+                                new RecursiveResetMap.Operation.Remove(
+                                        List.of(assign(i / 2).field()))));
+    }
+
+    @Test
+    void rewritingOneScoreBesideNewOnesIsLinear() {
+        assertLinear(
+                ScoredSet.EMPTY,
+                i -> List.of(add(i), new ScoredSet.Operation.Increase(name(-1), 1), add(-1)));
+    }
+
+    private static <S extends Crdt<S, O, E>, O, E> void assertCheapReset(
+            DataType<S, O, E> type, IntFunction<List<O>> step) {
+        var full = transact(type.empty(), 0, 5_000, step);
+        var reset = List.of(type.reset().orElseThrow());
+        IntFunction<S> after = seen -> transact(full, seen, 1, _ -> reset);
+        assertThat(after.apply(4_999).exists()).isTrue();
+        assertThat(after.apply(5_000).exists()).isFalse();
+        assertThat(
+                        allocated(() -> {
+                            var _ = after.apply(5_000);
+                        }))
+                .isLessThan(5_000);
+    }
+
+    @Test
+    void aResetThatHasSeenEverythingReadsNoEntry() {
+        assertCheapReset(ScoredSet.TYPE, i -> List.of(add(i)));
+        assertCheapReset(
+                AddWinsSet.TYPE, i -> List.of(new AddWinsSet.Operation.Add(List.of(name(i)))));
+    }
+
+    @Test
+    void unstableRemovalsDoNotSlowLaterOnes() {
+        var set = new ScoredSet[] {ScoredSet.EMPTY};
+        IntFunction<Long> thousand =
+                from ->
+                        allocated(() -> {
+                            for (var i = from; i < from + 1_000; i++) {
+                                var member = name(i);
+                                var one =
+                                        transact(
+                                                set[0],
+                                                2 * i,
+                                                1,
+                                                _ ->
+                                                        List.of(
+                                                                new ScoredSet.Operation.Increase(
+                                                                        member, 1)));
+                                set[0] =
+                                        transact(
+                                                one,
+                                                2 * i + 1,
+                                                1,
+                                                _ ->
+                                                        List.of(
+                                                                new ScoredSet.Operation.Remove(
+                                                                        List.of(
+                                                                                one.ranking()
+                                                                                        .at(0)
+                                                                                        .member()))));
+                            }
+                        });
+        var costs = IntStream.range(0, 5).mapToObj(i -> thousand.apply(1_000 * i)).toList();
+        assertThat(set[0].awaitsStability().isEmpty()).isFalse();
+        assertThat(costs.getLast()).isLessThan(costs.getFirst() * 3 / 2);
+    }
+
+    /// Another test compares weights with the heap.
+    @Test
+    void aMemberWithItsScoreWeighsAtMost80Bytes() {
+        assertThat(transact(ScoredSet.EMPTY, 1_000_000, 5_000, i -> List.of(add(i))).weight())
+                .isLessThan(80 * 5_000);
+    }
+
+    @Test
+    void aSmallHashStaysInItsRecordWithIncrementsExpiriesAndUnstableRemovals() {
+        var increment = new StringValue.Operation.Increment(1);
+        var hash =
+                transact(
+                        RecursiveResetMap.EMPTY,
+                        0,
+                        10,
+                        i ->
+                                List.of(
+                                        set(i),
+                                        new RecursiveResetMap.Operation.Update(
+                                                new Field<>(name(i), StringValue.TYPE)
+                                                        .change(increment)),
+                                        new RecursiveResetMap.Operation.Update(
+                                                new Field<>(name(i), Expiry.TYPE)
+                                                        .change(
+                                                                new Expiry.Operation.ExpireAt(
+                                                                        i)))));
+        hash =
+                transact(
+                        hash,
+                        30,
+                        5,
+                        i ->
+                                List.of(
+                                        new RecursiveResetMap.Operation.Remove(
+                                                List.of(assign(i).field()))));
+        assertThat(hash.awaitsStability().isEmpty()).isFalse();
+        var out = new CausalWriter();
+        RecursiveResetMap.TYPE.writeKept(hash, out);
+        assertThat(out.length()).isLessThan(RecursiveResetMap.TYPE.longestKept(hash));
+        assertThat(RecursiveResetMap.TYPE.readKept(new CausalReader(out.toBytes())))
+                .isEqualTo(hash);
+    }
+}
