@@ -14,6 +14,7 @@ import io.minidote.execution.Expired;
 import io.minidote.execution.ExpiryIndex;
 import io.minidote.execution.NewNames;
 import io.minidote.state.Location;
+import io.minidote.state.Slot;
 import io.minidote.state.View;
 import java.time.Duration;
 import java.time.Instant;
@@ -174,11 +175,16 @@ final class ExpiryCollector {
     private List<Expired> expired(long time) {
         var most = context.settings.expiring().keys();
         var expired = new ArrayList<Expired>();
-        for (var location : expiryIndex.keys().upTo(time, most)) {
-            if (isKnown(location, reached.stable())) {
-                expired.add(new Expired(location, Optional.empty()));
-            }
-        }
+        expiryIndex
+                .keys()
+                .forEachUpTo(
+                        time,
+                        most,
+                        (location, slot) -> {
+                            if (isKnown(location, slot, reached.stable())) {
+                                expired.add(new Expired(location, Optional.empty()));
+                            }
+                        });
         for (var location : expiryIndex.maps().upTo(time, most)) {
             context.state
                     .get(location.map())
@@ -205,7 +211,7 @@ final class ExpiryCollector {
             } else if (end > time) {
                 expiryIndex.keys().defer(location, end);
                 more = true;
-            } else if (isKnown(location, island.stable())) {
+            } else if (isKnown(location, context.state.slot(location), island.stable())) {
                 expired.add(new Expired(location, Optional.empty()));
             }
         }
@@ -308,8 +314,8 @@ final class ExpiryCollector {
     }
 
     /// Whether all members had all extensions of a key's life.
-    private boolean isKnown(Location location, VectorClock stable) {
-        return context.state.get(location.expiry()).isStable(stable)
+    private boolean isKnown(Location location, Slot slot, VectorClock stable) {
+        return slot.get(Expiry.TYPE).isStable(stable)
                 && expiryIndex.leftovers().isSettled(location, stable);
     }
 

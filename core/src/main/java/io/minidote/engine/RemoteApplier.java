@@ -13,10 +13,14 @@ import io.minidote.replica.Action;
 import io.minidote.state.SavedState;
 import io.minidote.state.View;
 import io.minidote.transaction.Transaction;
+import java.util.List;
 
 /// Accepts the updates of other replicas: frame by frame, or, if logs no longer have the frames, as
 /// a state.
 final class RemoteApplier {
+
+    /// The keys of more effects would leave the processor's cache before their turn.
+    private static final int FETCHED_TOGETHER = 64;
 
     private final ReplicaContext context;
     private final RemovalHandler removalHandler;
@@ -68,14 +72,27 @@ final class RemoteApplier {
     void updates(ReplicaId from, PeerMessage.Updates updates) {
         var fresh = false;
         var arrivals = context.broadcast.read(updates.frames());
-        for (var arrival : arrivals) {
-            arrival.read().ifPresent(read -> context.state.expect(read.tagged().payload()));
-        }
-        context.state.fetch();
-        for (var arrival : arrivals) {
-            fresh |= receive(from, arrival);
+        var fetched = 0;
+        for (var i = 0; i < arrivals.size(); i++) {
+            if (i == fetched) {
+                fetched = fetch(arrivals, i);
+            }
+            fresh |= receive(from, arrivals.get(i));
         }
         reportReceived(from, updates.origin(), updates.end(), fresh);
+    }
+
+    /// Loads the keys of the next transactions, and returns the index behind them.
+    private int fetch(List<Arrival<Transaction>> arrivals, int from) {
+        var next = from;
+        for (var dots = 0; dots < FETCHED_TOGETHER && next < arrivals.size(); next++) {
+            dots += arrivals.get(next).frame().dots();
+            arrivals.get(next)
+                    .read()
+                    .ifPresent(read -> context.state.expect(read.tagged().payload()));
+        }
+        context.state.fetch();
+        return next;
     }
 
     void brief(ReplicaId from, PeerMessage.Brief brief) {

@@ -7,7 +7,7 @@ import io.minidote.state.ObjectsBuilder;
 import io.minidote.state.Slot;
 import io.minidote.state.View;
 import java.util.LinkedHashSet;
-import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
 /// Index of all that expires in the working state: keys, and fields of maps.
@@ -55,12 +55,24 @@ public final class ExpiryIndex {
         }
     }
 
-    /// The keys that look different to readers at `time` than at `before`, because content has
-    /// expired.
-    Set<Location> expiredBetween(HybridTime before, HybridTime time) {
-        var expired = new LinkedHashSet<>(keys.between(before.millis(), time.millis()));
-        expired.addAll(maps.hiddenBy(time.millis()));
-        return expired;
+    /// Passes the keys to `action` that look different to readers at `time` than at `before`,
+    /// because content has expired.
+    void forEachExpired(
+            HybridTime before,
+            HybridTime time,
+            BaseState state,
+            BiConsumer<Location, Slot> action) {
+        var withFields = new LinkedHashSet<>(maps.hiddenBy(time.millis()));
+        keys.forEachBetween(
+                before.millis(),
+                time.millis(),
+                (location, slot) -> {
+                    if (slot.fieldsLive()) {
+                        withFields.remove(location);
+                    }
+                    action.accept(location, slot);
+                });
+        withFields.forEach(location -> action.accept(location, state.slot(location)));
     }
 
     /// A lower bound of the next expiry after `time`: see [View#nextExpiry].

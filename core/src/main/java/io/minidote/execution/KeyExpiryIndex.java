@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -194,30 +195,87 @@ public final class KeyExpiryIndex {
         return find(entries, from, upTo, most, _ -> true);
     }
 
-    /// Keys that share a place are found together, with the earliest of them.
     private List<Location> find(
             SortedPairs among, long from, long upTo, int most, Predicate<Bytes> wanted) {
         var found = new ArrayList<Location>();
-        var visited = new LongSet();
-        among.walk(
-                from,
-                (time, address) -> {
-                    var bucket = requireNonNull(names.get(address >>> Integer.SIZE));
-                    if (time <= upTo && wanted.test(bucket) && !visited.contains(address)) {
-                        visited.add(address);
-                        objects.get()
-                                .forEachAt(
-                                        bucket,
-                                        (int) address,
-                                        (key, slot) -> {
-                                            var own = time(slot);
-                                            if (own >= time && own <= upTo && found.size() < most) {
-                                                found.add(new Location(bucket, key));
-                                            }
-                                        });
-                    }
-                    return time <= upTo && found.size() < most;
-                });
+        new Search(upTo, most, wanted, (location, _) -> found.add(location)).run(among, from);
         return found;
+    }
+
+    /// Passes the keys that expire after `from` and up to `upTo` to `action`, which must not change
+    /// objects.
+    void forEachBetween(long from, long upTo, BiConsumer<Location, Slot> action) {
+        if (from < upTo) {
+            new Search(upTo, Integer.MAX_VALUE, _ -> true, action).run(entries, from + 1);
+        }
+    }
+
+    /// The same for the keys of [#upTo].
+    public void forEachUpTo(long millis, int most, BiConsumer<Location, Slot> action) {
+        new Search(millis, most, _ -> true, action).run(entries, LEFT_OVER);
+    }
+
+    /// Reads the records of entries, several at a time. Keys that share a place are found together,
+    /// with the earliest of them.
+    private final class Search {
+
+        private static final int TOGETHER = 32;
+
+        private record Entry(long time, Bytes bucket, int place) {}
+
+        private final long upTo;
+        private final Predicate<Bytes> wanted;
+        private final BiConsumer<Location, Slot> action;
+        private final LongSet visited = new LongSet();
+        private final List<Entry> coming = new ArrayList<>();
+        private int left;
+
+        Search(long upTo, int most, Predicate<Bytes> wanted, BiConsumer<Location, Slot> action) {
+            this.upTo = upTo;
+            left = most;
+            this.wanted = wanted;
+            this.action = action;
+        }
+
+        void run(SortedPairs among, long from) {
+            among.walk(from, (time, address) -> time <= upTo && visit(time, address));
+            read();
+        }
+
+        private boolean visit(long time, long address) {
+            var bucket = requireNonNull(names.get(address >>> Integer.SIZE));
+            if (wanted.test(bucket) && !visited.contains(address)) {
+                visited.add(address);
+                coming.add(new Entry(time, bucket, (int) address));
+                objects.get().expect(bucket, (int) address);
+            }
+            if (coming.size() >= Math.min(left, TOGETHER)) {
+                read();
+            }
+            return left > 0;
+        }
+
+        private void read() {
+            if (coming.isEmpty()) {
+                return;
+            }
+            objects.get().fetch();
+            for (var entry : coming) {
+                objects.get()
+                        .forEachAt(
+                                entry.bucket(),
+                                entry.place(),
+                                (key, slot) -> pass(entry, key, slot));
+            }
+            coming.clear();
+        }
+
+        private void pass(Entry entry, Bytes key, Slot slot) {
+            var own = time(slot);
+            if (own >= entry.time() && own <= upTo && left > 0) {
+                left--;
+                action.accept(new Location(entry.bucket(), key), slot);
+            }
+        }
     }
 }

@@ -543,7 +543,9 @@ public final class WorkingState implements BaseState {
     /// Updates the number of keys that have not expired at a time.
     private void count(HybridTime time) {
         if (!expiryIndex.isEmpty() && time.compareTo(objects.counted()) > 0) {
-            objects.countAt(time, expiryIndex.expiredBetween(objects.counted(), time));
+            objects.countAt(
+                    time,
+                    action -> expiryIndex.forEachExpired(objects.counted(), time, this, action));
         }
     }
 

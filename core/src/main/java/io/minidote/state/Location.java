@@ -21,6 +21,16 @@ public record Location(Bytes bucket, Bytes key) {
         return this.key.equals(key) && this.bucket.equals(bucket);
     }
 
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof Location that && is(that.bucket, that.key);
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * bucket.hashCode() + key.hashCode();
+    }
+
     public <S extends Crdt<S, O, E>, O, E> Key<S, O, E> object(DataType<S, O, E> type) {
         return new Key<>(bucket, key, type);
     }

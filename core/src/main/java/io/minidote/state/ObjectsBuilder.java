@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 /// Builds new versions of the objects, for the one writer. A result of [#build] never changes.
 public final class ObjectsBuilder implements Weighed {
@@ -220,14 +221,15 @@ public final class ObjectsBuilder implements Weighed {
     public int put(Bytes name, Bytes key, Slot old, Slot young) {
         var keys = touch(name);
         var before = keys.size();
-        weight -= weight(name, before, keys);
+        var weighed = before == 0 ? 0 : PersistentMap.weight(name, keys);
         if (young.isEmpty()) {
             keys.remove(key);
         } else {
             keys.put(key, young);
         }
-        weight += weight(name, keys.size(), keys);
+
         if (latest.orElseThrow().isWeighed()) {
+            weight += (keys.isEmpty() ? 0 : PersistentMap.weight(name, keys)) - weighed;
             weight += young.indexWeight() - old.indexWeight();
         }
         count(old.count(counted), young.count(counted));
@@ -241,12 +243,17 @@ public final class ObjectsBuilder implements Weighed {
 
     /// Announces a key that is about to be used. [#fetch] loads the announced keys of one bucket.
     public void expect(Bytes bucket, Bytes key) {
+        expect(bucket, (int) PersistentMap.place(key));
+    }
+
+    /// The same for the keys with a [place][PersistentMap#place].
+    public void expect(Bytes bucket, int place) {
         if (expectedCount == 0) {
             expectedBucket = bucket;
-        } else if (!bucket.equals(expectedBucket)) {
+        } else if (expected[expectedCount - 1] == place || !bucket.equals(expectedBucket)) {
             return;
         }
-        expected[expectedCount++] = (int) PersistentMap.place(key);
+        expected[expectedCount++] = place;
         if (expectedCount == expected.length) {
             fetch();
         }
@@ -282,12 +289,13 @@ public final class ObjectsBuilder implements Weighed {
 
     /// Updates the numbers of keys that clients see, for a later time.
     ///
-    /// @param changed the keys that clients may see differently since the last time, each once
-    public void countAt(HybridTime time, Iterable<Location> changed) {
-        for (var location : changed) {
-            var slot = touch(location.bucket()).find(location.key()).orElse(Slot.EMPTY);
+    /// @param changed passes on the keys that clients may see differently since the last time, each
+    ///   once
+    public void countAt(HybridTime time, Consumer<BiConsumer<Location, Slot>> changed) {
+        changed.accept((location, slot) -> {
+            var _ = touch(location.bucket());
             count(slot.count(counted), slot.count(time));
-        }
+        });
         counted = time;
     }
 

@@ -7,8 +7,11 @@ import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.DataTypes;
 import io.minidote.crdt.Key;
+import io.minidote.state.Location;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.function.Predicate;
 
 /// The objects that a transaction has changed, as bytes. An object may occur several times: finding
 /// that out would slow down each update.
@@ -23,27 +26,36 @@ public record ChangedObjects(Bytes bytes) {
     private static final int SAME_BUCKET = 2;
     private static final int FLAG_BITS = 2;
 
+    /// Whether the value of an object may look different to clients at a key that meets a
+    /// condition.
+    ///
+    /// @param hashes the sorted hash codes of all keys that can meet it
+    boolean differsAt(int[] hashes, Predicate<Location> condition) {
+        var bucket = Bytes.EMPTY;
+        for (var in = new ByteReader(bytes); in.remaining() > 0; ) {
+            var head = (int) in.readVarint();
+            bucket = (head & SAME_BUCKET) == 0 ? in.readBytes() : bucket;
+            var length = (int) in.readVarint();
+            var from = in.position();
+            in.returnTo(from + length);
+            if ((head & ALIKE) == 0
+                    && Arrays.binarySearch(hashes, bytes.hashCode(from, from + length)) >= 0
+                    && condition.test(new Location(bucket, bytes.slice(from, from + length)))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /// All objects, in the order of their changes.
     List<Key<?, ?, ?>> all() {
-        return without(0);
-    }
-
-    /// The objects whose value may look different to clients.
-    List<Key<?, ?, ?>> different() {
-        return without(ALIKE);
-    }
-
-    private List<Key<?, ?, ?>> without(int flag) {
         var objects = new ArrayList<Key<?, ?, ?>>();
         var bucket = Bytes.EMPTY;
         for (var in = new ByteReader(bytes); in.remaining() > 0; ) {
             var head = (int) in.readVarint();
             bucket = (head & SAME_BUCKET) == 0 ? in.readBytes() : bucket;
             var type = DataTypes.numbered(head >>> FLAG_BITS).orElseThrow();
-            var object = key(bucket, in.readBytes(), type);
-            if ((head & flag) == 0) {
-                objects.add(object);
-            }
+            objects.add(key(bucket, in.readBytes(), type));
         }
         return objects;
     }

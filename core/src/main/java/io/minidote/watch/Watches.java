@@ -16,6 +16,8 @@ import io.minidote.state.Location;
 import io.minidote.state.View;
 import io.minidote.transaction.Transaction;
 import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -99,7 +101,10 @@ public final class Watches {
     }
 
     private WatchStep.Delivered step(Tagged<Transaction> tagged, List<Key<?, ?, ?>> alike) {
-        var unchanged = new HashSet<>(alike); // never iterated
+        var unchanged =
+                alike.isEmpty()
+                        ? Collections.<Key<?, ?, ?>>emptySet()
+                        : new HashSet<>(alike); // never iterated
         var effects = tagged.payload().effects();
         for (var i = 0; i < effects.size(); i++) {
             var object = effects.get(i).key();
@@ -169,10 +174,13 @@ public final class Watches {
         looks.forEach(
                 look -> since.putIfAbsent(new Location(look.bucket(), look.key()), look.since()));
         var seen = VectorClock.meet(looks.stream().map(ReadMark::since).distinct().toList());
+        var hashes = new int[looks.size()];
+        Arrays.setAll(hashes, i -> looks.get(i).key().hashCode());
+        Arrays.sort(hashes);
         for (var steps = coming.descendingIterator(); steps.hasNext(); ) {
             var touches =
                     switch (steps.next()) {
-                        case WatchStep.Delivered step -> touches(step, since);
+                        case WatchStep.Delivered step -> touches(step, since, hashes);
                         case WatchStep.Announced _ -> false;
                         case WatchStep.Merged _ -> true;
                     };
@@ -180,19 +188,23 @@ public final class Watches {
                 return true;
             }
         }
-        return past.since(seen, shown)
-                .map(stretch -> stretch.steps().stream().anyMatch(step -> touches(step, since)))
-                .orElse(true);
+        return !seen.covers(shown)
+                && past.since(seen, shown)
+                        .map(stretch ->
+                                stretch.steps().stream()
+                                        .anyMatch(step -> touches(step, since, hashes)))
+                        .orElse(true);
     }
 
-    private static boolean touches(WatchStep.Delivered step, Map<Location, VectorClock> since) {
-        for (var object : step.objects().different()) {
-            var clock = since.get(Location.of(object));
-            if (clock != null && !clock.contains(step.last())) {
-                return true;
-            }
-        }
-        return false;
+    private static boolean touches(
+            WatchStep.Delivered step, Map<Location, VectorClock> since, int[] hashes) {
+        return step.objects()
+                .differsAt(
+                        hashes,
+                        location -> {
+                            var clock = since.get(location);
+                            return clock != null && !clock.contains(step.last());
+                        });
     }
 
     // --- watches
