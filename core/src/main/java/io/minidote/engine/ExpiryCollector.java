@@ -68,6 +68,9 @@ final class ExpiryCollector {
     /// Length of a span, in report intervals. The new names of one span count as created together.
     private static final int SPAN = 5;
 
+    /// Maximum transactions of one tick.
+    private static final int MOST_ROUNDS = 8;
+
     /// The common progress of all members.
     ///
     /// @param at the time at this replica
@@ -91,6 +94,9 @@ final class ExpiryCollector {
     private boolean more;
 
     private long removedKeys;
+
+    /// The number of delivered events after the last tick.
+    private long eventsAtTick;
 
     private Instant nextSpan = Instant.EPOCH;
 
@@ -120,6 +126,9 @@ final class ExpiryCollector {
     }
 
     void tick() {
+        var events = context.delivered().total();
+        var recent = events - eventsAtTick;
+        eventsAtTick = events;
         if (!context.steadyTime.isBefore(nextSpan)) {
             beginSpan();
             island().ifPresent(this::forgetUndone);
@@ -130,37 +139,45 @@ final class ExpiryCollector {
         }
         look();
         if (context.phase == Phase.COMPLETE && !context.hasEnded && context.leave.isEmpty()) {
-            var now =
-                    context.expiryTime()
-                            .millis(); // others may have told later times by a wrong clock
-            var expired =
-                    expired(
-                            Math.min(
-                                    now,
-                                    Math.min(
-                                            reached.time().millis(),
-                                            context.stability.time().millis())));
-            if (expired.isEmpty() && more) {
-                more = false;
-                expired =
-                        reached.island()
-                                .flatMap(then ->
-                                        island().map(latest ->
-                                                expiredWithin(
-                                                        latest,
-                                                        Math.min(
-                                                                now,
-                                                                Math.min(
-                                                                        then.millis(),
-                                                                        latest.millis())))))
-                                .orElse(List.of());
-                more |= !expired.isEmpty();
-            }
-            if (!expired.isEmpty()) {
-                writer.collect(expired);
-                removedKeys += expired.stream().filter(each -> each.field().isEmpty()).count();
+            // Removals keep up with the updates since the last tick, which may all create keys that
+            // expire.
+            var rounds = Math.min(MOST_ROUNDS, 1 + recent / context.settings.expiring().keys());
+            while (rounds-- > 0 && collect()) {
+                eventsAtTick = context.delivered().total();
             }
         }
+    }
+
+    /// Removes expired content in one transaction, and returns whether there was any.
+    private boolean collect() {
+        var now =
+                context.expiryTime().millis(); // others may have told later times by a wrong clock
+        var expired =
+                expired(
+                        Math.min(
+                                now,
+                                Math.min(
+                                        reached.time().millis(),
+                                        context.stability.time().millis())));
+        if (expired.isEmpty() && more) {
+            more = false;
+            var then = reached.island();
+            var latest = island();
+            if (then.isPresent() && latest.isPresent()) {
+                expired =
+                        expiredWithin(
+                                latest.get(),
+                                Math.min(
+                                        now, Math.min(then.get().millis(), latest.get().millis())));
+            }
+            more |= !expired.isEmpty();
+        }
+        if (expired.isEmpty()) {
+            return false;
+        }
+        writer.collect(expired);
+        removedKeys += expired.stream().filter(each -> each.field().isEmpty()).count();
+        return true;
     }
 
     /// Begins a span: names that are created from now on are new for members that become silent

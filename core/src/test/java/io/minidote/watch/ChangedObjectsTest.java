@@ -6,6 +6,7 @@ import io.minidote.base.Bytes;
 import io.minidote.crdt.AddWinsSet;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.StringValue;
+import io.minidote.state.Location;
 import org.junit.jupiter.api.Test;
 
 class ChangedObjectsTest {
@@ -18,7 +19,7 @@ class ChangedObjectsTest {
 
     @Test
     void objectsKeepTheirOrderBucketAndType() {
-        var set = new Key<>(Bytes.of("shop"), Bytes.of("a"), AddWinsSet.TYPE);
+        var set = new Key<>(Bytes.of("shop"), Bytes.of("s"), AddWinsSet.TYPE);
         builder.add(string("", ""), false);
         builder.add(set, true);
         builder.add(string("shop", "a"), false);
@@ -27,7 +28,12 @@ class ChangedObjectsTest {
 
         assertThat(changed.all())
                 .containsExactly(string("", ""), set, string("shop", "a"), string("", "b"));
-        assertThat(changed.different())
+        assertThat(
+                        changed.all().stream()
+                                .filter(object ->
+                                        changed.differsAt(
+                                                new int[] {object.key().hashCode()},
+                                                Location.of(object)::equals)))
                 .containsExactly(string("", ""), string("shop", "a"), string("", "b"));
     }
 
