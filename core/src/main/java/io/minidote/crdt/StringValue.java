@@ -1,6 +1,5 @@
 package io.minidote.crdt;
 
-import io.minidote.base.ByteReader;
 import io.minidote.base.Bytes;
 import io.minidote.base.Weighed;
 import io.minidote.clock.CausalReader;
@@ -272,12 +271,6 @@ public record StringValue(Adjusted<Bytes> adjusted, Edits edits)
         return new Adjusted<>(adjusted.assigned().with(dot, value), adjusted.totals());
     }
 
-    /// Reads the last state in `in`, in the format of its type, if it is a single assignment
-    /// without edits and increments.
-    public static Optional<Bytes> readPlain(ByteReader in) {
-        return StringValueType.readPlain(in);
-    }
-
     /// Whether it is a single assignment without edits and increments: a _plain_ string.
     public boolean isPlain() {
         return edits == Edits.NONE
@@ -293,13 +286,6 @@ public record StringValue(Adjusted<Bytes> adjusted, Edits edits)
 
     private static Stamp stamp(DotFun.Entry<Adjusted.Assigned<Bytes>> only) {
         return new Stamp(only.dot(), only.dot(), VectorClock.EMPTY, only.value().time());
-    }
-
-    /// The [#weight] of a plain string.
-    public static long plainWeight(Bytes bytes) {
-        var dot = new Dot(new ReplicaId("any", 1), 1);
-        var stamp = new Stamp(dot, dot, VectorClock.EMPTY, HybridTime.ZERO);
-        return EMPTY.apply(new Effect.Assign(bytes, List.of()), stamp).weight();
     }
 
     /// Writes a plain string, in the format of its type. Its assignment must have seen all earlier

@@ -357,16 +357,6 @@ final class StringValueType implements DataType<StringValue, Operation, Effect> 
         writeState(readState(in), out);
     }
 
-    /// See [StringValue#readPlain].
-    static Optional<Bytes> readPlain(ByteReader in) {
-        if (!in.skip(1) || in.skip(0)) { // a replica without a number is written by its name
-            return Optional.empty();
-        }
-        in.skipVarints(3); // the replica's number, the counter and the time
-        var bytes = in.readBytes();
-        return skipsNothings(in) && in.remaining() == 0 ? Optional.of(bytes) : Optional.empty();
-    }
-
     /// Skips a plain string.
     ///
     /// @return false if it is not plain; the position is then anywhere in it

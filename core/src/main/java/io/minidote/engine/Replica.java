@@ -211,12 +211,7 @@ public final class Replica {
 
     private void expect(Batch batch) {
         for (var i = 0; i < batch.size(); i++) {
-            var plain = batch.plain(i);
-            if (plain.isPresent()) {
-                context.state.expect(plain.get().key().bucket(), plain.get().key().key());
-            } else {
-                expect(batch.intent(i));
-            }
+            expect(batch.intent(i));
         }
     }
 

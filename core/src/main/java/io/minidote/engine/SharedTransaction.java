@@ -10,17 +10,12 @@ import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.VectorClock;
 import io.minidote.codec.GrowingFrame;
-import io.minidote.crdt.PlainUpdate;
 import io.minidote.crdt.Stamp;
-import io.minidote.crdt.StringValue;
 import io.minidote.execution.TransactionBuilder;
-import io.minidote.replica.Batch;
 import io.minidote.replica.CallId;
 import io.minidote.replica.ReadMark;
 import io.minidote.replica.Response;
-import io.minidote.state.Objects;
 import io.minidote.state.View;
-import io.minidote.transaction.Effect;
 import io.minidote.transaction.RequestRecord;
 import io.minidote.transaction.Transaction;
 import io.minidote.watch.ChangedObjects;
@@ -206,57 +201,6 @@ final class SharedTransaction implements TransactionBuilder.Sharing {
                 || !request.announced().isEmpty()) {
             end();
         }
-    }
-
-    /// Applies the plain forms of a batch's updates, from `from` up to the first update that needs
-    /// its intent.
-    ///
-    /// @param results receives theirs
-    /// @return the index of that update, or the size of the batch
-    int updatePlain(Batch batch, int from, Object[] results) {
-        if (batch.plain(from).isEmpty()
-                || context.keyChangeFeed.isWanted()
-                || context.leave.isPresent()
-                || !context.serves()
-                || !batch.beginPlain(draft(null), new Object())) {
-            return from;
-        }
-        var next = from;
-        while (next < results.length
-                && batch.plain(next).isPresent()
-                && apply(batch.plain(next).get())) {
-            results[next++] = 0L;
-        }
-        batch.endPlain(from, next);
-        return next;
-    }
-
-    private boolean apply(PlainUpdate update) {
-        var key = update.key();
-        if (open == null
-                || used.contains(key.key())
-                || !context.state.takesPlainString(update)
-                || context.state.weight() + Objects.plainWeight(key, update.value())
-                        > writer.evictor.limit()) {
-            return false;
-        }
-        var stamp = open.frame().next();
-        var effect =
-                new Effect<>(
-                        (int) (stamp.dot().counter() - stamp.first().counter()),
-                        key,
-                        new StringValue.Effect.Assign(update.value(), List.of()));
-        var most = writer.limit.mostBytes(false);
-        if (open.frame().add(List.of(effect), Optional.empty(), List.of(), most) > most) {
-            return false;
-        }
-        changed.add(key, false);
-        used.add(key.key());
-        context.state.assign(update, stamp);
-        if (used.isFull() || out.length() >= ENOUGH_BYTES) {
-            var _ = next();
-        }
-        return true;
     }
 
     /// Answers a request, after the commit of the open transaction.

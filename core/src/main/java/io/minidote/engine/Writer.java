@@ -148,15 +148,13 @@ final class Writer {
         var batch = updates.batch();
         var list = Arrays.asList(results);
         for (var i = Math.max(0, list.indexOf(null)); i < results.length; i++) {
-            i = shared.updatePlain(batch, i, results);
-            if (i < results.length) {
-                if (mustAppendFirst()) {
-                    return false;
-                }
-                var part = new BatchPart(list, i);
-                execute(part, null, batch.intent(i)).ifPresent(what -> part.done(what.otherwise()));
-                serveBlocked();
+            if (mustAppendFirst()) {
+                batch.pause();
+                return false;
             }
+            var part = new BatchPart(list, i);
+            execute(part, null, batch.intent(i)).ifPresent(what -> part.done(what.otherwise()));
+            serveBlocked();
         }
         // The response takes the list of `List.of` as it is, and would copy any other twice.
         shared.answer(updates.id(), clock -> new Response.UpdatedEach(clock, List.of(results)));

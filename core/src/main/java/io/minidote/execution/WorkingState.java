@@ -12,7 +12,6 @@ import io.minidote.crdt.Deletions;
 import io.minidote.crdt.DotFun;
 import io.minidote.crdt.Field;
 import io.minidote.crdt.Key;
-import io.minidote.crdt.PlainUpdate;
 import io.minidote.crdt.RecursiveResetMap;
 import io.minidote.crdt.Stamp;
 import io.minidote.crdt.StringValue;
@@ -208,19 +207,6 @@ public final class WorkingState implements BaseState {
 
     ObjectsBuilder builder() {
         return objects;
-    }
-
-    /// See [ObjectsBuilder#takesPlainString].
-    public boolean takesPlainString(PlainUpdate update) {
-        var key = update.key();
-        return !Upgrade.isAnnouncement(key)
-                && objects.takesPlainString(key.bucket(), key.key(), update.value());
-    }
-
-    /// Applies an update that it [takes][#takesPlainString].
-    public void assign(PlainUpdate update, Stamp stamp) {
-        var key = update.key();
-        noteName(Location.of(key), objects.assign(key.bucket(), key.key(), update.value(), stamp));
     }
 
     /// @param more change of the number of keys: 1, 0 or -1

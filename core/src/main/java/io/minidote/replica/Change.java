@@ -2,9 +2,7 @@ package io.minidote.replica;
 
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.Key;
-import io.minidote.crdt.PlainUpdate;
 import io.minidote.crdt.Prepared;
-import io.minidote.crdt.StringValue;
 import io.minidote.state.Location;
 import java.util.List;
 import java.util.Optional;
@@ -19,11 +17,6 @@ public record Change<S extends Crdt<S, O, E>, O, E>(Key<S, O, E> key, O operatio
 
     private Prepared<E> on(Writing writing, ValueLimit limit) {
         return limit.update(writing, key, operation);
-    }
-
-    /// The change that a plain update stands for.
-    public static Change<?, ?, ?> of(PlainUpdate update) {
-        return new Change<>(update.key(), new StringValue.Operation.Assign(update.value()));
     }
 
     /// All of these changes, from left to right, or none of them.

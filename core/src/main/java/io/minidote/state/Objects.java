@@ -8,7 +8,6 @@ import io.minidote.clock.HybridTime;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.Key;
-import io.minidote.crdt.StringValue;
 import io.minidote.store.KeyMap;
 import io.minidote.store.Layout;
 import java.util.Iterator;
@@ -26,13 +25,6 @@ import org.jspecify.annotations.Nullable;
 /// A reader that may keep the objects for long gets them [lent][#lend]. Old versions take memory,
 /// so lent objects can be [taken back][#takeBack].
 public final class Objects implements Weighed {
-
-    /// The weight of a plain string without its key and bytes.
-    private static final long PLAIN_STRING_WEIGHT =
-            PersistentMap.weight(() -> 0, () -> Slot.wholeWeight(StringValue.EMPTY))
-                    + StringValue.plainWeight(Bytes.EMPTY)
-                    - StringValue.EMPTY.weight()
-                    - Bytes.EMPTY.weight();
 
     public static final Objects NONE =
             new Objects(
@@ -111,11 +103,6 @@ public final class Objects implements Weighed {
                 : PersistentMap.weight(key.key(), () -> Slot.wholeWeight(state));
     }
 
-    /// The same for a plain string, which is a single assignment.
-    public static long plainWeight(Key<?, ?, ?> key, Bytes string) {
-        return PLAIN_STRING_WEIGHT + key.key().weight() + string.weight();
-    }
-
     /// An object and its key.
     public record Entry<S extends Crdt<S, O, E>, O, E>(Key<S, O, E> key, S state) {
 
@@ -144,12 +131,6 @@ public final class Objects implements Weighed {
     /// The object as clients see it at a time: empty if it has expired.
     public <S extends Crdt<S, O, E>, O, E> S get(Key<S, O, E> key, HybridTime time) {
         return slot(key.bucket(), key.key()).get(key.type(), time);
-    }
-
-    /// The string at a key if it is plain: a single assignment, and the only object of the key, so
-    /// that it does not expire. If this is empty, [#find] may still find a string.
-    public Optional<Bytes> plainString(Bytes bucket, Bytes key) {
-        return keys(bucket).bytes(key).flatMap(SlotForm::plainString);
     }
 
     /// Loads the memory of keys that are about to be looked up: see [KeyMap#fetch].

@@ -1,6 +1,5 @@
 package io.minidote.state;
 
-import io.minidote.base.ByteReader;
 import io.minidote.base.Bytes;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
@@ -11,7 +10,6 @@ import io.minidote.crdt.Stamp;
 import io.minidote.crdt.StringValue;
 import io.minidote.store.Form;
 import java.util.Arrays;
-import java.util.Optional;
 
 /// The objects of a key as bytes: the number of each type and the state as that type writes it.
 final class SlotForm implements Form<Slot> {
@@ -66,13 +64,6 @@ final class SlotForm implements Form<Slot> {
         var before = out.length();
         type.writeKept((S) state, out);
         return out.length() - before <= longest;
-    }
-
-    /// The string of a key, if it is plain and the only object of the key. That is so for nearly
-    /// all strings, and reading them creates no objects for their metadata.
-    static Optional<Bytes> plainString(Bytes slot) {
-        var in = new ByteReader(slot);
-        return in.skip(STRING) ? StringValue.readPlain(in) : Optional.empty();
     }
 
     static DataType<?, ?, ?> readType(CausalReader in) {

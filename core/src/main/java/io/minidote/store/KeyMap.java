@@ -28,12 +28,6 @@ public interface KeyMap<V extends Weighed> extends Weighed {
 
     Optional<V> find(Bytes key);
 
-    /// The value of a key as the [Form] of the map has written it; empty if there is no value, or
-    /// if it is kept as an object.
-    default Optional<Bytes> bytes(Bytes key) {
-        return Optional.empty();
-    }
-
     /// Loads the memory of keys that are about to be looked up. Done for many at a time, the
     /// processor waits for all of it at once.
     ///

@@ -45,14 +45,6 @@ final class TableReader<V extends Weighed> {
         return read(asOf(Places.place(key), version), boxes, key);
     }
 
-    /// See [KeyMap#bytes].
-    Optional<Bytes> bytes(Bytes key, long version) {
-        var record = asOf(Places.place(key), version);
-        return record != 0 && records.form(record) == Records.BYTES && records.hasKey(record, key)
-                ? Optional.of(records.value(record))
-                : Optional.empty();
-    }
-
     /// The newest record of a place that a version covers, or 0.
     private int asOf(int place, long version) {
         while (true) {

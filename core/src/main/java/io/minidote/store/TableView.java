@@ -44,15 +44,6 @@ final class TableView<V extends Weighed> implements KeyMap<V> {
     }
 
     @Override
-    public Optional<Bytes> bytes(Bytes key) {
-        try {
-            return table.reader().bytes(key, version);
-        } finally {
-            Reference.reachabilityFence(this);
-        }
-    }
-
-    @Override
     public long fetch(List<Bytes> keys) {
         var places = new int[keys.size()];
         for (var i = 0; i < places.length; i++) {

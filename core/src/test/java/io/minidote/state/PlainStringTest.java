@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/// Reading a string without creating objects for its metadata gives the same string.
+/// Strings with one assignment need no index.
 class PlainStringTest {
 
     private static final Bytes BUCKET = Bytes.of("0");
@@ -39,7 +39,7 @@ class PlainStringTest {
     }
 
     @Test
-    void onlyStringsWithoutOtherObjectsArePlain() {
+    void onlyObjectsThatAwaitNoStabilityAreLeftOut() {
         var random = new Random(1);
         for (var i = 0; i < 4_000; i++) {
             var name = Bytes.of(random.nextInt(1_500));
@@ -63,18 +63,7 @@ class PlainStringTest {
             }
         }
         var all = objects.build();
-        var plain = 0;
-        for (var i = 0; i < 1_501; i++) {
-            var name = Bytes.of(i);
-            var found = all.find(BUCKET, name, HybridTime.ZERO);
-            var string = all.plainString(BUCKET, name);
-            if (string.isPresent()) {
-                assertThat(found.get(StringValue.TYPE).value()).isEqualTo(string.get());
-                assertThat(found.types()).containsExactly(StringValue.TYPE);
-                plain++;
-            }
-        }
-        assertThat(plain).as("as most strings are").isGreaterThan(200);
+
         var others = new HashSet<Key<?, ?, ?>>();
         all.forEachIndexed(
                 BUCKET, (key, slot) -> slot.forEach(BUCKET, key, entry -> others.add(entry.key())));
@@ -90,16 +79,5 @@ class PlainStringTest {
             }
         }
         assertThat(leftOut).as("as most strings are").isGreaterThan(200);
-    }
-
-    @Test
-    void anAssignedStringIsPlain() {
-        apply(Bytes.of("other"), StringValue.TYPE, new Effect.Assign(Bytes.EMPTY, List.of()));
-        apply(Bytes.of("k"), StringValue.TYPE, new Effect.Assign(Bytes.of("v"), List.of()));
-        var all = objects.build();
-        assertThat(all.plainString(BUCKET, Bytes.of("k"))).contains(Bytes.of("v"));
-        assertThat(all.plainString(BUCKET, Bytes.of("other"))).contains(Bytes.EMPTY);
-        assertThat(all.plainString(BUCKET, Bytes.of("none"))).isEmpty();
-        assertThat(all.plainString(Bytes.of("1"), Bytes.of("k"))).isEmpty();
     }
 }

@@ -73,7 +73,6 @@ abstract class KeyMapContract {
             for (var i = 0; i < 20; i++) {
                 var key = key(random);
                 assertThat(map.find(key)).isEqualTo(Optional.ofNullable(plain.get(key)));
-                map.bytes(key).ifPresent(bytes -> assertThat(bytes).isEqualTo(plain.get(key)));
             }
         }
 

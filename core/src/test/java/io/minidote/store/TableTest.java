@@ -62,8 +62,8 @@ class TableTest extends KeyMapContract {
         var view = table.build();
         view.fetch(keys);
         assertThat(view.find(Bytes.of("a"))).contains(Bytes.of("1"));
-        assertThat(view.bytes(Bytes.of("a"))).contains(Bytes.of("1"));
-        assertThat(view.bytes(Bytes.of("gone"))).isEmpty();
+        assertThat(view.find(Bytes.of("a"))).contains(Bytes.of("1"));
+        assertThat(view.find(Bytes.of("gone"))).isEmpty();
         assertThat(view.size()).isOne();
     }
 

@@ -1,10 +1,7 @@
 package io.minidote.node;
 
-import io.minidote.crdt.PlainUpdate;
 import io.minidote.replica.Batch;
 import io.minidote.replica.Intent;
-import io.minidote.replica.Writing;
-import java.util.Optional;
 
 /// A batch whose intents are [guarded][GuardedIntent].
 record GuardedBatch(Batch batch) implements Batch {
@@ -30,17 +27,7 @@ record GuardedBatch(Batch batch) implements Batch {
     }
 
     @Override
-    public Optional<PlainUpdate> plain(int index) {
-        return batch.plain(index);
-    }
-
-    @Override
-    public boolean beginPlain(Writing writing, Object run) {
-        return batch.beginPlain(writing, run);
-    }
-
-    @Override
-    public void endPlain(int from, int to) {
-        batch.endPlain(from, to);
+    public void pause() {
+        batch.pause();
     }
 }

@@ -6,7 +6,6 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.codec.StateChunks;
 import io.minidote.crdt.Key;
-import io.minidote.crdt.PlainUpdate;
 import io.minidote.engine.Replica;
 import io.minidote.eviction.Eviction;
 import io.minidote.execution.PointInTimeReplay;
@@ -21,7 +20,6 @@ import io.minidote.replica.Response;
 import io.minidote.replica.Settings;
 import io.minidote.replica.Watched;
 import io.minidote.replica.Watcher;
-import io.minidote.replica.Writing;
 import io.minidote.state.MemoryLimit;
 import io.minidote.state.PointInTime;
 import io.minidote.state.SavedState;
@@ -37,7 +35,6 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.ObjIntConsumer;
@@ -153,40 +150,10 @@ public final class Replicas {
         }
     }
 
-    private record Counted(Batch batch, AtomicInteger plainUpdates) implements Batch {
-
-        @Override
-        public int size() {
-            return batch.size();
-        }
-
-        @Override
-        public Intent intent(int index) {
-            return batch.intent(index);
-        }
-
-        @Override
-        public Optional<PlainUpdate> plain(int index) {
-            return batch.plain(index);
-        }
-
-        @Override
-        public boolean beginPlain(Writing writing, Object run) {
-            return batch.beginPlain(writing, run);
-        }
-
-        @Override
-        public void endPlain(int from, int to) {
-            plainUpdates.addAndGet(to - from);
-            batch.endPlain(from, to);
-        }
-    }
-
     /// One replica as a door sees it.
     final class Node implements ReplicaAccess {
 
         private final AtomicInteger batches = new AtomicInteger();
-        private final AtomicInteger plainUpdates = new AtomicInteger();
 
         private final Replica replica;
         private final Eviction eviction;
@@ -352,21 +319,13 @@ public final class Replicas {
                 batches.incrementAndGet();
                 asked.add(
                         new Input.Updates(
-                                new Asked(answer),
-                                atLeast,
-                                deadline.plus(passed),
-                                new Counted(batch, plainUpdates)));
+                                new Asked(answer), atLeast, deadline.plus(passed), batch));
             }
         }
 
         /// The number of batches that doors have sent.
         int batches() {
             return batches.get();
-        }
-
-        /// The number of updates that were applied in their plain form.
-        int plainUpdates() {
-            return plainUpdates.get();
         }
 
         @Override

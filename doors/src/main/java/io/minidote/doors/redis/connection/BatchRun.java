@@ -63,7 +63,7 @@ final class BatchRun {
         return user;
     }
 
-    /// A call may have changed the user.
+    /// The user may have changed.
     void forgetUser() {
         user = Optional.empty();
     }

@@ -1,7 +1,6 @@
 package io.minidote.doors.redis.connection;
 
 import io.minidote.base.Bytes;
-import io.minidote.crdt.PlainUpdate;
 import io.minidote.doors.redis.command.Attempt;
 import io.minidote.doors.redis.command.Permissions;
 import io.minidote.doors.redis.command.ReadContext;
@@ -22,8 +21,6 @@ final class CommandCall extends Call {
 
     /// Whether it has run before, and found no element.
     private boolean hasBlocked;
-
-    Optional<PlainUpdate> plain = Optional.empty();
 
     CommandCall(CommandRunner.Each runners, Route route, Request request, boolean onlyLooks) {
         super(runners);

@@ -9,7 +9,6 @@ import io.minidote.doors.redis.command.Permissions;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.command.StoredReply;
-import io.minidote.doors.redis.data.PlainForms;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.users.User;
 import io.minidote.replica.RequestId;
@@ -188,13 +187,6 @@ public final class CommandDispatcher {
     private void write(Route route, Request request, Optional<StoredReply> kept) {
         var command = route.command();
         var call = new CommandCall(runners, route, request, false);
-        call.plain =
-                request.size() == 3 && route.name().equals("set")
-                        ? PlainForms.of(
-                                command,
-                                request.bucket(),
-                                new Bytes[] {request.word(0), request.word(1), request.word(2)})
-                        : Optional.empty();
         var intent = door.keyEvents().attributed(command, request, call);
         if (call.mayBlock() && (kept.isPresent() || !updates.triesInBatch())) {
             updates.updateOrBlock(request.weight(), intent, kept);

@@ -1,18 +1,14 @@
 package io.minidote.doors.redis.connection;
 
-import io.minidote.crdt.PlainUpdate;
 import io.minidote.doors.heap.HeldResults;
 import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.protocol.Answer;
-import io.minidote.doors.users.User;
 import io.minidote.replica.Batch;
 import io.minidote.replica.Intent;
 import io.minidote.replica.Response;
-import io.minidote.replica.Writing;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -56,7 +52,6 @@ final class UpdateBatch implements Batch, Pending, Consumer<Response> {
 
     private int answered;
     private int answeredCalls;
-    private long plainBegan;
 
     /// @param expected the probable number of calls
     UpdateBatch(
@@ -129,28 +124,8 @@ final class UpdateBatch implements Batch, Pending, Consumer<Response> {
     }
 
     @Override
-    public Optional<PlainUpdate> plain(int index) {
-        return intents.get(index) instanceof CommandCall call ? call.plain : Optional.empty();
-    }
-
-    @Override
-    public boolean beginPlain(Writing writing, Object plainRun) {
-        plainBegan = System.nanoTime();
-        return run.begin()
-                && client.door().monitors().isEmpty()
-                && !client.door().commandStats().slow().isFor(100)
-                && run.user(writing).filter(User::mayEverything).isPresent();
-    }
-
-    @Override
-    public void endPlain(int from, int to) {
-        var nanos = (System.nanoTime() - plainBegan) / Math.max(1, to - from);
-        for (var i = from; i < to; i++) {
-            client.door()
-                    .commandStats()
-                    .ofWriter()
-                    .count(((CommandCall) intents.get(i)).route().calls().index(), nanos, 0, 0);
-        }
+    public void pause() {
+        run.forgetUser();
     }
 
     @Override
@@ -199,9 +174,6 @@ final class UpdateBatch implements Batch, Pending, Consumer<Response> {
                 response instanceof Response.UpdatedEach(_, var results)
                         ? results.get(index)
                         : Objects.requireNonNull(response);
-        if (result instanceof Long) {
-            return Answer.OK;
-        }
         return result instanceof Answer answer
                 ? answer
                 : refused(call, Errors.of((Response) result));

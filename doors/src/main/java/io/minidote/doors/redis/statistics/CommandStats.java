@@ -73,10 +73,6 @@ public final class CommandStats {
             return sum(Tally.NANOS);
         }
 
-        public int index() {
-            return index;
-        }
-
         private long sum(int column) {
             var sum = 0L;
             for (var tally : tallies) {

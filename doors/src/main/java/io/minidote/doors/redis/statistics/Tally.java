@@ -27,7 +27,7 @@ public final class Tally {
         this.isShared = isShared;
     }
 
-    public void count(int command, long nanos, int hits, int misses) {
+    void count(int command, long nanos, int hits, int misses) {
         if (isShared) {
             synchronized (this) {
                 add(command, nanos, hits, misses);

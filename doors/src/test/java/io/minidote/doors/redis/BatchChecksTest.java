@@ -12,9 +12,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Requests on the short path have the replies, the data and the checks of all others. Only a
-/// replica with tables takes that path.
-class PlainRequestsTest extends OneDoor {
+/// Requests in a batch have the replies, the data and the checks of single ones.
+class BatchChecksTest extends OneDoor {
 
     private static final List<String> NUMBERS =
             List.of(
@@ -87,12 +86,12 @@ class PlainRequestsTest extends OneDoor {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
-    void repliesDataAndStatisticsAreThoseOfIntents(long seed) throws IOException {
+    void repliesDataAndStatisticsAreTheSameInTablesAndOnTheHeap(long seed) throws IOException {
         var random = new Random(seed);
         try (var door = open(node);
                 var other = open(Replicas.running("b").node("b"));
-                var plain = client(door);
-                var general = client(other)) {
+                var inTables = client(door);
+                var onHeap = client(other)) {
             for (var round = 0; round < 25; round++) {
                 var requests = new ArrayList<List<String>>();
                 for (var left = 1 + random.nextInt(200); left > 0; left--) {
@@ -102,14 +101,13 @@ class PlainRequestsTest extends OneDoor {
                 for (var key = 0; key < KEYS; key++) {
                     requests.add(read(key));
                 }
-                plain.say(requests);
-                general.say(requests);
+                inTables.say(requests);
+                onHeap.say(requests);
                 for (var request : requests) {
-                    assertThat(plain.answer()).as("%s", request).isEqualTo(general.answer());
+                    assertThat(inTables.answer()).as("%s", request).isEqualTo(onHeap.answer());
                 }
             }
-            assertThat(calls(plain)).contains("cmdstat_sadd:calls=").isEqualTo(calls(general));
-            assertThat(node.plainUpdates()).isGreaterThan(150);
+            assertThat(calls(inTables)).contains("cmdstat_sadd:calls=").isEqualTo(calls(onHeap));
         }
     }
 
@@ -223,7 +221,6 @@ class PlainRequestsTest extends OneDoor {
             me.ask("CONFIG", "SET", "slowlog-log-slower-than", "0");
             assertThat(me.ask("INCR", "n")).isEqualTo(":2");
             assertThat(me.ask("SLOWLOG", "GET", "1")).contains("[\"INCR\", \"n\"]");
-            assertThat(node.plainUpdates()).isZero();
         }
     }
 
