@@ -225,7 +225,7 @@ public final class ClientTransaction {
         } else if (kept.isPresent()) {
             updates.update(said.bytes(), said, kept);
         } else {
-            updates.add(said, said);
+            updates.add(said);
         }
     }
 
@@ -241,7 +241,7 @@ public final class ClientTransaction {
         } else if (replyQueue.isEmpty()) {
             replyQueue.reply(said.read(runners.here(), session.readContext()));
         } else {
-            updates.add(said, said);
+            updates.add(said);
         }
     }
 

@@ -322,10 +322,7 @@ final class Multi extends Call {
         if (refused.isPresent()) {
             return runner.done(route, request, runner.begin(route, request), refused.get());
         }
-        var events = client.door().keyEvents();
-        if (events.isOn()) {
-            events.note(attempt.next(), route.command(), request);
-        }
+        client.door().keyEvents().note(attempt, route.command(), request);
         return runner.change(route, request, attempt);
     }
 

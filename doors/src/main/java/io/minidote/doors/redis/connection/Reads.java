@@ -120,8 +120,7 @@ final class Reads {
     }
 
     private void readAtWriter(Route route, Request request) {
-        var call = new CommandCall(runners, route, request, true);
-        updates.add(call, call);
+        updates.add(new CommandCall(runners, route, request, true));
     }
 
     /// Reads the published view when all earlier requests are answered, and before later ones

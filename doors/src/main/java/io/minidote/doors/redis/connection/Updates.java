@@ -61,6 +61,10 @@ public final class Updates {
 
     // --- batches
 
+    void add(Call call) {
+        add(call, call);
+    }
+
     /// Adds a call to the batch that is being filled, or to a new one.
     ///
     /// @param intent the call, or an intent around it

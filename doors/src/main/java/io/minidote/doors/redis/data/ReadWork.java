@@ -102,9 +102,16 @@ public final class ReadWork {
                 : size;
     }
 
-    /// XPENDING with a range stops at its count, unless it filters the entries.
+    /// XPENDING visits entries only for a range, and stops at its count unless it filters them.
     private static long pending(ReadContext context, Request request) {
-        var all = whole(context, request);
+        if (request.size() < 6) {
+            return 0;
+        }
+        int all =
+                context.read(Streams.KIND.key(request, 1))
+                        .group(request.word(2))
+                        .map(group -> group.pending().size())
+                        .orElse(0);
         return request.size() == 6 ? Math.min(all, request.word(5).integer().orElse(0)) : all;
     }
 

@@ -19,6 +19,9 @@ final class Authors<T> {
     /// In the order of their dots.
     private final List<Entry<T>> entries = new ArrayList<>();
 
+    /// The latest result of [#countUpTo].
+    private int found;
+
     /// Replaces the authors from `first` on: their changes have not happened.
     synchronized void note(Dot first, T author) {
         while (!entries.isEmpty() && !precedes(entries.getLast().first(), first)) {
@@ -54,18 +57,23 @@ final class Authors<T> {
         }
     }
 
+    /// Changes are mostly reported in their order, so the entry behind the latest result is tried
+    /// first.
     private int countUpTo(long counter) {
-        var low = 0;
+        if (found < entries.size() && entries.get(found).first().counter() == counter) {
+            return ++found;
+        }
         var high = entries.size();
-        while (low < high) {
-            var middle = (low + high) >>> 1;
+        found = 0;
+        while (found < high) {
+            var middle = (found + high) >>> 1;
             if (entries.get(middle).first().counter() <= counter) {
-                low = middle + 1;
+                found = middle + 1;
             } else {
                 high = middle;
             }
         }
-        return low;
+        return found;
     }
 
     synchronized void clear() {

@@ -164,8 +164,18 @@ final class EventNames {
 
     /// The class of an event, as a letter of `notify-keyspace-events`.
     static char kind(String name, Effect<?, ?, ?> effect) {
+        return COPIED.contains(name) ? 'g' : kind(effect);
+    }
+
+    /// Whether the events of a command have another class than their effects.
+    static boolean copies(Command command) {
+        return COPIES.contains(command.name());
+    }
+
+    /// The class of the events of other commands.
+    static char kind(Effect<?, ?, ?> effect) {
         var type = effect.key().type();
-        if (COPIED.contains(name) || type == Expiry.TYPE) {
+        if (type == Expiry.TYPE) {
             return 'g';
         }
         if (type == StringValue.TYPE) {

@@ -1,13 +1,14 @@
 package io.minidote.doors.redis.pubsub;
 
 import io.minidote.base.Bytes;
-import io.minidote.clock.Dot;
+import io.minidote.doors.redis.command.Attempt;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.users.Users;
 import io.minidote.replica.Intent;
 import io.minidote.replica.KeyChange;
 import io.minidote.replica.ReplicaAccess;
+import io.minidote.replica.Writing;
 import io.minidote.transaction.Announcement;
 import java.util.ArrayList;
 import java.util.List;
@@ -85,7 +86,7 @@ public final class KeyEvents {
         }
     }
 
-    public boolean isOn() {
+    private boolean isOn() {
         return wants('K') || wants('E');
     }
 
@@ -99,7 +100,7 @@ public final class KeyEvents {
     public Intent attributed(Command command, Request request, Intent intent) {
         return wantsChanges
                 ? intent.instead(writing -> {
-                    note(writing.next(), command, request);
+                    note(writing, command, request);
                     var outcome = intent.on(writing);
                     return outcome instanceof Intent.Outcome.Expects expects
                             ? expects.with(again -> attributed(command, request, again))
@@ -108,10 +109,11 @@ public final class KeyEvents {
                 : intent;
     }
 
-    /// Attributes all changes from `next` on to this command.
-    public void note(Dot next, Command command, Request request) {
-        if (wantsChanges) {
-            said.note(next, new Said(command, request));
+    /// Attributes the next changes to this command. An interactive transaction has no final dots
+    /// yet.
+    public void note(Writing writing, Command command, Request request) {
+        if (wantsChanges && !Attempt.isInteractive(writing)) {
+            said.note(writing.next(), new Said(command, request));
         }
     }
 
@@ -148,6 +150,9 @@ public final class KeyEvents {
         for (var effect : changed.effects()) {
             var by = Optional.ofNullable(said.of(changed.first(), effect.offset()));
             last = by.map(Said::command);
+            if (!wants(EventNames.kind(effect)) && last.filter(EventNames::copies).isEmpty()) {
+                continue;
+            }
             var name = EventNames.of(effect);
             var exact =
                     by.map(who -> EventNames.of(who.command(), who.request(), name)).orElse(name);

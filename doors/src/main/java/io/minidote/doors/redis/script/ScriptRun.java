@@ -171,7 +171,7 @@ final class ScriptRun {
         if (!writes) {
             return Answer.error("Write commands are not allowed from read-only scripts.");
         }
-        ScriptContext.of(request).keyEvents().note(attempt.next(), command, asked);
+        ScriptContext.of(request).keyEvents().note(attempt, command, asked);
         var answer = attempt.answer(changing, asked);
         if (attempt.hasFailed()) {
             // Half a command can't be undone by itself, so nothing of the script may happen.
