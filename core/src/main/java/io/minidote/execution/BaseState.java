@@ -7,6 +7,7 @@ import io.minidote.membership.Membership;
 import io.minidote.state.Bucket;
 import io.minidote.state.Location;
 import io.minidote.state.Slot;
+import java.util.List;
 import java.util.SortedSet;
 
 /// The objects before a transaction.
@@ -17,6 +18,9 @@ interface BaseState {
 
     /// The keys of a bucket, as clients see them at a time.
     Bucket bucket(Bytes bucket, HybridTime time);
+
+    /// See [io.minidote.replica.Writing#fetch].
+    default void fetch(Bytes bucket, List<Bytes> keys) {}
 
     Membership membership();
 

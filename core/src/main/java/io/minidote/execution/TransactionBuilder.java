@@ -202,6 +202,11 @@ public final class TransactionBuilder implements Writing {
     }
 
     @Override
+    public void fetch(Bytes bucket, List<Bytes> names) {
+        base.fetch(bucket, names);
+    }
+
+    @Override
     public Bucket bucket(Bytes bucket) {
         scans = true;
         var drafted = new LinkedHashSet<Bytes>();

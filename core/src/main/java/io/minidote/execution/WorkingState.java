@@ -130,6 +130,12 @@ public final class WorkingState implements BaseState {
     }
 
     @Override
+    public void fetch(Bytes bucket, List<Bytes> keys) {
+        keys.forEach(key -> expect(bucket, key));
+        fetch();
+    }
+
+    @Override
     public Slot slot(Location location) {
         return objects.slot(location.bucket(), location.key());
     }

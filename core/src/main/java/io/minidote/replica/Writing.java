@@ -20,6 +20,9 @@ public interface Writing {
     /// The types that a client would see an object of at this key, in the order of the catalogue.
     List<DataType<?, ?, ?>> types(Bytes bucket, Bytes key);
 
+    /// Loads the memory of keys that are about to be used, all at once. It changes no result.
+    default void fetch(Bytes bucket, List<Bytes> keys) {}
+
     /// When the transaction happens, at every replica: what expires no later is not there for it.
     /// An interactive one goes by its view as well.
     HybridTime time();

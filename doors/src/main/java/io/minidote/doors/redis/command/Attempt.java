@@ -116,6 +116,11 @@ public final class Attempt implements Writing, ReadContext {
     }
 
     @Override
+    public void fetch(Bytes bucket, List<Bytes> keys) {
+        writing.fetch(bucket, keys);
+    }
+
+    @Override
     public Dot next() {
         return writing.next();
     }

@@ -106,6 +106,11 @@ public interface ReadContext extends UserData {
             }
 
             @Override
+            public void fetch(Bytes bucket, List<Bytes> keys) {
+                writing.fetch(bucket, keys);
+            }
+
+            @Override
             public long now() {
                 return writing.time().millis();
             }

@@ -98,6 +98,7 @@ public final class KeySpace {
         var count = 0;
         for (var i = 1; i < request.size(); i++) {
             var key = request.word(i);
+            RequestKeys.fetch(context, request, i, 1);
             if (!context.types(request.bucket(), key).isEmpty()) {
                 count++;
             }
@@ -127,6 +128,7 @@ public final class KeySpace {
         var count = 0;
         for (var i = 1; i < request.size(); i++) {
             var key = request.word(i);
+            RequestKeys.fetch(ReadContext.of(writing), request, i, 1);
             var there = !writing.types(request.bucket(), key).isEmpty();
             if ((there || request.deleting().wins(writing, request.bucket(), key))
                     && request.deleting().delete(writing, request.bucket(), key)

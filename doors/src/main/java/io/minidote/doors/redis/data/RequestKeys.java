@@ -2,6 +2,7 @@ package io.minidote.doors.redis.data;
 
 import io.minidote.base.Bytes;
 import io.minidote.doors.redis.command.Command;
+import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,7 +14,25 @@ public final class RequestKeys {
 
     private static final Pattern INTEGER = Pattern.compile("\\s*([+-]?[0-9]{1,18})");
 
+    /// The number of keys that are loaded at a time: more don't fit into the processor's cache.
+    private static final int TOGETHER = 64;
+
     private RequestKeys() {}
+
+    /// Loads the next keys together, from time to time. Called before each key of a request whose
+    /// keys reach from word 1 to its end.
+    ///
+    /// @param at the position of the key
+    /// @param step the distance between two keys
+    static void fetch(ReadContext context, Request request, int at, int step) {
+        if (at + step < request.size() && (at - 1) % (TOGETHER * step) == 0) {
+            var keys = new ArrayList<Bytes>();
+            for (var i = at; i < request.size() && keys.size() < TOGETHER; i += step) {
+                keys.add(request.word(i));
+            }
+            context.fetch(request.bucket(), keys);
+        }
+    }
 
     /// The keys; empty if the request has an invalid number of keys.
     public static Optional<List<Bytes>> of(Command command, List<Bytes> words) {

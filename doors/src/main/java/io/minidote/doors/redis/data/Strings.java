@@ -156,9 +156,6 @@ public final class Strings {
                             ADDS_UP,
                             Strings::addNumber));
 
-    /// The number of keys that MGET loads at a time: more don't fit into the processor's cache.
-    private static final int TOGETHER = 64;
-
     private Strings() {}
 
     /// If concurrent writes left several types at a key, the string is shown. So if there is one,
@@ -175,10 +172,7 @@ public final class Strings {
         var keys = request.from(1);
         var answers = new ArrayList<Answer>(keys.size());
         for (var i = 0; i < keys.size(); i++) {
-            if (i % TOGETHER == 0 && keys.size() > 1) {
-                context.fetch(
-                        request.bucket(), keys.subList(i, Math.min(keys.size(), i + TOGETHER)));
-            }
+            RequestKeys.fetch(context, request, i + 1, 1);
             var string = context.read(new Key<>(request.bucket(), keys.get(i), StringValue.TYPE));
             answers.add(string.exists() ? new Answer.Value(string) : Answer.NIL);
         }
@@ -327,6 +321,7 @@ public final class Strings {
             return Errors.wrongArity("mset");
         }
         for (var i = 1; i < request.size(); i += 2) {
+            RequestKeys.fetch(ReadContext.of(writing), request, i, 2);
             if (assign(writing, KIND.key(request, i), request.word(i + 1))
                     instanceof Answer.Failure failure) {
                 return failure;
