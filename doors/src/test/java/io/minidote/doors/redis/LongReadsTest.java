@@ -2,9 +2,19 @@ package io.minidote.doors.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.minidote.base.Bytes;
+import io.minidote.doors.redis.command.Databases;
+import io.minidote.doors.redis.command.ReadContext;
+import io.minidote.doors.redis.command.Request;
+import io.minidote.doors.redis.connection.DoorContext;
+import io.minidote.doors.redis.data.ReadWork;
+import io.minidote.doors.redis.options.Admin;
+import io.minidote.doors.redis.options.NodeInfo;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -129,5 +139,46 @@ class LongReadsTest extends OneDoor {
             assertThat(client.answer()).isEqualTo("\"1\"");
             assertThat(client.answer()).isEqualTo("[]");
         }
+    }
+
+    @Test
+    void aReadIsJudgedByItsWorkAndNotByItsKey() throws IOException {
+        var node = Replicas.running("a").node("a");
+        try (var door = open(node);
+                var client = client(door)) {
+            for (var fill : List.of("SADD s %1$d", "RPUSH l %1$d", "GEOADD g %1$de-3 1 %1$d")) {
+                fill(client, fill);
+            }
+            client.ask("SADD", "few", "1");
+        }
+        assertThat(
+                        List.of(
+                                "SRANDMEMBER s 3",
+                                "SINTER s few",
+                                "SDIFF few s",
+                                "LPOS l 7",
+                                "LPOS l 39990 RANK -1",
+                                "LPOS l none MAXLEN 50",
+                                "GEOSEARCH g FROMMEMBER 7 BYRADIUS 1 km"))
+                .noneMatch(line -> isLong(node, line));
+        assertThat(
+                        List.of(
+                                "SRANDMEMBER few -30000",
+                                "SINTER s s",
+                                "SDIFF s few",
+                                "SUNION s few",
+                                "LPOS l 39990",
+                                "LPOS l 7 COUNT 0",
+                                "GEOSEARCH g FROMMEMBER 7 BYRADIUS 9000 km"))
+                .allMatch(line -> isLong(node, line));
+    }
+
+    private static boolean isLong(Replicas.Node node, String line) {
+        var words = Stream.of(line.split(" ")).map(Bytes::of).toArray(Bytes[]::new);
+        var door = new DoorContext(OPTIONS, node, Admin.none(), NodeInfo.none(), Commands.TABLE);
+        var request = new Request(Databases.bucket(0), words, 0, door, Optional.empty());
+        return ReadWork.of(Commands.TABLE.asked(words).orElseThrow())
+                        .elements(ReadContext.of(node.view(), node::now), request)
+                > ReadWork.MANY;
     }
 }

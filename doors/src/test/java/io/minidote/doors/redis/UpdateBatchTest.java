@@ -174,4 +174,17 @@ class UpdateBatchTest {
             assertThat(answers(me, 4)).matches(":1 :1 -NOAUTH.* -NOAUTH.*");
         }
     }
+
+    @Test
+    void requestsThatShareATransactionKeepTheirKeyEvents() throws IOException {
+        try (var door = open(node);
+                var me = new RespClient(door.address());
+                var listener = new RespClient(door.address())) {
+            me.ask("CONFIG", "SET", "notify-keyspace-events", "Klg");
+            listener.ask("PSUBSCRIBE", "*");
+            me.say(lines("LPUSH a x", "SET s v", "RPUSH b x", "SET t v EX 99", "COPY s c"));
+            assertThat(answers(listener, 4).replace("pmessage, *, __keyspace@0__:", ""))
+                    .isEqualTo("[a, lpush] [b, rpush] [t, expire] [c, copy_to]");
+        }
+    }
 }

@@ -78,7 +78,7 @@ public record Command(
 
         private final List<String> flags;
 
-        // Every request asks for these, and a search of the flags takes as long as decoding a word.
+        // Every request asks for this, and a search of the flags takes as long as decoding a word.
         private final boolean blocks;
 
         Manner(String... flags) {

@@ -3,6 +3,7 @@ package io.minidote.doors.redis.connection;
 import io.minidote.crdt.StringValue;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
+import io.minidote.doors.redis.data.ReadWork;
 import io.minidote.doors.redis.data.RequestKeys;
 import io.minidote.doors.redis.protocol.Answer;
 import java.util.List;
@@ -16,8 +17,7 @@ import java.util.concurrent.TimeUnit;
 /// they would delay other clients.
 final class LongReads {
 
-    /// Encoding this number of elements takes a millisecond or two.
-    private static final int MANY = 10_000;
+    private static final int MANY = ReadWork.MANY;
 
     /// The weight of a collection with about [#MANY] elements.
     private static final long HEAVY = 1 << 20;

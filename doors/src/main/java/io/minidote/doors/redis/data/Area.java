@@ -72,6 +72,26 @@ record Area(Place center, double width, double height, boolean isCircle) {
         return found;
     }
 
+    /// The number of members in and near the area, about. It stops counting above `most`.
+    long near(ScoredSet set, int most) {
+        return near(set, new Square(0, 0), new Frame(this), most);
+    }
+
+    private long near(ScoredSet set, Square square, Frame frame, int most) {
+        if (!frame.touches(square)) {
+            return 0;
+        }
+        var all = set.ranking().countBelow(square.end()) - set.ranking().countBelow(square.least());
+        if (all <= most / 4 || square.step() == Places.STEPS) {
+            return all;
+        }
+        var sum = 0L;
+        for (var quarter = 0; quarter < 4 && sum <= most; quarter++) {
+            sum += near(set, square.part(quarter), frame, most);
+        }
+        return sum;
+    }
+
     private void collect(ScoredSet set, Square square, Frame frame, long most, List<Found> found) {
         if (found.size() >= most || !frame.touches(square)) {
             return;

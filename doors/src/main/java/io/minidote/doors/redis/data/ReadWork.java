@@ -26,6 +26,10 @@ public final class ReadWork {
         long elements(ReadContext context, Request request);
     }
 
+    /// This number of elements takes a millisecond or two. An estimate only has to be on the right
+    /// side of it.
+    public static final int MANY = 10_000;
+
     /// This weight takes as long as one element.
     private static final int WEIGHT = 100;
 
@@ -68,7 +72,9 @@ public final class ReadWork {
             case "xinfo|stream" ->
                     (context, request) ->
                             request.size() > 3 ? size(context, request, request.word(2)) : 0;
-            case "geosearch", "georadius_ro", "georadiusbymember_ro" -> ReadWork::whole;
+            case "geosearch" -> near(GeoSearch.Form.SEARCH);
+            case "georadius_ro" -> near(GeoSearch.Form.RADIUS_RO);
+            case "georadiusbymember_ro" -> near(GeoSearch.Form.RADIUS_BY_MEMBER_RO);
             default -> null;
         };
     }
@@ -91,7 +97,7 @@ public final class ReadWork {
                 size = Math.min(size, most);
             }
         }
-        if (size <= 10 * NEAR) {
+        if (size <= MANY) {
             return size;
         }
         var words = new ArrayList<>(request.from(0));
@@ -113,6 +119,17 @@ public final class ReadWork {
                         .map(group -> group.pending().size())
                         .orElse(0);
         return request.size() == 6 ? Math.min(all, request.word(5).integer().orElse(0)) : all;
+    }
+
+    private static Estimate near(GeoSearch.Form form) {
+        return (context, request) -> {
+            var set = context.read(SortedSets.KIND.key(request, 1));
+            return set.size() > MANY
+                            && GeoSearch.read(request, form, set)
+                                    instanceof GeoSearch.Asked.Right(var search)
+                    ? search.area().orElseThrow().near(set, MANY)
+                    : 0;
+        };
     }
 
     private static LongStream sizes(Command command, ReadContext context, Request request) {
