@@ -4,6 +4,7 @@ import io.minidote.base.Bytes;
 import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
+import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.DataTypes;
@@ -90,6 +91,11 @@ public final class InteractiveTransaction implements Writing {
     public List<DataType<?, ?, ?>> types(Bytes bucket, Bytes key) {
         lookedAt.add(new Location(bucket, key));
         return builder.types(bucket, key);
+    }
+
+    @Override
+    public VectorClock seen() {
+        return builder.seen();
     }
 
     @Override

@@ -227,11 +227,21 @@ public final class TransactionBuilder implements Writing {
             return false;
         }
         separate(); // only committed changes are remembered
-        return touched.test(looks)
+        var isLatest = view == null;
+        for (var look : looks) {
+            isLatest &= look.since().equals(keys.start().seen());
+        }
+        return !isLatest && touched.test(looks)
                 || looks.stream()
                         .filter(ReadMark::held)
                         .map(look -> keys.open(look.bucket(), look.key()))
                         .anyMatch(key -> !key.newest.showsAny(rules.isOver(key), time));
+    }
+
+    @Override
+    public VectorClock seen() {
+        separate();
+        return keys.start().seen();
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.minidote.replica;
 import io.minidote.base.Bytes;
 import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
+import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.Key;
@@ -42,6 +43,9 @@ public interface Writing {
     /// same value, even if not yet published), it expired, or the read is older than the remembered
     /// history. Changes by this transaction do not count.
     boolean touched(List<ReadMark> looks);
+
+    /// The clock of all earlier changes that it sees, for a [ReadMark].
+    VectorClock seen();
 
     /// The highest format level that every member accepts. A transaction writes no effect above it.
     int level();

@@ -180,9 +180,10 @@ public final class Watches {
         for (var steps = coming.descendingIterator(); steps.hasNext(); ) {
             var touches =
                     switch (steps.next()) {
-                        case WatchStep.Delivered step -> touches(step, since, hashes);
+                        case WatchStep.Delivered step ->
+                                !seen.contains(step.last()) && touches(step, since, hashes);
                         case WatchStep.Announced _ -> false;
-                        case WatchStep.Merged _ -> true;
+                        case WatchStep.Merged(var merged) -> !seen.covers(merged);
                     };
             if (touches) {
                 return true;

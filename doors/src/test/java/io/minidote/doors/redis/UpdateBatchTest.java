@@ -27,7 +27,7 @@ class UpdateBatchTest {
     private static List<String> any(Random random) {
         var key = "k" + random.nextInt(8);
         var n = Integer.toString(random.nextInt(3));
-        return switch (random.nextInt(24)) {
+        return switch (random.nextInt(26)) {
             case 0, 1 -> List.of("SET", key, n);
             case 2 -> List.of("SET", key, "text");
             case 3, 4, 5 -> List.of("INCR", key);
@@ -46,6 +46,7 @@ class UpdateBatchTest {
             case 19 -> List.of("EVAL", "return redis.call('DEL', KEYS[1])", "1", key);
             case 20 -> List.of("LRANGE", key, "0", "-1");
             case 21 -> List.of("SELECT", n);
+            case 22, 23 -> List.of("WATCH", key);
             default -> List.of("EXEC");
         };
     }
@@ -185,6 +186,23 @@ class UpdateBatchTest {
             me.say(lines("LPUSH a x", "SET s v", "RPUSH b x", "SET t v EX 99", "COPY s c"));
             assertThat(answers(listener, 4).replace("pmessage, *, __keyspace@0__:", ""))
                     .isEqualTo("[a, lpush] [b, rpush] [t, expire] [c, copy_to]");
+        }
+    }
+
+    @Test
+    void aWatchInABatchNoticesOnlyLaterChanges() throws IOException {
+        try (var door = open(node);
+                var me = new RespClient(door.address());
+                var other = new RespClient(door.address())) {
+            me.say(
+                    lines(
+                            "INCR a", "WATCH a", "INCR b", "MULTI", "EXEC", "WATCH c", "INCR c",
+                            "MULTI", "EXEC", "WATCH a"));
+            assertThat(answers(me, 10)).isEqualTo(":1 +OK :1 +OK [] +OK :1 +OK nil array +OK");
+            assertThat(node.batches()).isEqualTo(1);
+            other.ask("INCR", "a");
+            me.ask("MULTI");
+            assertThat(me.ask("EXEC")).isEqualTo("nil array");
         }
     }
 }

@@ -3,6 +3,7 @@ package io.minidote.doors.redis.command;
 import io.minidote.base.Bytes;
 import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
+import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.Key;
@@ -118,6 +119,11 @@ public final class Attempt implements Writing, ReadContext {
     @Override
     public void fetch(Bytes bucket, List<Bytes> keys) {
         writing.fetch(bucket, keys);
+    }
+
+    @Override
+    public VectorClock seen() {
+        return writing.seen();
     }
 
     @Override

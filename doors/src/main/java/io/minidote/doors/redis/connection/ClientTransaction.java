@@ -9,7 +9,6 @@ import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.statistics.ClientInfo;
 import io.minidote.doors.users.User;
 import io.minidote.execution.InteractiveTransaction;
-import io.minidote.replica.ReadMark;
 import io.minidote.replica.Response;
 import java.util.List;
 import java.util.Optional;
@@ -140,11 +139,11 @@ public final class ClientTransaction {
         return Answer.OK;
     }
 
-    /// Drops the queued commands and the watched keys, and returns the marks of the latter.
-    List<ReadMark> end() {
+    /// Drops the queued commands and the watched keys, and returns the latter.
+    List<WatchCall> end() {
         multi = Optional.empty();
         clientInfo.queued = ClientInfo.NO_TRANSACTION;
-        return unwatch();
+        return takeWatched();
     }
 
     public void watch(Request request) {
@@ -157,17 +156,26 @@ public final class ClientTransaction {
                     Errors.inside("WATCH", "MINIDOTE.COMMIT UNCHANGED looks at all it has read"));
             return;
         }
-        replyQueue.replyAlone(() -> {
-            var answer = watched.add(session.newestView(), request);
-            clientInfo.watching = watched.size();
-            return answer;
-        });
+        var call = watched.add(request, runners);
+        clientInfo.watching = watched.size();
+        if (call.isEmpty()) {
+            replyQueue.reply(
+                    Answer.error(
+                            "the keys that a connection watches take at most %d bytes (limit.query)"
+                                    .formatted(client.door().options().limits().query())));
+        } else if (replyQueue.isEmpty()) {
+            replyQueue.reply(call.get().mark(session.newestView()));
+        } else {
+            updates.add(call.get());
+        }
     }
 
     /// Drops the watched keys, so that EXEC ignores their changes.
-    ///
-    /// @return the marks of the keys
-    public List<ReadMark> unwatch() {
+    public void unwatch() {
+        var _ = takeWatched();
+    }
+
+    private List<WatchCall> takeWatched() {
         clientInfo.watching = 0;
         return watched.take();
     }

@@ -19,8 +19,9 @@ final class CommandCall extends Call {
     private final Request request;
     private final boolean onlyLooks;
 
-    /// Whether it has run before, and found no element.
-    private boolean hasBlocked;
+    /// Whether it has run before. It runs again after it found no element, or to be written in
+    /// parts.
+    private boolean isCounted;
 
     CommandCall(CommandRunner.Each runners, Route route, Request request, boolean onlyLooks) {
         super(runners);
@@ -55,16 +56,17 @@ final class CommandCall extends Call {
         }
         var attempt = new Attempt(writing);
         var answer =
-                hasBlocked
+                isCounted
                         ? attempt.answer(route.changing(), request)
                         : runner.change(route, request, attempt);
+        isCounted = true;
         return checkedAgain(attempt.outcome(answer, request));
     }
 
     /// A blocked command needs its rights each time that it is tried.
     private Outcome checkedAgain(Outcome outcome) {
         if (outcome instanceof Outcome.Expects expects) {
-            hasBlocked = true;
+
             return expects.with(again -> later -> retry(later, again));
         }
         return outcome;

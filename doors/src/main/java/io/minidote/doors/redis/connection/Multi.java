@@ -13,7 +13,6 @@ import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.protocol.Limits;
 import io.minidote.doors.users.User;
-import io.minidote.replica.ReadMark;
 import io.minidote.replica.Writing;
 import io.minidote.state.Location;
 import java.util.ArrayList;
@@ -58,7 +57,7 @@ final class Multi extends Call {
     private Runnable showExec = () -> {};
 
     /// The keys that must not have changed.
-    private List<ReadMark> watched = List.of();
+    private List<WatchCall> watched = List.of();
 
     /// @param database of the connection at MULTI
     Multi(Client client, Tracking tracking, CommandRunner.Each runners, int database) {
@@ -145,7 +144,7 @@ final class Multi extends Call {
         return queue.stream().anyMatch(each -> test.test(each.command(), each.request()));
     }
 
-    void endsWith(Runnable showExec, List<ReadMark> watched) {
+    void endsWith(Runnable showExec, List<WatchCall> watched) {
         this.showExec = showExec;
         this.watched = watched;
     }
@@ -263,7 +262,7 @@ final class Multi extends Call {
     @Override
     Outcome run(Writing writing, Optional<User> user) {
         try {
-            if (!watched.isEmpty() && writing.touched(watched)) {
+            if (!watched.isEmpty() && WatchCall.touched(watched, writing)) {
                 return new Outcome.Done(Answer.NO_ARRAY);
             }
             var attempt = new Attempt(writing);

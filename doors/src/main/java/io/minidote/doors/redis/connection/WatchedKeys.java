@@ -2,13 +2,11 @@ package io.minidote.doors.redis.connection;
 
 import io.minidote.base.Bytes;
 import io.minidote.doors.redis.command.Request;
-import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.protocol.Limits;
-import io.minidote.replica.ReadMark;
-import io.minidote.state.View;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /// The keys that a client watches, each with the clock at that time.
@@ -17,7 +15,7 @@ final class WatchedKeys {
     private record Place(Bytes bucket, Bytes key) {}
 
     private final Limits limits;
-    private final List<ReadMark> looks = new ArrayList<>();
+    private final List<WatchCall> calls = new ArrayList<>();
     private final Set<Place> places = new HashSet<>(); // never iterated
     private long bytes;
 
@@ -26,7 +24,7 @@ final class WatchedKeys {
     }
 
     int size() {
-        return looks.size();
+        return places.size();
     }
 
     /// The approximate memory of the keys.
@@ -34,30 +32,32 @@ final class WatchedKeys {
         return bytes;
     }
 
-    /// Watches the keys of a request. A key that is already watched keeps its earlier clock.
-    Answer add(View view, Request request) {
+    /// Watches the keys of a request, once the returned call has run. A key that is already watched
+    /// keeps its earlier clock.
+    ///
+    /// @return empty if the keys would exceed `limit.query`
+    Optional<WatchCall> add(Request request, CommandRunner.Each runners) {
         if (bytes + request.weight() > limits.query()) {
-            return Answer.error(
-                    "the keys that a connection watches take at most %d bytes (limit.query)"
-                            .formatted(limits.query()));
+            return Optional.empty();
         }
         bytes += request.weight();
+        var keys = new ArrayList<Bytes>();
         for (var key : request.from(1)) {
             if (places.add(new Place(request.bucket(), key))) {
-                var held = !view.types(request.bucket(), key).isEmpty();
-                looks.add(new ReadMark(request.bucket(), key, view.clock(), held));
+                keys.add(key);
             }
         }
-        return Answer.OK;
+        calls.add(new WatchCall(runners, request.bucket(), keys));
+        return Optional.of(calls.getLast());
     }
 
-    /// Removes all keys, and returns their marks.
-    List<ReadMark> take() {
-        if (looks.isEmpty()) {
+    /// Removes all keys, and returns their calls.
+    List<WatchCall> take() {
+        if (calls.isEmpty()) {
             return List.of();
         }
-        var taken = List.copyOf(looks);
-        looks.clear();
+        var taken = List.copyOf(calls);
+        calls.clear();
         places.clear();
         bytes = 0;
         return taken;

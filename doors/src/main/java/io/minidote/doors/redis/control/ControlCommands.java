@@ -71,7 +71,7 @@ public final class ControlCommands {
                             Manner.ORDERS,
                             "Forgets all watched keys.",
                             (connection, _) -> {
-                                var _ = connection.transaction().unwatch();
+                                connection.transaction().unwatch();
                                 return Answer.OK;
                             }),
                     CONNECTION.flow(

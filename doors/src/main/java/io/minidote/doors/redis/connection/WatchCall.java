@@ -1,0 +1,99 @@
+package io.minidote.doors.redis.connection;
+
+import io.minidote.base.Bytes;
+import io.minidote.clock.VectorClock;
+import io.minidote.doors.redis.command.ReadContext;
+import io.minidote.doors.redis.protocol.Answer;
+import io.minidote.doors.users.User;
+import io.minidote.replica.ReadMark;
+import io.minidote.replica.Writing;
+import io.minidote.state.View;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
+
+/// One WATCH. Behind unanswered updates the writer runs it, so that these don't count as changes.
+final class WatchCall extends Call {
+
+    private final Bytes bucket;
+    private final List<Bytes> keys;
+
+    /// Null until it has run.
+    private volatile @Nullable List<ReadMark> marks;
+
+    WatchCall(CommandRunner.Each runners, Bytes bucket, List<Bytes> keys) {
+        super(runners);
+        this.bucket = bucket;
+        this.keys = keys;
+    }
+
+    /// Whether a key of these calls may have changed. It may if the writer has refused a call.
+    static boolean touched(List<WatchCall> calls, Writing writing) {
+        var all = new ArrayList<ReadMark>();
+        for (var call : calls) {
+            var known = call.marks;
+            if (known == null) {
+                return true;
+            }
+            all.addAll(known);
+        }
+        return writing.touched(all);
+    }
+
+    @Override
+    Outcome run(Writing writing, Optional<User> user) {
+        return new Outcome.Done(mark(writing.seen(), writing::types));
+    }
+
+    /// Marks the keys in the published view.
+    Answer mark(View view) {
+        return mark(view.clock(), view::types);
+    }
+
+    private Answer mark(VectorClock clock, BiFunction<Bytes, Bytes, List<?>> types) {
+        var made = new ArrayList<ReadMark>(keys.size());
+        for (var key : keys) {
+            made.add(new ReadMark(bucket, key, clock, !types.apply(bucket, key).isEmpty()));
+        }
+        marks = made;
+        return Answer.OK;
+    }
+
+    /// The writer has refused it. The view may be later than the reads behind it, so EXEC must
+    /// fail.
+    @Override
+    Answer read(CommandRunner runner, ReadContext context) {
+        return Answer.OK;
+    }
+
+    @Override
+    boolean isSmall() {
+        return true;
+    }
+
+    @Override
+    boolean changesUsers() {
+        return false;
+    }
+
+    @Override
+    public long bytes() {
+        var bytes = 0L;
+        for (var key : keys) {
+            bytes += key.weight();
+        }
+        return bytes;
+    }
+
+    @Override
+    public boolean onlyLooks() {
+        return true;
+    }
+
+    @Override
+    public boolean isBrief() {
+        return true;
+    }
+}
