@@ -40,6 +40,12 @@ public interface Crdt<S extends Crdt<S, O, E>, O, E> extends Weighed {
         return prepare(operation, self);
     }
 
+    /// Whether a reset at this format level has to visit each element, because its effect names
+    /// some.
+    default boolean scansToReset(int level) {
+        return false;
+    }
+
     /// Checks the effect again when the transaction commits. This state is the newest one here,
     /// with the transaction's earlier changes; an interactive transaction was prepared on an older
     /// one. The result may be another effect of the same kind, which [#undoes] must treat alike.

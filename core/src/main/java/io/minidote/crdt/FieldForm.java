@@ -6,6 +6,7 @@ import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
 import io.minidote.clock.DotSet;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// The entries of [Fields]: the field, and the state of its object as its type writes it.
 ///
@@ -74,5 +75,19 @@ record FieldForm(Predicate<DataType<?, ?, ?>> may)
     @Override
     public DotSet awaitsStability(Crdt<?, ?, ?> object) {
         return object.awaitsStability();
+    }
+
+    @Override
+    public @Nullable DotSet dots(Crdt<?, ?, ?> object) {
+        if (!(object instanceof StringValue string)
+                || !string.adjusted().totals().isEmpty()
+                || !string.edits().isEmpty()) {
+            return null;
+        }
+        var dots = DotSet.EMPTY;
+        for (var entry : string.adjusted().assigned().entries()) {
+            dots = dots.with(entry.dot());
+        }
+        return dots;
     }
 }

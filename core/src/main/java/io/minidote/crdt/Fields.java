@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -133,6 +134,17 @@ record Fields(
                 };
     }
 
+    List<Field.Effect<?, ?, ?>> prepareResets(Collection<Field<?, ?, ?>> fields, ReplicaId self) {
+        var resets = new ArrayList<Field.Effect<?, ?, ?>>();
+        for (var field : fields) {
+            if (prepareReset(field, self)
+                    instanceof Prepared.Effect<Field.Effect<?, ?, ?>>(var reset)) {
+                resets.add(reset);
+            }
+        }
+        return resets;
+    }
+
     /// The effect that undoes all updates of a field that this replica has seen; empty if there are
     /// none.
     <S extends Crdt<S, O, E>, O, E> Prepared<Field.Effect<?, ?, ?>> prepareReset(
@@ -191,6 +203,36 @@ record Fields(
             editor.apply(effect, stamp);
         }
         return editor.build();
+    }
+
+    /// The fields that [#withoutSeenStrings] would not empty, in ascending order.
+    List<Field<?, ?, ?>> beyondAssignments() {
+        var fields = new ArrayList<Field<?, ?, ?>>();
+        if (objects.needsNames()) {
+            objects.forEach((field, object) -> {
+                if (FieldForm.ANY.dots(object) == null) {
+                    fields.add(field);
+                }
+            });
+        }
+        fields.sort(null);
+        return fields;
+    }
+
+    /// Removes from all strings the assignments and edits that a stamp has seen.
+    Fields withoutSeenStrings(Stamp stamp) {
+        if (objects.isSeenBy(stamp)) {
+            return NONE;
+        }
+        var reset = new StringValue.Effect.Reset(List.of());
+        var left = new LinkedHashMap<Field<?, ?, ?>, Crdt<?, ?, ?>>();
+        objects.forEach((field, object) -> {
+            var rest = object instanceof StringValue string ? string.apply(reset, stamp) : object;
+            if (!FieldForm.ANY.isNothing(field, rest)) {
+                left.put(field, rest);
+            }
+        });
+        return NONE.change(left.keySet(), left::getOrDefault);
     }
 
     // --- deletions that win

@@ -37,6 +37,9 @@ public record RecursiveResetMap(Fields fields)
     public static final DataType<RecursiveResetMap, Operation, Effect> TYPE =
             new RecursiveResetMapType();
 
+    /// The reset of a map with more fields does not name each.
+    private static final int MOST_NAMED = 128;
+
     public sealed interface Operation {
 
         record Update(Field.Change<?, ?, ?> change) implements Operation {}
@@ -89,11 +92,21 @@ public record RecursiveResetMap(Fields fields)
             }
         }
 
-        /// The fields whose strings or times to live are changed.
+        /// Resets all fields. Its stamp tells which assignments of strings it has seen.
+        ///
+        /// @param resets of the fields that have more than these, in their order
+        record Clear(List<Field.Effect<?, ?, ?>> resets) implements Effect {
+            public Clear {
+                resets = List.copyOf(resets);
+            }
+        }
+
+        /// The named fields whose strings or times to live are changed.
         default List<Bytes> strings() {
             return switch (this) {
                 case Update(var effect) ->
                         isAboutString(effect.field()) ? List.of(effect.field().key()) : List.of();
+                case Clear(var resets) -> new Remove(resets).strings();
                 case Remove(var resets) -> names(resets.stream().map(Field.Effect::field));
             };
         }
@@ -349,6 +362,25 @@ public record RecursiveResetMap(Fields fields)
         };
     }
 
+    @Override
+    public Prepared<Effect> prepare(Operation operation, ReplicaId self, int level) {
+        var removal = operation instanceof Operation.Leave leave ? leave.removal() : operation;
+        if (!(removal instanceof Operation.Reset) || level < 2 || size() <= MOST_NAMED) {
+            return prepare(operation, self);
+        }
+        var resets = fields.prepareResets(fields.beyondAssignments(), self);
+        return Prepared.as(
+                new Effect.Clear(
+                        operation instanceof Operation.Leave(_, var time)
+                                ? leave(resets, time)
+                                : resets));
+    }
+
+    @Override
+    public boolean scansToReset(int level) {
+        return level < 2 || fields.objects().needsNames();
+    }
+
     /// A time to live that has already ended is reset, not left behind.
     private List<Field.Effect<?, ?, ?>> leave(List<Field.Effect<?, ?, ?>> resets, HybridTime time) {
         var left = new ArrayList<Field.Effect<?, ?, ?>>(resets.size());
@@ -413,13 +445,7 @@ public record RecursiveResetMap(Fields fields)
     }
 
     private Prepared<Effect> reset(Collection<Field<?, ?, ?>> gone, ReplicaId self) {
-        var resets = new ArrayList<Field.Effect<?, ?, ?>>();
-        for (var field : gone) {
-            if (fields.prepareReset(field, self)
-                    instanceof Prepared.Effect<Field.Effect<?, ?, ?>>(var reset)) {
-                resets.add(reset);
-            }
-        }
+        var resets = fields.prepareResets(gone, self);
         return resets.isEmpty() ? Prepared.nothing() : Prepared.as(new Effect.Remove(resets));
     }
 
@@ -428,7 +454,7 @@ public record RecursiveResetMap(Fields fields)
     public Prepared<Effect> confirm(Effect effect, ReplicaId self) {
         return switch (effect) {
             case Effect.Update(var update) -> update(fields.confirm(update, self));
-            case Effect.Remove _ -> Prepared.as(effect);
+            case Effect.Remove _, Effect.Clear _ -> Prepared.as(effect);
         };
     }
 
@@ -479,13 +505,15 @@ public record RecursiveResetMap(Fields fields)
                 switch (effect) {
                     case Effect.Update(var update) -> fields.apply(List.of(update), stamp);
                     case Effect.Remove(var resets) -> fields.apply(resets, stamp);
+                    case Effect.Clear(var resets) ->
+                            fields.apply(resets, stamp).withoutSeenStrings(stamp);
                 });
     }
 
     @Override
     public Prepared<Operation> again(Effect effect, Predicate<Dot> saw, HybridTime time) {
         return switch (effect) {
-            case Effect.Remove _ -> Prepared.refused("it takes something away");
+            case Effect.Remove _, Effect.Clear _ -> Prepared.refused("it takes something away");
             case Effect.Update(var update) ->
                     switch (fields.again(update, saw, time)) {
                         case Prepared.Effect<Field.Change<?, ?, ?>>(var change) ->

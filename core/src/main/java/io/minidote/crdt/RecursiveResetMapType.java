@@ -11,6 +11,7 @@ final class RecursiveResetMapType implements DataType<RecursiveResetMap, Operati
 
     private static final int UPDATE = 1;
     private static final int REMOVE = 2;
+    private static final int CLEAR = 3;
 
     @Override
     public String name() {
@@ -44,7 +45,7 @@ final class RecursiveResetMapType implements DataType<RecursiveResetMap, Operati
     public boolean removes(Effect effect) {
         return switch (effect) {
             case Effect.Update(var update) -> Fields.removes(update);
-            case Effect.Remove _ -> true;
+            case Effect.Remove _, Effect.Clear _ -> true;
         };
     }
 
@@ -57,6 +58,7 @@ final class RecursiveResetMapType implements DataType<RecursiveResetMap, Operati
     public int effectLevel(Effect effect) {
         return switch (effect) {
             case Effect.Update(var update) -> Fields.level(update);
+            case Effect.Clear _ -> 2;
             case Effect.Remove(var resets) ->
                     resets.stream().mapToInt(Fields::level).max().orElse(0);
         };
@@ -79,22 +81,28 @@ final class RecursiveResetMapType implements DataType<RecursiveResetMap, Operati
                 out.writeByte(UPDATE);
                 Field.writeEffect(update, out);
             }
-            case Effect.Remove(var resets) -> {
-                out.writeByte(REMOVE);
-                out.writeVarint(resets.size());
-                for (var reset : resets) {
-                    Field.writeEffect(reset, out);
-                }
-            }
+            case Effect.Remove(var resets) -> write(REMOVE, resets, out);
+            case Effect.Clear(var resets) -> write(CLEAR, resets, out);
+        }
+    }
+
+    private static void write(int kind, List<Field.Effect<?, ?, ?>> resets, CausalWriter out) {
+        out.writeByte(kind);
+        out.writeVarint(resets.size());
+        for (var reset : resets) {
+            Field.writeEffect(reset, out);
         }
     }
 
     @Override
     public Effect readEffect(CausalReader in) {
-        return Codes.readKind(in, REMOVE) == UPDATE
-                ? new Effect.Update(Field.readEffect(in))
-                : new Effect.Remove(
-                        in.readAscending("fields", Field::readEffect, Field.Effect::field));
+        var kind = Codes.readKind(in, CLEAR);
+        if (kind == UPDATE) {
+            return new Effect.Update(Field.readEffect(in));
+        }
+        List<Field.Effect<?, ?, ?>> resets =
+                in.readAscending("fields", Field::readEffect, Field.Effect::field);
+        return kind == REMOVE ? new Effect.Remove(resets) : new Effect.Clear(resets);
     }
 
     @Override

@@ -306,6 +306,11 @@ public final class ScoredSet implements Crdt<ScoredSet, ScoredSet.Operation, Sco
         return there.isEmpty() ? Prepared.nothing() : Prepared.as(new Effect.Remove(there));
     }
 
+    @Override
+    public boolean scansToReset(int level) {
+        return members.needsNames();
+    }
+
     private List<Seen> increased() {
         var increased = new ArrayList<Seen>();
         if (members.needsNames()) {

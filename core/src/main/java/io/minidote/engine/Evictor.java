@@ -294,7 +294,7 @@ final class Evictor {
                             (key, slot) ->
                                     !spared.contains(key)
                                             && (mayLeave
-                                                    || TransactionBuilder.isLarge(slot)
+                                                    || slot.isSlowToReset(context.state.level())
                                                     || remains.freesAtOnce(key, slot)));
             var removed = keys.isEmpty() ? 0 : remove(keys, true);
             eviction.setEvicted(eviction.evicted() + removed);

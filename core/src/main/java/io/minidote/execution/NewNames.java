@@ -64,6 +64,12 @@ public final class NewNames {
         return mix(hash(name(location), field));
     }
 
+    /// Stands for the fields that a reset has removed without naming them. Any later field may have
+    /// been among them.
+    private static long allFields(Location map) {
+        return mix(name(map) + 1);
+    }
+
     private static long hash(long seed, Bytes bytes) {
         var hash = seed * 31 + bytes.length();
         for (var i = 0; i < bytes.length(); i++) {
@@ -100,6 +106,9 @@ public final class NewNames {
             RecursiveResetMap.Effect effect,
             RecursiveResetMap before,
             RecursiveResetMap after) {
+        if (effect instanceof RecursiveResetMap.Effect.Clear && !has(name(Location.of(key)))) {
+            vanishes(allFields(Location.of(key)));
+        }
         var replaces = before.hasAsMany(after) && effect instanceof RecursiveResetMap.Effect.Update;
         if (before != RecursiveResetMap.EMPTY && !replaces) {
             noteFields(key, effect.strings(), before, after);
@@ -118,7 +127,7 @@ public final class NewNames {
         for (var string : strings) {
             var was = before.holdsString(string);
             var is = after.holdsString(string);
-            if (is && !was) {
+            if (is && !was && !hasGone(allFields(Location.of(key)))) {
                 appears(field(Location.of(key), string));
             } else if (was && !is) {
                 vanishes(field(Location.of(key), string));
@@ -145,12 +154,18 @@ public final class NewNames {
     }
 
     private void came(long name) {
+        if (!hasGone(name)) {
+            spans.getLast().came().add(name);
+        }
+    }
+
+    private boolean hasGone(long name) {
         for (var span : spans) {
             if (span.went().contains(name)) {
-                return;
+                return true;
             }
         }
-        spans.getLast().came().add(name);
+        return vanished.contains(name);
     }
 
     private void went(long name) {

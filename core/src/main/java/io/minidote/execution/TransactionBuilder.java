@@ -12,6 +12,8 @@ import io.minidote.crdt.Deletions;
 import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.Prepared;
+import io.minidote.crdt.RecursiveResetMap;
+import io.minidote.crdt.ScoredSet;
 import io.minidote.crdt.Stamp;
 import io.minidote.membership.Upgrade;
 import io.minidote.replica.ReadMark;
@@ -58,8 +60,6 @@ public final class TransactionBuilder implements Writing {
 
     /// A request with more changes gets its own transaction, so that it never repeats many.
     private static final int MOST_SHARED = 12;
-
-    private static final long LARGE = 1 << 20;
 
     /// A copy of this weight is made for parts at once, so that it need not be made twice.
     private static final long LARGE_COPY = 16 << 20;
@@ -277,7 +277,7 @@ public final class TransactionBuilder implements Writing {
     }
 
     @Override
-    @SuppressWarnings("unchecked") // only an expiry takes the operations of expiries
+    @SuppressWarnings("unchecked") // callers don't look at the effects of expiries and resets
     public <S extends Crdt<S, O, E>, O, E> Prepared<E> update(Key<S, O, E> key, O operation) {
         if (Upgrade.isAnnouncement(key)) {
             return Prepared.refused("the bucket " + Upgrade.BUCKET + " is not for clients");
@@ -294,9 +294,25 @@ public final class TransactionBuilder implements Writing {
         if (key.type() == Expiry.TYPE) {
             return (Prepared<E>) rules.live(open, (Expiry.Operation) operation);
         }
+        if ((operation instanceof RecursiveResetMap.Operation.Reset
+                        || operation instanceof ScoredSet.Operation.Reset)
+                && isDeletedFaster(open)
+                && rules.types(open).equals(List.of(key.type()))) {
+            return (Prepared<E>) delete(open, Deletions.TYPE, Deletions.Operation.DELETE);
+        }
         return key.type() == Deletions.TYPE
                 ? delete(open, key.type(), operation)
                 : rules.update(open, key.type(), operation);
+    }
+
+    /// Whether a winning deletion should replace a reset. Without concurrent updates they mean the
+    /// same.
+    private boolean isDeletedFaster(OpenKey key) {
+        return !keys.settled.isEmpty()
+                && key.drafts == null
+                && key.newest.isSlowToReset(level())
+                && isUpgraded()
+                && isOnlyWriter();
     }
 
     /// Deletes a key by a deletion that wins over concurrent updates. Later changes by the same
@@ -321,22 +337,22 @@ public final class TransactionBuilder implements Writing {
     /// Removes only expired content, and lives that are left over. It must not share its
     /// transaction.
     public void collect(List<Expired> expired) {
+        for (var each : expired) {
+            var key = keys.open(each.location().bucket(), each.location().key());
+            if (each.field().isEmpty() && rules.isOver(key) && isDeletedFaster(key)) {
+                var _ = delete(key, Deletions.TYPE, Deletions.Operation.DELETE);
+            }
+        }
         rules.collect(expired);
     }
 
     /// Removes a key and its time to live. It must not share its transaction.
     public void evict(Location location) {
         var key = keys.open(location.bucket(), location.key());
-        if (isLarge(key.newest) && isUpgraded()) {
+        if (key.newest.isSlowToReset(level()) && isUpgraded()) {
             var _ = delete(key, Deletions.TYPE, Deletions.Operation.DELETE);
         }
         rules.evict(key);
-    }
-
-    /// Whether a key is evicted by a winning deletion, which takes constant time and leaves no
-    /// metadata of its elements.
-    public static boolean isLarge(Slot slot) {
-        return slot.weight() > LARGE;
     }
 
     /// Adds the changes of an update of a forgotten replica.

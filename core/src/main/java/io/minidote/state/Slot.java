@@ -25,6 +25,8 @@ public final class Slot implements Weighed {
 
     public static final Slot EMPTY = new Slot(new Object[0]);
 
+    private static final long LARGE = 1 << 20;
+
     /// The indexes of the working state that a slot may be in.
     private static final int UNSTABLE = 1;
 
@@ -233,6 +235,16 @@ public final class Slot implements Weighed {
         return deadline == Long.MAX_VALUE || isOver(time)
                 ? KeyCount.lasting()
                 : KeyCount.until(deadline);
+    }
+
+    /// Whether the reset of an object would take long. A winning deletion takes constant time.
+    public boolean isSlowToReset(int level) {
+        for (var i = 0; i < size(); i++) {
+            if (state(i).weight() > LARGE && state(i).scansToReset(level)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     // --- indexes and weight

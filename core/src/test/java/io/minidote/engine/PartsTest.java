@@ -23,6 +23,7 @@ import io.minidote.state.SavedState;
 import io.minidote.state.Scope;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -173,5 +174,26 @@ class PartsTest {
         b.restart();
         cluster.settle();
         assertThat(rename(1 << 30).toString()).contains("limit.transaction");
+    }
+
+    /// Without peers the removal is as short as a winning deletion.
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aReplicaAloneNamesNoCounter(boolean expires) {
+        var single = Cluster.running("alone");
+        var alone = single.machine("alone");
+        alone.update(
+                IntStream.range(0, 10_000)
+                        .mapToObj(PartsTest::increment)
+                        .toArray(Change<?, ?, ?>[]::new));
+        alone.update(
+                expires
+                        ? new Change<>(
+                                FROM.expiry(),
+                                new Expiry.Operation.ExpireAt(single.now.toEpochMilli() + 1))
+                        : new Change<>(FROM.map(), new RecursiveResetMap.Operation.Reset()));
+        single.settle();
+        assertThat(alone.view.objects().weight()).isZero();
+        assertThat(alone.log.getLast().bytes().length()).isLessThan(100);
     }
 }

@@ -115,6 +115,14 @@ public final class Copies {
     /// refusal.
     private static Answer replace(
             Writing writing, Bytes bucket, Bytes key, Bytes target, Bytes to) {
+        return CopyLimit.copy(
+                writing,
+                CopyLimit.weight(writing, bucket, key),
+                () -> overwrite(writing, bucket, key, target, to));
+    }
+
+    private static Answer overwrite(
+            Writing writing, Bytes bucket, Bytes key, Bytes target, Bytes to) {
         if (KeySpace.clear(writing, target, to) instanceof Answer.Failure failure) {
             return failure;
         }

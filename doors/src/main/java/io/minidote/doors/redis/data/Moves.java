@@ -16,6 +16,7 @@ import io.minidote.replica.Writing;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 
 /// Commands that move keys to another database.
 public final class Moves {
@@ -39,7 +40,7 @@ public final class Moves {
                                     Manner.TAKES_AT_ONCE,
                                     Keys.NONE,
                                     "Exchanges the keys of two databases, in one transaction: they"
-                                            + " take no more than limit.transaction.",
+                                            + " count as one copy.",
                                     MOVES,
                                     Moves::swap));
 
@@ -62,6 +63,11 @@ public final class Moves {
         if (writing.types(from, key).isEmpty() || !writing.types(to, key).isEmpty()) {
             return Answer.ZERO;
         }
+        return CopyLimit.copy(
+                writing, CopyLimit.weight(writing, from, key), () -> move(writing, key, from, to));
+    }
+
+    private static Answer move(Writing writing, Bytes key, Bytes from, Bytes to) {
         var content = content(writing, from, key);
         return KeySpace.clear(writing, from, key) instanceof Answer.Failure failure
                 ? failure
@@ -91,15 +97,18 @@ public final class Moves {
         var second = Databases.bucket(other.getAsLong());
         var ofFirst = contents(writing, first);
         var ofSecond = contents(writing, second);
-        for (var answer :
-                List.of(
-                        replace(writing, first, ofFirst, ofSecond),
-                        replace(writing, second, ofSecond, ofFirst))) {
-            if (answer instanceof Answer.Failure) {
-                return answer;
-            }
-        }
-        return Answer.OK;
+        var weight =
+                Stream.concat(ofFirst.stream(), ofSecond.stream())
+                        .flatMap(content -> content.items().stream())
+                        .mapToLong(item -> item.state().weight())
+                        .sum();
+        return CopyLimit.copy(
+                writing,
+                weight,
+                () ->
+                        replace(writing, first, ofFirst, ofSecond) instanceof Answer.Failure failure
+                                ? failure
+                                : replace(writing, second, ofSecond, ofFirst));
     }
 
     private static List<Content> contents(Writing writing, Bytes bucket) {

@@ -103,7 +103,13 @@ final class SetAlgebra {
         if (sets.isEmpty()) {
             return Errors.WRONG_TYPE;
         }
-        var members = combined(rule, sets);
+        return CopyLimit.copy(
+                writing,
+                CopyLimit.weight(writing, request.bucket(), request.from(2), rule),
+                () -> replace(writing, request, combined(rule, sets)));
+    }
+
+    private static Answer replace(Writing writing, Request request, List<Bytes> members) {
         FreeHeap.toWrite(members.size());
         if (KeySpace.clear(writing, request.bucket(), request.word(1))
                 instanceof Answer.Failure failure) {

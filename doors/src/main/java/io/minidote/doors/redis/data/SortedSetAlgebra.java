@@ -165,6 +165,15 @@ final class SortedSetAlgebra {
     }
 
     static Answer store(Rule rule, Writing writing, Request request) {
+        var count = Math.clamp(request.word(2).integer().orElse(0), 0, request.size() - 3);
+        return CopyLimit.copy(
+                writing,
+                CopyLimit.weight(
+                        writing, request.bucket(), request.from(3).subList(0, count), rule),
+                () -> combineAndStore(rule, writing, request));
+    }
+
+    private static Answer combineAndStore(Rule rule, Writing writing, Request request) {
         return switch (asked(new Form(rule, Use.STORE), ReadContext.of(writing), request, 2)) {
             case Asked.Not(var why) -> why;
             case Asked.Result(var scores, _) ->

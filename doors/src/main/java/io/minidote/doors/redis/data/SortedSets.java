@@ -347,6 +347,13 @@ public final class SortedSets {
 
     /// Replaces the content of the key in word 1 by these members.
     static Answer replace(Writing writing, Request request, List<Scored> members) {
+        return CopyLimit.copy(
+                writing,
+                members.stream().mapToLong(each -> each.member().weight()).sum(),
+                () -> overwrite(writing, request, members));
+    }
+
+    private static Answer overwrite(Writing writing, Request request, List<Scored> members) {
         var cleared = KeySpace.clear(writing, request.bucket(), request.word(1));
         if (cleared instanceof Answer.Failure) {
             return cleared;

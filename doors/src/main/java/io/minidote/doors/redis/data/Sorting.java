@@ -156,9 +156,14 @@ public final class Sorting {
             return answer(sorted);
         }
         var values = ((Sorted.Elements) sorted).values();
-        FreeHeap.require(
-                2 * values.stream().flatMap(Optional::stream).mapToLong(Bytes::length).sum());
+        var bytes = values.stream().flatMap(Optional::stream).mapToLong(Bytes::length).sum();
+        FreeHeap.require(2 * bytes);
         var target = order.target().get();
+        return CopyLimit.copy(writing, bytes, () -> replace(writing, request, target, values));
+    }
+
+    private static Answer replace(
+            Writing writing, Request request, Bytes target, List<Optional<Bytes>> values) {
         if (KeySpace.clear(writing, request.bucket(), target) instanceof Answer.Failure failure) {
             return failure;
         }

@@ -186,6 +186,7 @@ final class NothingGoneTooEarly extends Checker {
         return switch (effect) {
             case RecursiveResetMap.Effect.Update(var update) -> List.of(update);
             case RecursiveResetMap.Effect.Remove(var resets) -> resets;
+            case RecursiveResetMap.Effect.Clear(var resets) -> resets;
         };
     }
 

@@ -1,0 +1,116 @@
+package io.minidote.crdt;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.minidote.base.Bytes;
+import io.minidote.clock.CausalReader;
+import io.minidote.clock.CausalWriter;
+import io.minidote.clock.Dot;
+import io.minidote.clock.HybridTime;
+import io.minidote.clock.ReplicaId;
+import io.minidote.clock.VectorClock;
+import io.minidote.crdt.RecursiveResetMap.Effect;
+import io.minidote.crdt.RecursiveResetMap.Operation;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+
+/// The reset of a large map by its stamp has the result of one that names each field.
+class LargeMapResetTest {
+
+    private static final ReplicaId A = new ReplicaId("a", 1);
+    private static final ReplicaId B = new ReplicaId("b", 1);
+
+    private RecursiveResetMap map = RecursiveResetMap.EMPTY;
+    private VectorClock clock = VectorClock.EMPTY;
+
+    private Stamp next(ReplicaId at) {
+        var dot = new Dot(at, clock.get(at) + 1);
+        return new Stamp(dot, dot, clock, new HybridTime(clock.total()));
+    }
+
+    private void update(ReplicaId at, Operation operation) {
+        var stamp = next(at);
+        if (map.prepare(operation, at) instanceof Prepared.Effect<Effect>(var effect)) {
+            map = map.apply(effect, stamp);
+            clock = clock.with(stamp.dot());
+        }
+    }
+
+    private static Operation string(int field, StringValue.Operation operation) {
+        return new Operation.Update(
+                new Field<>(Bytes.of(field), StringValue.TYPE).change(operation));
+    }
+
+    private void fill() {
+        for (var i = 0; i < 200; i++) {
+            update(A, string(i, new StringValue.Operation.Assign(Bytes.of(i))));
+        }
+    }
+
+    private void disturb(Random random) {
+        for (var left = random.nextInt(20); left > 0; left--) {
+            var field = 195 + random.nextInt(10);
+            var name = Bytes.of(field);
+            update(
+                    B,
+                    switch (random.nextInt(6)) {
+                        case 0 -> string(field, new StringValue.Operation.Assign(name));
+                        case 1 -> string(field, new StringValue.Operation.Increment(1));
+                        case 2 -> string(field, new Edit.Append(name));
+                        case 3 -> new Operation.Delete(List.of(name));
+                        case 4 ->
+                                new Operation.Update(
+                                        new Field<>(name, Expiry.TYPE)
+                                                .change(
+                                                        new Expiry.Operation.ExpireAt(field)
+                                                                .timed()));
+                        default ->
+                                new Operation.Update(
+                                        new Field<>(name, AddWinsSet.TYPE)
+                                                .change(
+                                                        new AddWinsSet.Operation.Add(
+                                                                List.of(name))));
+                    });
+        }
+    }
+
+    private Bytes encode(Operation reset, int level) {
+        var out = new CausalWriter();
+        var effect = ((Prepared.Effect<Effect>) map.prepare(reset, A, level)).effect();
+        assertThat(RecursiveResetMap.TYPE.effectLevel(effect)).isBetween(level == 2 ? 2 : 0, level);
+        RecursiveResetMap.TYPE.writeEffect(effect, out);
+        return out.toBytes();
+    }
+
+    private RecursiveResetMap apply(Bytes effect, Stamp stamp) {
+        return map.apply(RecursiveResetMap.TYPE.readEffect(new CausalReader(effect)), stamp);
+    }
+
+    @Test
+    void assignedStringsAreNotNamed() {
+        fill();
+        assertThat(encode(new Operation.Reset(), 2).toArray()).containsExactly(3, 0);
+        assertThat(map.fields().objects().isSeenBy(next(A))).isTrue();
+    }
+
+    @Test
+    void concurrentUpdatesSurviveAlike() {
+        var random = new Random(1);
+        for (var round = 0; round < 100; round++) {
+            fill();
+            disturb(random);
+            var reset =
+                    random.nextBoolean()
+                            ? new Operation.Reset()
+                            : new Operation.Leave(new Operation.Reset(), HybridTime.ZERO);
+            var stamp = next(A);
+            var named = encode(reset, 1);
+            var unnamed = encode(reset, 2);
+            disturb(random);
+            assertThat(apply(unnamed, stamp)).as("round %d", round).isEqualTo(apply(named, stamp));
+            clock = clock.with(stamp.dot());
+            map = apply(unnamed, stamp).stabilize(clock);
+        }
+    }
+}
