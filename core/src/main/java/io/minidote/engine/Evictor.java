@@ -21,6 +21,7 @@ import io.minidote.transaction.Transaction;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -154,7 +155,7 @@ final class Evictor {
     /// Searches again before a request, which would otherwise be refused.
     void beforeRequest() {
         if (isExhausted) {
-            makeRoom(Set.of());
+            makeRoom(Collections.emptySet());
         }
     }
 
@@ -243,7 +244,7 @@ final class Evictor {
                 left = left.subList(Math.max(1, remove(left, false)), left.size());
             }
         }
-        makeRoom(Set.of());
+        makeRoom(Collections.emptySet());
     }
 
     // --- evicting
@@ -267,7 +268,7 @@ final class Evictor {
                             : Math.min(memory.reserve() / 2, limit() / 4);
         }
         ceiling = Math.max(limit(), weight() - STEP);
-        makeRoom(Set.of());
+        makeRoom(Collections.emptySet());
     }
 
     /// Whether the next tick has nothing to evict.

@@ -9,9 +9,9 @@ import io.minidote.crdt.Prepared;
 import io.minidote.crdt.Stamp;
 import io.minidote.state.Location;
 import io.minidote.state.Slot;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
-import java.util.Set;
 
 /// The metadata that removed keys have left, and that goes when the removal is stable. A removed
 /// counter weighs more than a live one until then. If that counted, its eviction would cause
@@ -36,7 +36,7 @@ final class Remains {
     /// Records what a removal has left at a key. The totals of its origin are dropped at once.
     void add(Location key, ReplicaId origin) {
         if (weight(key) > 0) {
-            context.state.forgetUndone(key, Set.of(origin), context.delivered());
+            context.state.forgetUndone(key, Collections.singleton(origin), context.delivered());
             var _ = count(key);
         }
     }
@@ -84,7 +84,8 @@ final class Remains {
                         type,
                         state.apply(effect, stamp)
                                 .withoutUndone(
-                                        Set.of(context.self), stamp.seen().with(stamp.dot())))
+                                        Collections.singleton(context.self),
+                                        stamp.seen().with(stamp.dot())))
                 : slot;
     }
 }
