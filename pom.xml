@@ -62,6 +62,7 @@
         <jgroups.version>5.5.7.Final</jgroups.version>
         <netty.version>4.2.18.Final</netty.version>
         <picocli.version>4.7.7</picocli.version>
+        <hash4j.version>0.31.0</hash4j.version>
         <tomlj.version>2.2.0</tomlj.version>
         <slf4j.version>2.0.20</slf4j.version>
         <logback.version>1.6.6</logback.version>
@@ -233,6 +234,11 @@
                 <groupId>info.picocli</groupId>
                 <artifactId>picocli</artifactId>
                 <version>${picocli.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>com.dynatrace.hash4j</groupId>
+                <artifactId>hash4j</artifactId>
+                <version>${hash4j.version}</version>
             </dependency>
             <dependency>
                 <groupId>org.tomlj</groupId>

@@ -62,6 +62,11 @@
             <scope>runtime</scope>
         </dependency>
         <dependency>
+            <!-- XXH3, the hash of DIGEST. -->
+            <groupId>com.dynatrace.hash4j</groupId>
+            <artifactId>hash4j</artifactId>
+        </dependency>
+        <dependency>
             <groupId>org.slf4j</groupId>
             <artifactId>slf4j-api</artifactId>
         </dependency>

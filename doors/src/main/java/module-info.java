@@ -2,6 +2,7 @@
 @org.jspecify.annotations.NullMarked
 module io.minidote.doors {
     requires static org.jspecify;
+    requires com.dynatrace.hash4j;
     requires io.minidote.core;
     requires io.minidote.lua;
     requires io.netty.buffer;

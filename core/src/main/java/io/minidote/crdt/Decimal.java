@@ -62,7 +62,7 @@ public final class Decimal extends Number {
         return rounded(exact.subtract(less.exact));
     }
 
-    BigDecimal exact() {
+    public BigDecimal exact() {
         return exact;
     }
 

@@ -68,7 +68,8 @@ public interface Intent {
                                             expects.atMost(),
                                             answer.apply(expects.otherwise()),
                                             expects.again().once(request, answer),
-                                            expects.meanwhile());
+                                            expects.meanwhile(),
+                                            expects.retry());
                         },
                 bytes(),
                 Optional.of(request),
@@ -97,12 +98,14 @@ public interface Intent {
         /// @param otherwise what the asker is told when that is over, or when it cannot wait
         /// @param again what is tried then, as often as it expects something
         /// @param meanwhile changes that are made when the wait begins, if there is room for them
+        /// @param retry the time after which it is tried again without a change; zero for never
         record Expects(
                 List<Key<?, ?, ?>> objects,
                 Duration atMost,
                 Object otherwise,
                 Intent again,
-                List<Change<?, ?, ?>> meanwhile)
+                List<Change<?, ?, ?>> meanwhile,
+                Duration retry)
                 implements Outcome {
 
             /// Nothing is expected for longer.
@@ -116,12 +119,13 @@ public interface Intent {
 
             public Expects(
                     List<Key<?, ?, ?>> objects, Duration atMost, Object otherwise, Intent again) {
-                this(objects, atMost, otherwise, again, List.of());
+                this(objects, atMost, otherwise, again, List.of(), Duration.ZERO);
             }
 
             /// The same with something else around what is tried again.
             public Expects with(UnaryOperator<Intent> around) {
-                return new Expects(objects, atMost, otherwise, around.apply(again), meanwhile);
+                return new Expects(
+                        objects, atMost, otherwise, around.apply(again), meanwhile, retry);
             }
         }
     }

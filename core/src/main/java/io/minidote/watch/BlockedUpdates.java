@@ -48,6 +48,9 @@ public final class BlockedUpdates {
     /// Changed objects whose requests have not been tried.
     private final SequencedSet<Location> touched = new LinkedHashSet<>();
 
+    /// The next attempt of each update that is also tried without a change.
+    private final Map<Update, Instant> retries = new TreeMap<>(BY_TIME);
+
     private long next;
 
     /// @param most `limit.expecting-requests`
@@ -65,13 +68,17 @@ public final class BlockedUpdates {
 
     /// True if the time of an update is over by then.
     public boolean isDue(Instant then) {
-        return !byTime.isEmpty() && !byTime.getFirst().until().isAfter(then);
+        return !byTime.isEmpty() && !byTime.getFirst().until().isAfter(then)
+                || !retries.isEmpty() && !Collections.min(retries.values()).isAfter(then);
     }
 
     public void add(CallId id, Intent.Outcome.Expects expects, Instant now) {
         var update = new Update(next++, id, expects, now.plus(expects.atMost()));
         updates.put(id, update);
         byTime.add(update);
+        if (expects.retry().isPositive()) {
+            retries.put(update, now.plus(expects.retry()));
+        }
         for (var object : expects.objects()) {
             expected.computeIfAbsent(Location.of(object), _ -> new LinkedHashMap<>())
                     .computeIfAbsent(object, _ -> new TreeMap<>())
@@ -89,6 +96,7 @@ public final class BlockedUpdates {
     private void remove(Update update) {
         updates.remove(update.id());
         byTime.remove(update);
+        retries.remove(update);
         for (var object : update.expects().objects()) {
             expected.computeIfPresent(
                     Location.of(object),
@@ -104,12 +112,19 @@ public final class BlockedUpdates {
         }
     }
 
-    /// Removes and returns the updates whose time has passed.
+    /// Removes and returns the updates whose time has passed. Notes those that are to be retried.
     public List<Update> late(Instant now) {
         var late = new ArrayList<Update>();
         while (!byTime.isEmpty() && !byTime.getFirst().until().isAfter(now)) {
             late.add(byTime.getFirst());
             remove(byTime.getFirst());
+        }
+        for (var retry : retries.entrySet()) {
+            if (!retry.getValue().isAfter(now)) {
+                var expects = retry.getKey().expects();
+                expects.objects().forEach(object -> touched.add(Location.of(object)));
+                retry.setValue(now.plus(expects.retry()));
+            }
         }
         return late;
     }

@@ -16,72 +16,87 @@ final class JsonLibrary {
 
     static final LuaTable TABLE = with(run -> run.json);
 
+    /// The field of a metatable that makes a table an array.
+    static final LuaString IS_ARRAY = LuaString.of("__is_cjson_array");
+
+    static final LuaTable ARRAY_MARK = Builtin.library(IS_ARRAY.toString(), true);
+
     private static final int MOST = Integer.MAX_VALUE;
 
     private JsonLibrary() {}
 
     private static LuaTable with(Function<Run, JsonOptions> options) {
         return Builtin.library(
-                "_NAME", LuaString.of("cjson"),
-                "_VERSION", LuaString.of("2.1.0"),
-                "null", Null.NULL,
+                "_NAME",
+                LuaString.of("cjson"),
+                "_VERSION",
+                LuaString.of("2.1.0"),
+                "null",
+                Null.NULL,
                 "encode",
-                        (Body)
-                                a -> {
-                                    one(a);
-                                    return new JsonWriter(a.run, options.apply(a.run))
-                                            .write(a.get(1));
-                                },
+                (Body)
+                        a -> {
+                            one(a);
+                            return new JsonWriter(a.run, options.apply(a.run)).write(a.get(1));
+                        },
                 "decode",
-                        (Body)
-                                a -> {
-                                    one(a);
-                                    return new JsonReader(a.run, options.apply(a.run), a.string(1))
-                                            .read();
-                                },
+                (Body)
+                        a -> {
+                            one(a);
+                            return new JsonReader(a.run, options.apply(a.run), a.string(1)).read();
+                        },
                 "new",
-                        (Body)
-                                _ -> {
-                                    var own = new JsonOptions();
-                                    return with(_ -> own);
-                                },
-                "encode_sparse_array", (Body) a -> sparse(a, options.apply(a.run)),
+                (Body)
+                        _ -> {
+                            var own = new JsonOptions();
+                            return with(_ -> own);
+                        },
+                "encode_sparse_array",
+                (Body) a -> sparse(a, options.apply(a.run)),
                 "encode_max_depth",
-                        (Body)
-                                a -> {
-                                    var set = options.apply(a.run);
-                                    set.encodeDepth = integer(a, 1, set.encodeDepth, 1, MOST);
-                                    return (double) set.encodeDepth;
-                                },
+                (Body)
+                        a -> {
+                            var set = options.apply(a.run);
+                            set.encodeDepth = integer(a, 1, set.encodeDepth, 1, MOST);
+                            return (double) set.encodeDepth;
+                        },
                 "decode_max_depth",
-                        (Body)
-                                a -> {
-                                    var set = options.apply(a.run);
-                                    set.decodeDepth = integer(a, 1, set.decodeDepth, 1, MOST);
-                                    return (double) set.decodeDepth;
-                                },
+                (Body)
+                        a -> {
+                            var set = options.apply(a.run);
+                            set.decodeDepth = integer(a, 1, set.decodeDepth, 1, MOST);
+                            return (double) set.decodeDepth;
+                        },
                 "encode_number_precision",
-                        (Body)
-                                a -> {
-                                    var set = options.apply(a.run);
-                                    set.precision = integer(a, 1, set.precision, 1, 14);
-                                    return (double) set.precision;
-                                },
+                (Body)
+                        a -> {
+                            var set = options.apply(a.run);
+                            set.precision = integer(a, 1, set.precision, 1, 14);
+                            return (double) set.precision;
+                        },
                 "encode_keep_buffer",
-                        (Body)
-                                a -> {
-                                    var set = options.apply(a.run);
-                                    set.keepBuffer = truth(a, 1, set.keepBuffer);
-                                    return Values.truth(set.keepBuffer);
-                                },
-                "encode_invalid_numbers", (Body) a -> encodeInvalid(a, options.apply(a.run)),
+                (Body)
+                        a -> {
+                            var set = options.apply(a.run);
+                            set.keepBuffer = truth(a, 1, set.keepBuffer);
+                            return Values.truth(set.keepBuffer);
+                        },
+                "decode_array_with_array_mt",
+                (Body)
+                        a -> {
+                            var set = options.apply(a.run);
+                            set.marksArrays = truth(a, 1, set.marksArrays);
+                            return Values.truth(set.marksArrays);
+                        },
+                "encode_invalid_numbers",
+                (Body) a -> encodeInvalid(a, options.apply(a.run)),
                 "decode_invalid_numbers",
-                        (Body)
-                                a -> {
-                                    var set = options.apply(a.run);
-                                    set.decodeInvalid = truth(a, 1, set.decodeInvalid);
-                                    return Values.truth(set.decodeInvalid);
-                                });
+                (Body)
+                        a -> {
+                            var set = options.apply(a.run);
+                            set.decodeInvalid = truth(a, 1, set.decodeInvalid);
+                            return Values.truth(set.decodeInvalid);
+                        });
     }
 
     private static void one(Arguments arguments) {

@@ -19,4 +19,7 @@ final class JsonOptions {
     boolean keepBuffer = true;
     Invalid encodeInvalid = Invalid.OFF;
     boolean decodeInvalid = true;
+
+    /// Whether decoded arrays get a metatable by which they stay arrays, even if they are empty.
+    boolean marksArrays;
 }

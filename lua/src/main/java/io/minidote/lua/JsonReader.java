@@ -114,6 +114,9 @@ final class JsonReader {
     private LuaTable array() {
         enter();
         var table = new LuaTable();
+        if (options.marksArrays) {
+            table.metatable(JsonLibrary.ARRAY_MARK);
+        }
         next();
         if (kind == Kind.T_ARR_END) {
             depth--;

@@ -91,8 +91,11 @@ final class JsonWriter {
         if (++depth > options.encodeDepth) {
             throw run.error("Cannot serialise, excessive nesting (%d)".formatted(depth));
         }
-        var length = arrayLength(table);
-        if (length > 0) {
+        var isMarked =
+                table.metatable() instanceof LuaTable mark
+                        && Boolean.TRUE.equals(mark.get(JsonLibrary.IS_ARRAY));
+        var length = isMarked ? table.length() : arrayLength(table);
+        if (isMarked || length > 0) {
             out.write('[');
             for (var at = 1; at <= length; at++) {
                 if (at > 1) {

@@ -21,6 +21,8 @@ import io.minidote.doors.redis.data.BitFields;
 import io.minidote.doors.redis.data.Bits;
 import io.minidote.doors.redis.data.BlockingPops;
 import io.minidote.doors.redis.data.BlockingSortedSetPops;
+import io.minidote.doors.redis.data.BoundedIncrement;
+import io.minidote.doors.redis.data.ConditionalStrings;
 import io.minidote.doors.redis.data.Copies;
 import io.minidote.doors.redis.data.Deleting;
 import io.minidote.doors.redis.data.Dumps;
@@ -41,6 +43,9 @@ import io.minidote.doors.redis.data.StreamClaims;
 import io.minidote.doors.redis.data.StreamGroups;
 import io.minidote.doors.redis.data.StreamInfos;
 import io.minidote.doors.redis.data.StreamReads;
+import io.minidote.doors.redis.data.StreamReleases;
+import io.minidote.doors.redis.data.StreamRemovals;
+import io.minidote.doors.redis.data.StreamToken;
 import io.minidote.doors.redis.data.Streams;
 import io.minidote.doors.redis.data.Strings;
 import io.minidote.doors.redis.data.Substrings;
@@ -57,6 +62,8 @@ public final class Commands {
     static final List<Command> ALL =
             Stream.of(
                             Strings.COMMANDS,
+                            ConditionalStrings.COMMANDS,
+                            List.of(BoundedIncrement.COMMAND),
                             Substrings.COMMANDS,
                             Bits.COMMANDS,
                             BitFields.COMMANDS,
@@ -71,6 +78,9 @@ public final class Commands {
                             StreamReads.COMMANDS,
                             StreamGroups.COMMANDS,
                             StreamClaims.COMMANDS,
+                            List.of(StreamReleases.COMMAND),
+                            StreamRemovals.COMMANDS,
+                            StreamToken.COMMANDS,
                             StreamInfos.COMMANDS,
                             BlockingPops.COMMANDS,
                             KeySpace.COMMANDS,

@@ -20,6 +20,7 @@ public final class DenialLog {
     /// @param reason `auth`, `command`, `key` or `channel`
     /// @param context `toplevel`, `multi` or `lua`
     /// @param client a line of CLIENT LIST
+    /// @param first the time of the first denial, where `at` is that of the latest
     public record Entry(
             long count,
             String reason,
@@ -27,7 +28,9 @@ public final class DenialLog {
             String object,
             String user,
             Instant at,
-            String client) {
+            String client,
+            long id,
+            Instant first) {
 
         private boolean isLike(Entry other) {
             return reason.equals(other.reason)
@@ -39,10 +42,12 @@ public final class DenialLog {
     }
 
     private final Deque<Entry> entries = new ArrayDeque<>();
+    private long nextId;
 
     public synchronized void add(
             String reason, String context, String object, String user, String client) {
-        var next = new Entry(1, reason, context, object, user, Instant.now(), client);
+        var now = Instant.now();
+        var next = new Entry(1, reason, context, object, user, now, client, nextId, now);
         for (var entry : entries) {
             if (entry.isLike(next)) {
                 entries.remove(entry);
@@ -53,12 +58,15 @@ public final class DenialLog {
                                 context,
                                 object,
                                 user,
-                                next.at(),
-                                client));
+                                now,
+                                client,
+                                entry.id(),
+                                entry.first()));
                 return;
             }
         }
         entries.addFirst(next);
+        nextId++;
         if (entries.size() > MOST) {
             entries.removeLast();
         }

@@ -367,7 +367,7 @@ class BlockingTest {
         assertThat(other.ask("BLPOP", "queue", "x"))
                 .isEqualTo("-ERR timeout is not a float or out of range");
         assertThat(other.ask("BLPOP", "queue", "-1")).isEqualTo("-ERR timeout is negative");
-        assertThat(other.ask("BLPOP", "queue", "inf")).isEqualTo("-ERR timeout is negative");
+        assertThat(other.ask("BLPOP", "queue", "inf")).isEqualTo("-ERR timeout is out of range");
         assertThat(other.ask("BLPOP", "queue", "9223372036854774"))
                 .isEqualTo("-ERR timeout is out of range");
         assertThat(other.ask("BLMPOP", "x", "0", "queue", "LEFT"))

@@ -8,6 +8,7 @@ import io.minidote.doors.redis.control.ConnectionCommands;
 import io.minidote.doors.redis.options.Admin;
 import io.minidote.doors.redis.options.NodeInfo;
 import io.minidote.doors.redis.options.RedisDoorOptions;
+import io.minidote.programs.Program;
 import io.minidote.programs.RedisServer;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,6 +16,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -44,10 +46,6 @@ class CommandTableTest {
                     "generic",
                     "transactions");
 
-    /// Commands that may have an option more than the Redis they are compared with has: the score
-    /// beside a rank came with 7.2.
-    static final Set<String> LATER_OPTIONS = Set.of("zrank", "zrevrank");
-
     /// Others that are.
     static final Set<String> ALSO_REDIS = Set.of("flushdb", "flushall", "dbsize");
 
@@ -55,24 +53,8 @@ class CommandTableTest {
         return REDIS_GROUPS.contains(command.group()) || ALSO_REDIS.contains(command.name());
     }
 
-    /// What the Redis of the machine does not have yet.
-    static final Set<String> NEWER =
-            Set.of(
-                    "waitaof",
-                    "client|setinfo",
-                    "client|no-touch",
-                    "hexpire",
-                    "hpexpire",
-                    "hexpireat",
-                    "hpexpireat",
-                    "hpersist",
-                    "httl",
-                    "hpttl",
-                    "hexpiretime",
-                    "hpexpiretime",
-                    "hgetdel",
-                    "hgetex",
-                    "hsetex");
+    /// Redis has another name for it.
+    private static final String OF_VALKEY = "delifeq";
 
     /// The page is written anew with `-Dminidote.rewrite`.
     @Test
@@ -134,12 +116,14 @@ class CommandTableTest {
 
     @Test
     void theTableSaysOfCommandsWhatRedisSays(@TempDir Path folder) throws IOException {
-        try (var redis = new RedisServer(folder);
+        try (var redis = new RedisServer(Program.REDIS_8, folder);
                 var client = new RespClient(redis.address())) {
             for (var command : Commands.ALL) {
-                if (isOfRedis(command) && command.isThere() && !NEWER.contains(command.name())) {
+                if (isOfRedis(command) && command.isThere() && !OF_VALKEY.equals(command.name())) {
                     var told = client.ask("COMMAND", "INFO", command.name());
-                    assertThat(told).startsWith(info(command));
+                    // Scripts can't call WAIT here.
+                    assertThat(told.replace("[+blocking]", "[+noscript]"))
+                            .startsWith(info(command));
                 }
             }
         }
@@ -150,9 +134,10 @@ class CommandTableTest {
     @Test
     void noCommandOfRedisIsMissingByAccident(@TempDir Path folder) throws IOException {
         var ours = names(Commands.ALL.stream().map(Command::name).toList());
-        try (var redis = new RedisServer(folder);
+        try (var redis = new RedisServer(Program.REDIS_8, folder);
                 var client = new RespClient(redis.address())) {
-            var theirs = names(List.of(parts(client.ask("COMMAND", "LIST"))));
+            var theirs =
+                    names(List.of(parts(client.ask("COMMAND", "LIST").toLowerCase(Locale.ROOT))));
             assertThat(theirs).hasSizeGreaterThan(200).contains("get", "client|list");
             var missing = new TreeSet<>(theirs);
             missing.removeAll(ours);
@@ -181,13 +166,11 @@ class CommandTableTest {
     @Test
     void theTableSaysOfSubcommandsHowManyWordsTheyTakeAsRedisDoes(@TempDir Path folder)
             throws IOException {
-        try (var redis = new RedisServer(folder);
+        try (var redis = new RedisServer(Program.REDIS_8, folder);
                 var client = new RespClient(redis.address())) {
             for (var command : Commands.ALL) {
                 var told = client.ask("COMMAND", "INFO", command.name());
-                if (command.isThere()
-                        && !told.equals("[nil]")
-                        && !LATER_OPTIONS.contains(command.name())) {
+                if (command.isThere() && !told.equals("[nil]")) {
                     assertThat(told)
                             .startsWith(
                                     "[[\"%s\", :%d,".formatted(command.name(), command.arity()));
@@ -199,7 +182,7 @@ class CommandTableTest {
     /// Load balancers and clients go by that: a replica that answers them has all it needs.
     @Test
     void whatRedisRefusesWhileItLoadsIsRefusedHereToo(@TempDir Path folder) throws IOException {
-        try (var redis = new RedisServer(folder);
+        try (var redis = new RedisServer(Program.REDIS_8, folder);
                 var client = new RespClient(redis.address())) {
             var answered = new TreeSet<String>();
             for (var command : Commands.ALL) {
@@ -220,7 +203,7 @@ class CommandTableTest {
     @Test
     void whatBecomesOfKeysIsToldAsRedisDoes(@TempDir Path folder) throws IOException {
         var replicas = Replicas.running("a");
-        try (var redis = new RedisServer(folder);
+        try (var redis = new RedisServer(Program.REDIS_8, folder);
                 var door =
                         RedisDoor.open(
                                 RedisDoorOptions.at(0),
@@ -232,7 +215,7 @@ class CommandTableTest {
             for (var command : Commands.ALL) {
                 var name = command.name();
                 if (command.hasKeys()
-                        && !NEWER.contains(name)
+                        && !OF_VALKEY.equals(name)
                         && !name.startsWith("debug")
                         && !name.startsWith("minidote")) {
                     var request = new ArrayList<>(List.of("COMMAND", "GETKEYSANDFLAGS"));
@@ -264,7 +247,7 @@ class CommandTableTest {
         return "[[\"%s\", :%d, %s, :%d, :%d, :%d"
                 .formatted(
                         command.name(),
-                        LATER_OPTIONS.contains(command.name()) ? -command.arity() : command.arity(),
+                        command.arity(),
                         flags(command),
                         keys.first(),
                         keys.last(),

@@ -13,15 +13,23 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /// Two servers, a client of each, and where their answers to the same requests differ.
-record Comparison(RespClient redis, RespClient minidote) {
+record Comparison(Reference reference, RespClient redis, RespClient minidote) {
 
     record Difference(List<String> request, String redis, String minidote) {
 
         /// Whether both have answered the same, at moments that are so many seconds apart at most.
-        boolean isNone(long seconds) {
-            return isStaleError() || same(meant(request), redis, minidote, seconds);
+        boolean isNone(Reference reference, long seconds) {
+            return isStaleError()
+                    || reference == Reference.VALKEY
+                            && same(
+                                    meant(request),
+                                    ERROR.matcher(redis).replaceAll("ERR"),
+                                    ERROR.matcher(minidote).replaceAll("ERR"),
+                                    seconds)
+                    || same(meant(request), redis, minidote, seconds);
         }
 
         /// After a number that was out of range in any earlier request, SORT of Redis 7.0 fails
@@ -43,6 +51,9 @@ record Comparison(RespClient redis, RespClient minidote) {
     private static final String NOT_CONVERTED =
             "-ERR One or more scores can't be converted into double";
 
+    /// The text of an error, which is compared with Redis only.
+    private static final Pattern ERROR = Pattern.compile("(?s)(ERR|WRONGTYPE|script:) .*");
+
     private static final String LEAST = Long.toString(Long.MIN_VALUE);
 
     /// Answered in any order by Redis: what they answer is sorted.
@@ -57,8 +68,24 @@ record Comparison(RespClient redis, RespClient minidote) {
     private static final String PAIRS = "HGETALL";
 
     /// What tells how time passes, or what time it was, with how many of its units a second has.
-    private static final Map<String, Long> TIMES =
-            Map.of("TTL", 1L, "PTTL", 1_000L, "EXPIRETIME", 1L, "PEXPIRETIME", 1_000L);
+    static final Map<String, Long> TIMES =
+            Map.of(
+                    "TTL",
+                    1L,
+                    "PTTL",
+                    1_000L,
+                    "EXPIRETIME",
+                    1L,
+                    "PEXPIRETIME",
+                    1_000L,
+                    "HTTL",
+                    1L,
+                    "HPTTL",
+                    1_000L,
+                    "HEXPIRETIME",
+                    1L,
+                    "HPEXPIRETIME",
+                    1_000L);
 
     /// Answers with several answers, in which some may be in any order: compared as one heap.
     private static final String SEVERAL = "EXEC";
@@ -68,7 +95,8 @@ record Comparison(RespClient redis, RespClient minidote) {
 
     /// A score that is no whole number, or a large one.
     private static final Pattern SCORE =
-            Pattern.compile("(?<=[\",])-?\\d+(\\.\\d+(e[-+]\\d+)?|e[-+]\\d+)(?=[\",\\]]|$)");
+            Pattern.compile(
+                    "(?<=[\",])-?\\d+(\\.\\d+(e[-+]\\d+)?|e[-+]\\d+|\\d{15}0)(?=[\",\\]]|$)");
 
     /// What errors repeat that is no text: Redis shows it as it is, up to a zero byte.
     private static final Pattern NO_TEXT = Pattern.compile("'[^']*[^ -~'][^']*'");
@@ -77,7 +105,7 @@ record Comparison(RespClient redis, RespClient minidote) {
     private static final String COUNTER = "+" + Sequence.COUNTERS;
 
     /// How long an entry has been pending.
-    private static final Pattern PENDING_FOR = Pattern.compile("(?<=\", ):\\d+(?=, :\\d+])");
+    private static final Pattern PENDING_FOR = Pattern.compile("(?<=[\"\\]], ):\\d+(?=, :\\d+])");
 
     /// Answered a part at a time, in any order and in parts of any size: compared is what all parts
     /// together are, from the first cursor on.
@@ -111,38 +139,39 @@ record Comparison(RespClient redis, RespClient minidote) {
                     "GET",
                     "SMEMBERS",
                     "HGETALL",
+                    "HPTTL FIELDS 5 x y z 1 2",
                     "ZRANGE 0 -1 WITHSCORES",
                     "LRANGE 0 -1",
                     "XRANGE - +",
                     "XPENDING g",
+                    "XPENDING g - + 10",
                     "PFCOUNT",
                     "PTTL");
 
-    /// What each sequence is answered differently, from nothing at all to what is there in the end.
-    /// All are sent at once.
-    List<List<Difference>> of(List<Sequence> sequences) throws IOException {
-        var asked = sequences.stream().map(Comparison::whole).toList();
-        var requests = asked.stream().flatMap(List::stream).toList();
+    /// The differences in a sequence, from an empty server to the data at its end.
+    List<Difference> of(Sequence sequence) throws IOException {
+        var requests = whole(sequence);
         var begun = System.nanoTime();
         redis.say(requests);
         minidote.say(requests);
         var answers = new ArrayDeque<Difference>();
         for (var request : requests) {
-            answers.add(new Difference(request, redis.answer(), minidote.answer()));
+            answers.add(new Difference(request, answer(redis, request), answer(minidote, request)));
         }
         // Neither has answered anything earlier or later than the other by more.
         var seconds = 1 + TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - begun);
-        return asked.stream()
-                .map(sequence ->
-                        sequence.stream()
-                                .map(_ -> answers.remove())
-                                .filter(each -> !each.isNone(seconds))
-                                .toList())
-                .toList();
+        return answers.stream().filter(each -> !each.isNone(reference, seconds)).toList();
     }
 
-    List<Difference> of(Sequence sequence) throws IOException {
-        return of(List.of(sequence)).getFirst();
+    private String answer(RespClient client, List<String> request) throws IOException {
+        try {
+            return client.answer();
+        } catch (IOException failed) {
+            throw new IOException(
+                    "no answer of %s to %s"
+                            .formatted(client == redis ? reference : "Minidote", request),
+                    failed);
+        }
     }
 
     private static List<List<String>> whole(Sequence sequence) {
@@ -167,7 +196,12 @@ record Comparison(RespClient redis, RespClient minidote) {
     }
 
     private static List<String> allParts(List<String> request, int cursorAt) {
-        var words = Set.of("HSCAN", "ZSCAN").contains(request.getFirst()) ? "2" : "1";
+        var words =
+                Set.of("HSCAN", "ZSCAN").contains(request.getFirst())
+                                && !request.contains("NOVALUES")
+                                && !request.contains("NOSCORES")
+                        ? "2"
+                        : "1";
         var all =
                 new ArrayList<>(
                         List.of("EVAL", ALL_PARTS, "0", Integer.toString(cursorAt + 1), words));
@@ -206,15 +240,24 @@ record Comparison(RespClient redis, RespClient minidote) {
             return true;
         }
         var second = TIMES.get(request.getFirst());
-        if (second != null && expected.matches(":\\d+") && happened.matches(":\\d+")) {
-            return Math.abs(
-                            Long.parseLong(expected, 1, expected.length(), 10)
-                                    - Long.parseLong(happened, 1, happened.length(), 10))
-                    <= seconds * second;
+        if (second != null
+                && expected.replaceAll(":\\d+", "").equals(happened.replaceAll(":\\d+", ""))) {
+            var theirs = times(expected);
+            var ours = times(happened);
+            return IntStream.range(0, theirs.length)
+                    .allMatch(i -> Math.abs(theirs[i] - ours[i]) <= seconds * second);
         }
         var one = normal(request, expected);
         var other = normal(request, happened);
         return one.equals(other) || rounded(one).equals(rounded(other));
+    }
+
+    private static long[] times(String answer) {
+        return Pattern.compile(":(\\d+)")
+                .matcher(answer)
+                .results()
+                .mapToLong(time -> Long.parseLong(time.group(1)))
+                .toArray();
     }
 
     private static String normal(List<String> request, String answer) {
@@ -240,7 +283,7 @@ record Comparison(RespClient redis, RespClient minidote) {
             }
             return parts.toString();
         }
-        if (name.equals("XPENDING")) {
+        if (name.equals("XPENDING") || request.contains("CLAIM")) {
             return PENDING_FOR.matcher(answer).replaceAll(":0");
         }
         if (name.equals("GET") && answer.startsWith("\"HYLL")) {
@@ -277,7 +320,7 @@ record Comparison(RespClient redis, RespClient minidote) {
         return scores(answer);
     }
 
-    private static String texts(String answer) {
+    static String texts(String answer) {
         return NO_TEXT.matcher(answer).replaceAll("''");
     }
 
@@ -294,7 +337,7 @@ record Comparison(RespClient redis, RespClient minidote) {
                         new BigDecimal(score.group()).round(new MathContext(14)).toString());
     }
 
-    /// The Redis of the machine spells scores with 17 digits, later ones with as few as will do.
+    /// Redis does not always spell a score with the fewest digits.
     static String shortest(String answer) {
         return SCORE.matcher(answer)
                 .replaceAll(score -> Doubles.text(Double.parseDouble(score.group())));

@@ -8,6 +8,7 @@ import io.minidote.doors.redis.options.NodeInfo;
 import io.minidote.doors.redis.options.RedisDoorOptions;
 import io.minidote.doors.redis.protocol.Limits;
 import io.minidote.doors.redis.protocol.RequestDecoder;
+import io.minidote.programs.Program;
 import io.minidote.programs.RedisServer;
 import io.minidote.store.Layout;
 import io.netty.buffer.Unpooled;
@@ -91,15 +92,30 @@ class ConversationTest {
                 "functions.txt",
                 "places.txt",
                 "sorting.txt",
+                "stream-references.txt",
                 "streams.txt"
             })
     void redisAnswersTheSame(String name, @TempDir Path folder) throws IOException {
         var written = Files.readAllLines(PLACE.resolve(name));
-        List<String> happened;
-        try (var redis = new RedisServer(folder)) {
-            happened = converse(redis.address(), written);
+        var expected = alike(written);
+        var happened = answers(Program.REDIS_8, folder, written);
+        if (List.of("users.txt", "places.txt").contains(name)) {
+            // The servers differ on these subjects, and each answer must be that of one of them.
+            var other = answers(Program.VALKEY, folder, written);
+            for (var i = 0; i < expected.size(); i++) {
+                if (other.get(i).equals(expected.get(i))) {
+                    happened.set(i, other.get(i));
+                }
+            }
         }
-        assertThat(alike(happened)).isEqualTo(alike(written));
+        assertThat(happened).isEqualTo(expected);
+    }
+
+    private static List<String> answers(Program program, Path folder, List<String> written)
+            throws IOException {
+        try (var server = new RedisServer(program, folder.resolve(program.name()))) {
+            return alike(converse(server.address(), written));
+        }
     }
 
     /// The lines on which both are to agree.
@@ -112,7 +128,7 @@ class ConversationTest {
                             ? line.toLowerCase(Locale.ROOT).contains("unlike redis")
                             : unlike;
             if (!unlike) {
-                alike.add(line);
+                alike.add(UsersSameAsRedisTest.withoutDefaultFlag(line));
             }
         }
         return alike;

@@ -15,21 +15,24 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/// The same commands at Minidote and at Redis are answered in the same way.
+/// The same commands at Minidote and at each [Reference] are answered in the same way.
 ///
 /// Requests are made of what the table says of each command, in sequences from one seed each. A
 /// sequence that is answered differently is shown without all that it can do without. With
@@ -41,11 +44,11 @@ import org.junit.jupiter.api.io.TempDir;
 /// Minidote does not; scores that it rounds whenever they are increased; the score -0, which
 /// Minidote shows as 0; bounds of scores with a zero byte, at which Redis ends them; bounds on
 /// members of different scores, which mean nothing in particular; the last digit of distances that
-/// are stored as scores; options of a later Redis; updates of watched keys that leave all as it
-/// was, which are a change to the one and none to the other; the greatest integer in a script,
-/// where Redis makes the least one of it; string commands on a HyperLogLog, which is one of them in
-/// Redis; generated ids of streams, and last ids that go back; and what would keep its client
-/// waiting for longer than a moment: who is served when something comes is tested by itself.
+/// are stored as scores; updates of watched keys that leave all as it was, which are a change to
+/// the one and none to the other; the greatest integer in a script, where Redis makes the least one
+/// of it; string commands on a HyperLogLog, which is one of them in Redis; generated ids of
+/// streams, and last ids that go back; and what would keep its client waiting for longer than a
+/// moment: who is served when something comes is tested by itself.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class DifferentialTest {
 
@@ -53,19 +56,20 @@ class DifferentialTest {
     private static final int FIRST_SEED = Integer.getInteger("minidote.differential.seed", 0);
     private static final String GROUP = System.getProperty("minidote.differential.group", "");
 
-    /// How many sequences are sent at once.
-    private static final int AT_ONCE = 25;
+    private static final int NUMBERS = 400;
 
     /// So many sequences that are answered differently are enough to be told.
     private static final int MOST = 5;
 
     private final ScheduledExecutorService time = Executors.newSingleThreadScheduledExecutor();
-    private RedisServer redis;
+    private final Map<Reference, RedisServer> servers = new EnumMap<>(Reference.class);
     private RedisDoor door;
 
     @BeforeAll
     void open(@TempDir Path folder) throws IOException {
-        redis = new RedisServer(folder);
+        for (var each : Reference.values()) {
+            servers.put(each, new RedisServer(each.program, folder.resolve(each.name())));
+        }
         var replicas = Replicas.running(Layout.TINY, "a"); // a table from two keys on
         var _ =
                 time.scheduleWithFixedDelay(
@@ -80,26 +84,23 @@ class DifferentialTest {
         time.shutdown();
         if (door != null) {
             door.close();
-            redis.close();
         }
+        servers.values().forEach(RedisServer::close);
     }
 
-    @Test
-    void minidoteAnswersAsRedisDoes() throws IOException {
-        var second = pair(RespWriter.RESP2);
-        var third = pair(RespWriter.RESP3);
+    @ParameterizedTest
+    @EnumSource
+    void minidoteAnswersAsTheServerDoes(Reference reference) throws IOException {
+        var second = pair(reference, RespWriter.RESP2);
+        var third = pair(reference, RespWriter.RESP3);
         var found = new ArrayList<String>();
-        for (var done = 0; done < SEQUENCES && found.size() < MOST; done += AT_ONCE) {
-            var pair = done / AT_ONCE % 2 == 0 ? second : third;
-            var sequences =
-                    IntStream.range(done, Math.min(done + AT_ONCE, SEQUENCES))
-                            .mapToObj(at -> Sequence.of(FIRST_SEED + at, GROUP))
-                            .toList();
-            var differences = pair.of(sequences);
-            for (var at = 0; at < sequences.size(); at++) {
-                if (!differences.get(at).isEmpty()) {
-                    found.add(report(pair, sequences.get(at), differences.get(at)));
-                }
+        for (var done = 0; done < SEQUENCES && found.size() < MOST; done++) {
+            var pair = done % 2 == 0 ? second : third;
+            var all = Sequence.of(FIRST_SEED + done, GROUP);
+            var sequence = all.with(reference.comparable(all.requests()));
+            var differences = pair.of(sequence);
+            if (!differences.isEmpty()) {
+                found.add(report(pair, sequence, differences));
             }
         }
         assertThat(found).isEmpty();
@@ -138,7 +139,7 @@ class DifferentialTest {
         var random = new Random(1);
         for (var protocol : List.of(RespWriter.RESP2, RespWriter.RESP3)) {
             var pair = pair(protocol);
-            for (var i = 0; i < SEQUENCES; i++) {
+            for (var i = 0; i < NUMBERS; i++) {
                 var score = Double.toString(score(random));
                 var expected = pair.redis().ask("ZADD", "spelled", "INCR", score, "m" + i);
                 assertThat(pair.minidote().ask("ZADD", "spelled", "INCR", score, "m" + i))
@@ -160,7 +161,7 @@ class DifferentialTest {
         var random = new Random(3);
         var pair = pair(RespWriter.RESP2);
         for (var greatest : List.of(16, 1_000_000)) {
-            for (var i = 0; i < SEQUENCES; i++) {
+            for (var i = 0; i < NUMBERS; i++) {
                 var number =
                         BigDecimal.valueOf(random.nextInt(greatest * 100), 2 + random.nextInt(3));
                 var more =
@@ -224,9 +225,15 @@ class DifferentialTest {
     }
 
     private Comparison pair(int protocol) throws IOException {
+        return pair(Reference.REDIS, protocol);
+    }
+
+    private Comparison pair(Reference reference, int protocol) throws IOException {
         var pair =
                 new Comparison(
-                        new RespClient(redis.address(), StandardCharsets.ISO_8859_1),
+                        reference,
+                        new RespClient(
+                                servers.get(reference).address(), StandardCharsets.ISO_8859_1),
                         new RespClient(door.address(), StandardCharsets.ISO_8859_1));
         pair.redis().ask("HELLO", Integer.toString(protocol));
         pair.minidote().ask("HELLO", Integer.toString(protocol));

@@ -6,6 +6,7 @@ import io.minidote.doors.redis.options.Admin;
 import io.minidote.doors.redis.options.NodeInfo;
 import io.minidote.doors.redis.options.RedisDoorOptions;
 import io.minidote.doors.redis.pubsub.KeyEvents;
+import io.minidote.programs.Program;
 import io.minidote.programs.RedisServer;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -35,6 +36,22 @@ class KeyEventsTest {
                     "SETNX k2 v",
                     "GETSET k2 w",
                     "MSET a 1 b 2",
+                    "MSETEX 2 m 1 n 2 EX 100",
+                    "SET m 2 IFEQ 1",
+                    "DELEX m IFEQ 2",
+                    "INCREX n",
+                    "INCREX n BYFLOAT 1.5 PERSIST",
+                    "INCREX n BYFLOAT 1 EX 100",
+                    "HSET fields f 1 g 2",
+                    "HEXPIRE fields 100 FIELDS 1 f",
+                    "HPERSIST fields FIELDS 1 f",
+                    "HSETEX fields EX 100 FIELDS 1 f 2",
+                    "HSET fields f 3",
+                    "HGETDEL fields FIELDS 1 g",
+                    "XADD tokens 4102444800000 f v",
+                    "XADD tokens IDMP p t * f v",
+                    "XDELEX tokens IDS 1 4102444800000",
+                    "XTRIM tokens MAXLEN 0 ACKED",
                     "INCR a",
                     "DECRBY a 3",
                     "INCRBYFLOAT a 1.5",
@@ -163,7 +180,7 @@ class KeyEventsTest {
 
     @Test
     void areRedissOwnWhereACommandDidIt(@TempDir Path folder) throws IOException {
-        try (var redis = new RedisServer(folder);
+        try (var redis = new RedisServer(Program.REDIS_8, folder);
                 var door = open(Replicas.running("a").node("a"))) {
             assertThat(conversation(door.address())).isEqualTo(conversation(redis.address()));
         }

@@ -3,11 +3,14 @@ package io.minidote.doors.redis;
 import io.minidote.base.Bytes;
 import io.minidote.doors.redis.command.Command;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Random requests in a row, made from the table of commands and one seed.
 ///
@@ -42,7 +45,8 @@ record Sequence(int seed, List<String> keys, List<List<String>> requests) {
 
     /// What tells how much time has passed.
     private static final Set<String> OF_TIME =
-            Set.of("TTL", "PTTL", "EXPIRETIME", "PEXPIRETIME", "XPENDING");
+            Stream.concat(Comparison.TIMES.keySet().stream(), Stream.of("XPENDING"))
+                    .collect(Collectors.toSet());
 
     /// Between WATCH and MULTI: of these commands, an update at one server is an update at the
     /// other.
@@ -76,6 +80,7 @@ record Sequence(int seed, List<String> keys, List<List<String>> requests) {
                     "dump",
                     "randomkey",
                     "xsetid",
+                    "xidmprecord",
                     "xinfo|stream",
                     "xinfo|groups",
                     "xinfo|consumers");
@@ -111,6 +116,21 @@ record Sequence(int seed, List<String> keys, List<List<String>> requests) {
                     "for i = 1, 200 do redis.call('XADD', KEYS[1], i .. '-1', 'f', i) end",
                     "redis.call('SET', KEYS[1], ('hello world'):rep(50))");
 
+    /// Give each key something for the commands of a group to find.
+    private static final Map<String, List<String>> BEGINNINGS =
+            Map.of(
+                    "string", List.of("SET key 10"),
+                    "hash", List.of("HSET key x 1 y 2 z 3 1 4", "HEXPIRE key 500005 FIELDS 2 x 1"),
+                    "geo", List.of("GEOADD key 10 10 x -50 20 y 100 -40 z 0.5 -3 1"),
+                    "stream",
+                            List.of(
+                                    "XADD key 1 f 1",
+                                    "XADD key 1-1 f 2",
+                                    "XADD key 2 f 3",
+                                    "XADD key 2-1 f 4",
+                                    "XGROUP CREATE key g 0",
+                                    "XREADGROUP GROUP g g COUNT 3 STREAMS key >"));
+
     /// Those that [Usage] can make requests for.
     static final List<Command> COMMANDS =
             Commands.ALL.stream()
@@ -121,7 +141,6 @@ record Sequence(int seed, List<String> keys, List<List<String>> requests) {
                     .filter(command -> !command.name().endsWith("|help"))
                     .filter(command -> !OWN.contains(command.name()))
                     .filter(command -> !OF_OTHERS.contains(command.name()))
-                    .filter(command -> !CommandTableTest.NEWER.contains(command.name()))
                     .toList();
 
     /// @param of the group that its commands are from, most of them; any one if it is empty
@@ -149,6 +168,13 @@ record Sequence(int seed, List<String> keys, List<List<String>> requests) {
                             FILLINGS.get(random.nextInt(FILLINGS.size())),
                             "1",
                             keys.get(random.nextInt(keys.size()))));
+        }
+        if (random.nextBoolean()) {
+            for (var key : keys) {
+                for (var line : BEGINNINGS.getOrDefault(group, List.of())) {
+                    requests.add(List.of(line.replace("key", key).split(" ")));
+                }
+            }
         }
         var untilExec = -1;
         for (var length = 1 + random.nextInt(LONGEST); length > 0; length--) {
@@ -200,6 +226,7 @@ record Sequence(int seed, List<String> keys, List<List<String>> requests) {
             queueing |= name.equals("MULTI");
             if (queueing
                     && (Comparison.IN_PARTS.contains(name)
+                            || request.contains("CLAIM")
                             || OF_TIME.contains(Comparison.meant(request).getFirst()))) {
                 continue;
             }
@@ -254,15 +281,18 @@ record Sequence(int seed, List<String> keys, List<List<String>> requests) {
     static boolean leftOut(List<String> request) {
         var name = request.getFirst();
         return name.endsWith("INCRBYFLOAT") && request.contains(MANY_DIGITS)
-                || name.equals("XADD") && request.contains("*")
-                || name.startsWith("XREAD") && request.contains("+")
-                // since Redis 7.2, an attempt that finds no entry creates its consumer, too
-                || name.equals("XGROUP")
-                        && request.stream().anyMatch("CREATECONSUMER"::equalsIgnoreCase)
-                || request.contains("NOVALUES")
-                || name.startsWith("Z") && request.contains(Usage.ZERO_BYTE)
-                || CommandTableTest.LATER_OPTIONS.contains(name.toLowerCase(Locale.ROOT))
-                        && request.size() > 3;
+                // Redis answers a malformed digest twice here.
+                || request.contains("GET")
+                        && String.join(" ", request).matches("(?s).* IFD(EQ|NE) (?!\\w{16} ).*")
+                // Minidote accepts these, as its earlier releases and Redis 7.0 did.
+                || Comparison.IN_PARTS.contains(name)
+                        && (request.contains("") || request.contains(Usage.ZERO_BYTE))
+                || name.startsWith("H") && request.contains("9223372036854775")
+                // Redis drops CLAIM for all streams behind one whose history is read.
+                || request.contains("CLAIM") && request.size() - request.indexOf("STREAMS") > 3
+                || name.equals("XADD")
+                        && !Collections.disjoint(request, List.of("*", "IDMP", "IDMPAUTO"))
+                || name.startsWith("Z") && request.contains(Usage.ZERO_BYTE);
     }
 
     /// Gives all members of the sorted set that a request is about the same score.

@@ -21,6 +21,9 @@ final class Usage {
     /// How many keys come next.
     private static final String NUMBER_OF_KEYS = "numkeys";
 
+    /// The same for fields and ids, too.
+    private static final Set<String> COUNTERS = Set.of(NUMBER_OF_KEYS, "numfields", "numids");
+
     /// Bounds of scores, of members, or of ranks: what other words say.
     private static final Set<String> BOUNDS = Set.of("from", "to");
 
@@ -132,6 +135,15 @@ final class Usage {
     private static final Map<String, List<String>> WORDS =
             Map.ofEntries(
                     Map.entry("id", IDS),
+                    Map.entry(
+                            "digest",
+                            List.of(
+                                    "d0698444ed39c832",
+                                    "0123456789ABCDEF",
+                                    "x")), // the first is that of 10
+                    Map.entry("producer", MEMBERS),
+                    Map.entry("token", MEMBERS),
+                    Map.entry("duration", NUMBERS),
                     Map.entry("new-id", NEW_IDS),
                     Map.entry("start-id", IDS),
                     Map.entry("end-id", IDS),
@@ -221,6 +233,9 @@ final class Usage {
             words.set(blocks + 1, one(WAITS));
         }
         fillInBounds(words);
+        if (command.group().equals("stream") && random.nextBoolean()) {
+            fillInIds(words);
+        }
         if (command.name().startsWith("sort")) {
             fillInPatterns(words);
         }
@@ -312,7 +327,7 @@ final class Usage {
     private String word(String item) {
         var choice = one(List.of(item.split("\\|")));
         if (choice.equals(choice.toUpperCase(Locale.ROOT))
-                || choice.equals(NUMBER_OF_KEYS)
+                || COUNTERS.contains(choice)
                 || BOUNDS.contains(choice)) {
             return choice;
         }
@@ -343,6 +358,22 @@ final class Usage {
 
     /// Nearly always the number of keys that come, when it is asked for.
     private void fillIn(List<String> words) {
+        var isOfPairs = words.getFirst().endsWith("SETEX");
+        for (var i = 0; i < words.size(); i++) {
+            if (COUNTERS.contains(words.get(i))
+                    && (isOfPairs || !words.get(i).equals(NUMBER_OF_KEYS))) {
+                var count =
+                        words.stream()
+                                .skip(i + 1)
+                                .takeWhile(word -> !word.matches("[A-Z]+"))
+                                .count();
+                words.set(
+                        i,
+                        random.nextInt(10) == 0
+                                ? one(COUNTS)
+                                : Long.toString(isOfPairs ? count / 2 : count));
+            }
+        }
         var at = words.indexOf(NUMBER_OF_KEYS);
         if (at >= 0) {
             var keys = 0;
@@ -362,6 +393,18 @@ final class Usage {
                                 ? MEMBER_BOUNDS
                                 : words.contains("BYSCORE") ? SCORE_BOUNDS : INDEXES;
         words.replaceAll(word -> BOUNDS.contains(word) ? one(of) : word);
+    }
+
+    /// Ids that a stream is likely to have, and a reader that asks for new entries.
+    private void fillInIds(List<String> words) {
+        if (words.contains("IDS")) {
+            words.subList(words.indexOf("IDS") + 2, words.size())
+                    .replaceAll(word -> IDS.contains(word) ? one(IDS.subList(1, 6)) : word);
+        }
+        if (words.getFirst().equals("XREADGROUP")) {
+            words.subList(words.indexOf("STREAMS") + 2, words.size()).clear();
+            words.add(">");
+        }
     }
 
     /// No two are alike, so that no two members are as far away.
@@ -391,6 +434,18 @@ final class Usage {
     /// others in Redis.
     private void fillInAreas(List<String> words) {
         words.remove("ANY");
+        if (words.contains("BYPOLYGON") && random.nextInt(10) > 0) {
+            var end = words.indexOf("BYPOLYGON") + 2;
+            while (end < words.size() && !words.get(end).matches("[A-Z]+")) {
+                end++;
+            }
+            var area = words.subList(words.indexOf("FROMMEMBER"), end);
+            var corners = 3 + random.nextInt(4);
+            area.clear();
+            area.addAll(List.of("BYPOLYGON", Integer.toString(corners)));
+            random.doubles(2L * corners, -20, 30)
+                    .forEach(degrees -> area.add(Double.toString(degrees)));
+        }
         var from = words.indexOf("FROMLONLAT");
         if (from > 0 && random.nextInt(10) > 0) {
             var place = List.copyOf(words.subList(from, from + 3));

@@ -21,8 +21,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class UserRightsTest {
 
-    private static final String NO_KEY =
-            "-NOPERM this user has no permissions to access one of the keys used as arguments";
+    private static final String NO_KEY = "-NOPERM No permissions to access a key";
 
     private static RedisDoor open(Replicas.Node node) throws IOException {
         return RedisDoor.open(RedisDoorOptions.at(0), node, Admin.none(), NodeInfo.none());
@@ -35,7 +34,7 @@ class UserRightsTest {
     }
 
     private static String noCommand(String name) {
-        return "-NOPERM this user has no permissions to run the '%s' command".formatted(name);
+        return "-NOPERM User bob has no permissions to run the '%s' command".formatted(name);
     }
 
     @Test

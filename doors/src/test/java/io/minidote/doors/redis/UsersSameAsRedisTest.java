@@ -2,6 +2,7 @@ package io.minidote.doors.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.minidote.programs.Program;
 import io.minidote.programs.RedisServer;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -134,17 +135,18 @@ class UsersSameAsRedisTest extends OneDoor {
                     "(+get ~a))");
 
     private static final String NEEDS_ALL_KEYS =
-            "\"This user has no permissions to access the '*' key\"";
+            "\"User u has no permissions to access the '*' key\"";
 
     private static final Pattern ON_COMMANDS = Pattern.compile("[-+]@all(?: [-+][^ )\"]*)*");
 
     @Test
     void rulesMeanAndShowTheSame(@TempDir Path folder) throws IOException {
         var found = new ArrayList<String>();
-        try (var server = new RedisServer(folder);
+        try (var server = new RedisServer(Program.REDIS_8, folder);
                 var door = open(Replicas.running("a").node("a"))) {
             var both =
                     new Comparison(
+                            Reference.REDIS,
                             new RespClient(server.address(), StandardCharsets.ISO_8859_1),
                             new RespClient(door.address(), StandardCharsets.ISO_8859_1));
             for (var seed = FIRST_SEED; seed < FIRST_SEED + USERS && found.size() < MOST; seed++) {
@@ -165,7 +167,7 @@ class UsersSameAsRedisTest extends OneDoor {
             requests.add(List.of("ACL", "LIST"));
             for (var i = 0; i < 5; i++) {
                 var request = usage.request(one(Sequence.COMMANDS, random));
-                if (!Sequence.leftOut(request)) {
+                if (!Sequence.leftOut(request) && !request.getFirst().equals("DELIFEQ")) {
                     requests.add(joined(List.of("ACL", "DRYRUN", "u"), request));
                 }
             }
@@ -174,7 +176,7 @@ class UsersSameAsRedisTest extends OneDoor {
             var words = request.toArray(String[]::new);
             var expected = both.redis().ask(words);
             var happened = equivalent(both.redis(), both.minidote().ask(words));
-            if (!happened.equals(expected)) {
+            if (!normal(happened).equals(normal(expected))) {
                 return Optional.of(
                         requests.stream().filter(each -> each.get(1).equals("SETUSER")).toList()
                                 + "\n"
@@ -222,7 +224,7 @@ class UsersSameAsRedisTest extends OneDoor {
         return of.get(random.nextInt(of.size()));
     }
 
-    /// The same with rules on commands as Redis 7.0 shows them. Its SORT refuses patterns that read
+    /// The same with rules on commands as Redis shows them. Its SORT refuses patterns that read
     /// other keys only when it runs.
     private static String equivalent(RespClient redis, String shown) throws IOException {
         if (shown.startsWith("-")) {
@@ -247,5 +249,14 @@ class UsersSameAsRedisTest extends OneDoor {
         }
         redis.ask("ACL", "DELUSER", "same");
         return matcher.appendTail(all).toString();
+    }
+
+    /// Minidote shows this flag only if it was given.
+    static String withoutDefaultFlag(String answer) {
+        return answer.replace(", \"sanitize-payload\"", "").replace(" sanitize-payload", "");
+    }
+
+    private static String normal(String answer) {
+        return answer.startsWith("-") ? Comparison.texts(answer) : withoutDefaultFlag(answer);
     }
 }

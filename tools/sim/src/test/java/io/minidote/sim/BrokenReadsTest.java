@@ -240,7 +240,9 @@ class BrokenReadsTest {
     }
 
     private static Intent.Outcome expectingNothing(Intent.Outcome outcome) {
-        return outcome instanceof Intent.Outcome.Expects(_, var atMost, var otherwise, var again, _)
+        return outcome
+                        instanceof
+                        Intent.Outcome.Expects(_, var atMost, var otherwise, var again, _, _)
                 ? new Intent.Outcome.Expects(List.of(), atMost, otherwise, again)
                 : outcome;
     }

@@ -3,6 +3,7 @@ package io.minidote.doors.redis.access;
 import io.minidote.base.Bytes;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Request;
+import io.minidote.doors.redis.data.ValueCondition;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -52,14 +53,17 @@ public record KeyAccess(List<String> first, List<String> others) {
                 TAKEN_FROM,
                 "getdel hgetdel spop lpop rpop lmpop blpop brpop blmpop zpopmin zpopmax zmpop"
                         + " bzpopmin bzpopmax bzmpop");
-        put(REPLACED, "set mset setex psetex restore");
+        put(REPLACED, "set mset msetex setex psetex restore");
         put(MADE, "setnx msetnx");
-        put(REMOVED, "del unlink");
+        put(REMOVED, "del unlink delex delifeq");
+        put(UPDATED, "xnack xcfgset xidmprecord");
+        put(SHORTENED, "xdelex");
+        put(List.of("RW", "update", "delete"), "xackdel");
         put(List.of("RW", "access"), "pfcount");
         put(CHANGED, "eval evalsha fcall");
         put(REPLACED, READ, "sunionstore sdiffstore bitop zunionstore zinterstore zdiffstore");
-        put(REPLACED, READ, "zrangestore");
-        put(UPDATED, READ, "sinterstore");
+        put(REPLACED, READ, "zrangestore sinterstore");
+
         put(List.of("RW", "access", "insert"), READ, "pfmerge");
         put(TAKEN_FROM, EXTENDED, "lmove blmove rpoplpush brpoplpush smove");
         put(TAKEN_FROM, REPLACED, "rename");
@@ -82,10 +86,18 @@ public record KeyAccess(List<String> first, List<String> others) {
         var usual = command.flags().contains("write") ? CHANGED : READ;
         var said = BY_NAME.getOrDefault(command.name(), new KeyAccess(usual, usual));
         return switch (command.name()) {
-            case "set" -> has(words, 3, "GET") ? new KeyAccess(CHANGED, CHANGED) : said;
+            case "set" ->
+                    has(words, 3, "GET")
+                            ? new KeyAccess(CHANGED, CHANGED)
+                            : compares(words, 3) ? new KeyAccess(UPDATED, UPDATED) : said;
+            case "delex" -> compares(words, 2) ? new KeyAccess(SHORTENED, SHORTENED) : said;
             case "bitfield" -> onlyGets(words) ? new KeyAccess(READ, READ) : said;
             default -> said;
         };
+    }
+
+    private static boolean compares(List<Bytes> words, int from) {
+        return ValueCondition.OPTIONS.stream().anyMatch(option -> has(words, from, option));
     }
 
     private static boolean has(List<Bytes> words, int from, String word) {

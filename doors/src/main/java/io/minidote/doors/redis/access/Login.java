@@ -137,9 +137,10 @@ public final class Login implements Permissions {
                 note(denied.get(), context);
                 return Optional.of(
                         switch (context) {
-                            case TOPLEVEL, MULTI -> atTop(denied.get());
+                            case TOPLEVEL, MULTI ->
+                                    new Answer.Failure("NOPERM " + why(denied.get()));
                             case EXEC -> inTransaction(denied.get());
-                            case LUA -> inScript(denied.get());
+                            case LUA -> Answer.error("ACL failure in script: " + why(denied.get()));
                         });
             }
         }
@@ -170,14 +171,12 @@ public final class Login implements Permissions {
                         description.get());
     }
 
-    private static Answer atTop(Denied denied) {
-        return new Answer.Failure(
-                "NOPERM this user has no permissions to "
-                        + switch (denied.reason()) {
-                            case COMMAND -> "run the '%s' command".formatted(denied.object());
-                            case KEY -> "access one of the keys used as arguments";
-                            case CHANNEL -> "access one of the channels used as arguments";
-                        });
+    private String why(Denied denied) {
+        return switch (denied.reason()) {
+            case COMMAND -> dry(name(), denied);
+            case KEY -> "No permissions to access a key";
+            case CHANNEL -> "No permissions to access a channel";
+        };
     }
 
     private static Answer inTransaction(Denied denied) {
@@ -192,21 +191,9 @@ public final class Login implements Permissions {
                         });
     }
 
-    private static Answer inScript(Denied denied) {
-        return Answer.error(
-                "The user executing the script can't "
-                        + switch (denied.reason()) {
-                            case COMMAND -> "run this command or subcommand";
-                            case KEY ->
-                                    "access at least one of the keys mentioned in the command"
-                                            + " arguments";
-                            case CHANNEL -> "publish to the channel mentioned in the command";
-                        });
-    }
-
     /// What ACL DRYRUN says.
-    public static String dry(Denied denied) {
-        return "This user has no permissions to "
+    public static String dry(Bytes user, Denied denied) {
+        return "User %s has no permissions to ".formatted(user)
                 + switch (denied.reason()) {
                     case COMMAND -> "run the '%s' command".formatted(denied.object());
                     case KEY -> "access the '%s' key".formatted(denied.object());

@@ -55,13 +55,22 @@ public final class Attempt implements Writing, ReadContext {
 
     /// The outcome of a transaction with one command, which may wait for an element.
     public Intent.Outcome outcome(Answer answer, Request request) {
-        return answer instanceof Answer.Later(var objects, var atMost, _, var again, var meanwhile)
+        return answer
+                        instanceof
+                        Answer.Later(
+                                var objects,
+                                var atMost,
+                                _,
+                                var again,
+                                var meanwhile,
+                                var retry)
                 ? new Intent.Outcome.Expects(
                         objects,
                         atMost,
                         Answer.NO_ARRAY,
                         later -> run(later, (then, _) -> again.apply(then), request),
-                        meanwhile)
+                        meanwhile,
+                        retry)
                 : outcome(answer);
     }
 

@@ -68,7 +68,7 @@ public final class Errors {
     public static final Answer HELLO_WITHOUT_AUTH =
             new Answer.Failure(
                     "NOAUTH HELLO must be called with the client already authenticated, otherwise the"
-                            + " HELLO AUTH <user> <pass> option can be used to authenticate the client"
+                            + " HELLO <proto> AUTH <user> <pass> option can be used to authenticate the client"
                             + " and select the RESP protocol version at the same time");
     public static final Answer WRONG_PASSWORD =
             new Answer.Failure("WRONGPASS invalid username-password pair or user is disabled.");
@@ -83,7 +83,7 @@ public final class Errors {
         var said =
                 new StringBuilder("unknown command '")
                         .append(shortened(request.word(0)))
-                        .append("', with args beginning with: ");
+                        .append(request.size() == 1 ? "'" : "', with args beginning with: ");
         var from = said.length();
         for (var i = 1; i < request.size() && said.length() - from < ECHOED; i++) {
             said.append('\'').append(shortened(request.word(i))).append("' ");

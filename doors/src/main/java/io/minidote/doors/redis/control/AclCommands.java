@@ -220,7 +220,7 @@ public final class AclCommands {
         }
         return user.get()
                 .denies(new RequestAccess(command.get(), asked))
-                .map(denied -> Answer.bulk(Login.dry(denied)))
+                .map(denied -> Answer.bulk(Login.dry(request.word(2), denied)))
                 .orElse(Answer.OK);
     }
 
@@ -258,6 +258,13 @@ public final class AclCommands {
                                             Duration.between(entry.at(), now).toMillis()
                                                     / 1_000.0));
                             told.put("client-info", Answer.bulk(entry.client()));
+                            told.put("entry-id", Answer.number(entry.id()));
+                            told.put(
+                                    "timestamp-created",
+                                    Answer.number(entry.first().toEpochMilli()));
+                            told.put(
+                                    "timestamp-last-updated",
+                                    Answer.number(entry.at().toEpochMilli()));
                             return Answer.pairs(told);
                         })
                         .toList());

@@ -51,11 +51,11 @@ public final class CommandInfo {
                             "Returns the documentation of commands.",
                             CommandInfo::docs),
                     SERVER.talk(
-                            "command|getkeys command argument …",
+                            "command|getkeys command [argument …]",
                             "Returns the keys of a request.",
                             (_, request) -> keys(request, (_, key, _) -> new Answer.Bulk(key))),
                     SERVER.talk(
-                            "command|getkeysandflags command argument …",
+                            "command|getkeysandflags command [argument …]",
                             "Returns the keys of a request and their use.",
                             (_, request) ->
                                     keys(

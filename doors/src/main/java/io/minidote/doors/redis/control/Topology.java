@@ -59,6 +59,7 @@ public final class Topology {
                     "KEYSLOT",
                     "LINKS",
                     "MYID",
+                    "MYSHARDID",
                     "NODES",
                     "REPLICAS",
                     "SHARDS",
@@ -162,7 +163,7 @@ public final class Topology {
             case "SHARDS" -> new Answer.Many(List.of(shard(connection)));
             case "NODES" -> new Answer.Text(line(connection) + "\n");
             case "INFO" -> new Answer.Text(info());
-            case "MYID" -> Answer.bulk(id(connection));
+            case "MYID", "MYSHARDID" -> Answer.bulk(id(connection));
             case "LINKS", "REPLICAS", "SLAVES" -> Answer.NOTHING;
             case "KEYSLOT" ->
                     request.size() == 3

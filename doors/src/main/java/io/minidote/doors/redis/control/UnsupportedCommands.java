@@ -31,6 +31,24 @@ public final class UnsupportedCommands {
                                             "module|load",
                                             "module|loadex",
                                             "module|unload"),
+                            new ConnectionGroup("array")
+                                    .refuse(
+                                            "there are no arrays; lists and hashes come closest",
+                                            ("arcount ardel ardelrange arget argetrange argrep"
+                                                            + " arinfo arinsert arlastitems arlen armget"
+                                                            + " armset arnext arop arring arscan arseek arset")
+                                                    .split(" ")),
+                            new ConnectionGroup("vector-set")
+                                    .refuse(
+                                            "there are no vector sets",
+                                            ("vadd vcard vdim vemb vgetattr vinfo vismember vlinks"
+                                                            + " vrandmember vrange vrem vsetattr vsim")
+                                                    .split(" ")),
+                            new ConnectionGroup("server")
+                                    .refuse(
+                                            "it is about the inside of Redis",
+                                            "hotkeys",
+                                            "trimslots"),
                             new ConnectionGroup("hyperloglog")
                                     .refuse(
                                             "it is about the inside of Redis",

@@ -8,10 +8,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalDouble;
 
-/// A circle or a rectangle around a place, and the members of a sorted set within it.
+/// A circle, a rectangle or a polygon around a place, and the members of a sorted set within it.
 ///
 /// @param width of a rectangle, or diameter of a circle, in metres; `height` likewise
-record Area(Place center, double width, double height, boolean isCircle) {
+/// @param corners of a polygon; otherwise empty
+record Area(Place center, double width, double height, boolean isCircle, List<Place> corners) {
 
     /// A square with more members than this is divided.
     private static final int FEW = 32;
@@ -50,9 +51,46 @@ record Area(Place center, double width, double height, boolean isCircle) {
         }
     }
 
+    /// The point of the surface above the mean of some places.
+    static Place middle(List<Place> places) {
+        var x = 0.0;
+        var y = 0.0;
+        var z = 0.0;
+        for (var place : places) {
+            var longitude = Math.toRadians(place.longitude());
+            var latitude = Math.toRadians(place.latitude());
+            x += Math.cos(latitude) * Math.cos(longitude);
+            y += Math.cos(latitude) * Math.sin(longitude);
+            z += Math.sin(latitude);
+        }
+        return new Place(
+                Math.toDegrees(Math.atan2(y, x)), Math.toDegrees(Math.atan2(z, Math.hypot(x, y))));
+    }
+
+    /// Whether an odd number of edges lies east of a place. Edges are straight in degrees, as in
+    /// Valkey.
+    private boolean encloses(Place place) {
+        var isInside = false;
+        var from = corners.getLast();
+        for (var to : corners) {
+            if ((from.latitude() > place.latitude()) != (to.latitude() > place.latitude())) {
+                var share =
+                        (place.latitude() - from.latitude()) / (to.latitude() - from.latitude());
+                isInside ^=
+                        place.longitude()
+                                < from.longitude() + share * (to.longitude() - from.longitude());
+            }
+            from = to;
+        }
+        return isInside;
+    }
+
     /// The distance of a place from the centre; empty if the place is outside the area.
     private OptionalDouble distance(Place place) {
         var distance = center.distance(place);
+        if (!corners.isEmpty()) {
+            return encloses(place) ? OptionalDouble.of(distance) : OptionalDouble.empty();
+        }
         var within =
                 isCircle
                         ? distance <= width / 2
@@ -68,7 +106,12 @@ record Area(Place center, double width, double height, boolean isCircle) {
     /// @param most the maximum number of members
     List<Found> members(ScoredSet set, long most) {
         var found = new ArrayList<Found>();
-        collect(set, new Square(0, 0), new Frame(this), most, found);
+        collect(
+                set,
+                new Square(0, 0),
+                corners.isEmpty() ? new Frame(this) : new Frame(corners),
+                most,
+                found);
         return found;
     }
 
@@ -125,6 +168,15 @@ record Area(Place center, double width, double height, boolean isCircle) {
 
         /// The distance from the centre to the eastern and western limits, in degrees.
         private final double reach;
+
+        Frame(List<Place> corners) {
+            var latitudes = corners.stream().mapToDouble(Place::latitude).summaryStatistics();
+            var longitudes = corners.stream().mapToDouble(Place::longitude).summaryStatistics();
+            south = latitudes.getMin() - MARGIN;
+            north = latitudes.getMax() + MARGIN;
+            center = (longitudes.getMin() + longitudes.getMax()) / 2;
+            reach = longitudes.getMax() - center + MARGIN;
+        }
 
         Frame(Area area) {
             var up = Math.toDegrees(area.height() / 2 / Places.EARTH_RADIUS) + MARGIN;

@@ -44,7 +44,7 @@ public final class Bits {
                             "Returns a bit.",
                             Bits::get),
                     BITMAP.read(
-                            "bitcount key [start end [BYTE|BIT]]",
+                            "bitcount key [start [end [BYTE|BIT]]]",
                             Manner.READS,
                             Keys.ONE,
                             "Counts the bits that are 1.",
@@ -56,7 +56,7 @@ public final class Bits {
                             "Returns the position of the first bit that is 1, or 0.",
                             Bits::position),
                     BITMAP.write(
-                            "bitop AND|OR|XOR|NOT destination key …",
+                            "bitop AND|OR|XOR|NOT|DIFF|DIFF1|ANDOR|ONE destination key …",
                             Manner.ADDS,
                             Keys.ALL_BUT_FIRST,
                             "Combines strings bit by bit and stores the result.",
@@ -131,42 +131,36 @@ public final class Bits {
     }
 
     private static Answer count(ReadContext context, Request request) {
+        if (request.size() > 5) {
+            return Errors.SYNTAX;
+        }
+        var start = request.size() > 2 ? request.word(2).integer() : OptionalLong.of(0);
+        var end = request.size() > 3 ? request.word(3).integer() : OptionalLong.of(-1);
+        if (start.isEmpty() || end.isEmpty()) {
+            return Errors.NOT_AN_INTEGER;
+        }
+        var unit = unit(request.size() == 5 ? request.keyword(4) : "BYTE");
+        if (unit.isEmpty()) {
+            return Errors.SYNTAX;
+        }
         return Strings.KIND.look(
                 context,
                 request,
-                string -> {
-                    if (!string.exists()) {
-                        return Answer.ZERO;
-                    }
-                    var bytes = string.bytes();
-                    if (request.size() == 2) {
-                        return Answer.number(count(bytes, 0, bytes.length() * 8L));
-                    }
-                    if (request.size() != 4 && request.size() != 5) {
-                        return Errors.SYNTAX;
-                    }
-                    var start = request.word(2).integer();
-                    var end = request.word(3).integer();
-                    if (start.isEmpty() || end.isEmpty()) {
-                        return Errors.NOT_AN_INTEGER;
-                    }
-                    if (end.getAsLong() < start.getAsLong() && start.getAsLong() < 0) {
-                        return Answer.ZERO; // as in Redis, which does not check the unit here
-                    }
-                    var unit = request.size() == 5 ? unit(request.keyword(4)) : unit("BYTE");
-                    if (unit.isEmpty()) {
-                        return Errors.SYNTAX;
-                    }
-                    var size = bytes.length() * 8L / unit.get();
-                    return Range.ofBytes(start.getAsLong(), end.getAsLong(), size)
-                            .map(range ->
-                                    Answer.number(
-                                            count(
-                                                    bytes,
-                                                    range.from() * unit.get(),
-                                                    range.to() * unit.get())))
-                            .orElse(Answer.ZERO);
-                });
+                string ->
+                        Answer.number(
+                                count(
+                                        string.bytes(),
+                                        start.getAsLong(),
+                                        end.getAsLong(),
+                                        unit.get())));
+    }
+
+    private static long count(PatchedBytes bytes, long start, long end, int unit) {
+        return end < start && start < 0
+                ? 0
+                : Range.ofBytes(start, end, bytes.length() * 8L / unit)
+                        .map(range -> count(bytes, range.from() * unit, range.to() * unit))
+                        .orElse(0L);
     }
 
     private static long count(PatchedBytes bytes, long from, long to) {
@@ -199,6 +193,7 @@ public final class Bits {
         return count;
     }
 
+    /// Without an end, the string continues with zeros: a search for 0 always finds one.
     private static Answer position(ReadContext context, Request request) {
         var bit = request.word(2).integer();
         if (bit.isEmpty()) {
@@ -208,17 +203,6 @@ public final class Bits {
             return Answer.error("The bit argument must be 1 or 0.");
         }
         var one = bit.getAsLong() == 1;
-        return Strings.KIND.look(
-                context,
-                request,
-                string ->
-                        string.exists()
-                                ? position(string.bytes(), one, request)
-                                : Answer.number(one ? -1 : 0));
-    }
-
-    /// Without an end, the string continues with zeros: a search for 0 always finds one.
-    private static Answer position(PatchedBytes bytes, boolean one, Request request) {
         if (request.size() > 6) {
             return Errors.SYNTAX;
         }
@@ -234,6 +218,14 @@ public final class Bits {
         if (end.isEmpty()) {
             return Errors.NOT_AN_INTEGER;
         }
+        var string = Strings.KIND.find(context, request.bucket(), request.word(1));
+        if (string.isEmpty()) {
+            return Errors.WRONG_TYPE;
+        }
+        if (!string.get().exists()) {
+            return Answer.number(one ? -1 : 0);
+        }
+        var bytes = string.get().bytes();
         var size = bytes.length() * 8L / unit.get();
         var last = end.getAsLong() < -size ? 0 : end.getAsLong();
         var range = Range.of(start.getAsLong(), last, size);
@@ -284,7 +276,15 @@ public final class Bits {
         AND,
         OR,
         XOR,
-        NOT
+        NOT,
+        DIFF,
+        DIFF1,
+        ANDOR,
+        ONE;
+
+        boolean needsTwo() {
+            return this == DIFF || this == DIFF1 || this == ANDOR;
+        }
     }
 
     private static Optional<Combination> combination(String word) {
@@ -303,6 +303,10 @@ public final class Bits {
         }
         if (how.get() == Combination.NOT && request.size() != 4) {
             return Answer.error("BITOP NOT must be called with a single source key.");
+        }
+        if (how.get().needsTwo() && request.size() < 5) {
+            return Answer.error(
+                    "BITOP %s must be called with at least two source keys.".formatted(how.get()));
         }
         var sources = new ArrayList<Bytes>();
         for (var key : request.from(3)) {
@@ -327,18 +331,30 @@ public final class Bits {
         var length = sources.stream().mapToInt(Bytes::length).max().orElseThrow();
         var combined = new byte[length];
         for (var i = 0; i < length; i++) {
-            var bits = byteAt(sources.getFirst(), i);
-            for (var source : sources.subList(1, sources.size())) {
-                var more = byteAt(source, i);
-                bits =
-                        switch (how) {
-                            case AND -> bits & more;
-                            case OR -> bits | more;
-                            case XOR -> bits ^ more;
-                            case NOT -> bits;
-                        };
+            var first = byteAt(sources.getFirst(), i);
+            var all = first;
+            var odd = first;
+            var others = 0;
+            var several = 0;
+            for (var source = 1; source < sources.size(); source++) {
+                var more = byteAt(sources.get(source), i);
+                several |= odd & more;
+                all &= more;
+                odd ^= more;
+                others |= more;
             }
-            combined[i] = (byte) (how == Combination.NOT ? ~bits : bits);
+            combined[i] =
+                    (byte)
+                            switch (how) {
+                                case AND -> all;
+                                case OR -> first | others;
+                                case XOR -> odd;
+                                case NOT -> ~first;
+                                case DIFF -> first & ~others;
+                                case DIFF1 -> ~first & others;
+                                case ANDOR -> first & others;
+                                case ONE -> odd & ~several;
+                            };
         }
         return Bytes.owning(combined);
     }

@@ -39,7 +39,7 @@ final class Blocking {
             return Answer.error("timeout is not a float or out of range");
         }
         var millis = Math.ceil(seconds.getAsDouble() * 1000);
-        if (millis < 0 || millis >= Long.MAX_VALUE) { // Redis calls both negative
+        if (millis < 0) {
             return Answer.error("timeout is negative");
         }
         if (millis > MOST_MILLIS) {
@@ -73,7 +73,8 @@ final class Blocking {
                         atMost,
                         found,
                         writing -> orLater(again.apply(writing), objects, atMost, again, List.of()),
-                        meanwhile)
+                        meanwhile,
+                        Duration.ZERO)
                 : found;
     }
 }

@@ -41,7 +41,7 @@ public final class BlockingPops {
                             (writing, request) -> pop(writing, request, End.RIGHT)),
                     Lists.LIST.write(
                             "blmpop timeout numkeys key … LEFT|RIGHT [COUNT count]",
-                            Manner.WAITS_ALSO_IN_SCRIPTS,
+                            Manner.WAITS,
                             Keys.COUNTED,
                             "LMPOP; waits if all lists are empty.",
                             Lists.POPS + WAITS,

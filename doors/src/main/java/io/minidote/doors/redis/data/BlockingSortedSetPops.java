@@ -35,7 +35,7 @@ public final class BlockingSortedSetPops {
                             (writing, request) -> pop(writing, request, End.MAX)),
                     SortedSets.SORTED_SET.write(
                             "bzmpop timeout numkeys key … MIN|MAX [COUNT count]",
-                            Manner.WAITS_ALSO_IN_SCRIPTS,
+                            Manner.WAITS,
                             Keys.COUNTED,
                             "ZMPOP; waits if all sets are empty.",
                             CONCURRENT,

@@ -13,10 +13,7 @@ import io.minidote.doors.redis.command.Command.Manner;
 import io.minidote.doors.redis.command.CommandGroup;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.data.Lifetimes.Condition;
-import io.minidote.doors.redis.data.Lifetimes.Ending;
 import io.minidote.doors.redis.data.Lifetimes.Life;
-import io.minidote.doors.redis.data.Lifetimes.Time;
-import io.minidote.doors.redis.data.Lifetimes.Unit;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.replica.Writing;
 import java.util.ArrayList;
@@ -52,18 +49,16 @@ public final class FieldLifetimes {
 
     public static final List<Command> COMMANDS =
             List.of(
-                    expiring("hexpire key seconds", "Sets a time to live on fields.", true),
-                    expiring("hpexpire key milliseconds", "Sets a time to live on fields.", true),
+                    expiring("hexpire key seconds", "Sets a time to live on fields."),
+                    expiring("hpexpire key milliseconds", "Sets a time to live on fields."),
                     expiring(
                             "hexpireat key unix-seconds",
-                            "Sets the time at which fields expire, since 1970.",
-                            false),
+                            "Sets the time at which fields expire, since 1970."),
                     expiring(
                             "hpexpireat key unix-milliseconds",
-                            "Sets the time at which fields expire, since 1970.",
-                            false),
+                            "Sets the time at which fields expire, since 1970."),
                     HASH.write(
-                            "hpersist key FIELDS count field …",
+                            "hpersist key FIELDS numfields field …",
                             Manner.TAKES_AT_ONCE,
                             Keys.ONE,
                             "Removes the expiry of fields.",
@@ -90,7 +85,7 @@ public final class FieldLifetimes {
                                     + "-2: no such field.",
                             (due, _) -> due),
                     HASH.write(
-                            "hgetdel key FIELDS count field …",
+                            "hgetdel key FIELDS numfields field …",
                             Manner.TAKES_AT_ONCE,
                             Keys.ONE,
                             "Returns the values of fields and removes them.",
@@ -98,23 +93,22 @@ public final class FieldLifetimes {
                             FieldLifetimes::getAndDelete),
                     HASH.write(
                             "hgetex key [EX seconds | PX milliseconds | EXAT unix-seconds | PXAT"
-                                    + " unix-milliseconds | PERSIST] FIELDS count field …",
+                                    + " unix-milliseconds | PERSIST] FIELDS numfields field …",
                             Manner.TAKES_AT_ONCE,
                             Keys.ONE,
                             "Returns the values of fields and changes their expiry.",
                             LONGEST,
                             FieldLifetimes::getAndExpire),
                     HASH.write(
-                            "hsetex key [FNX|FXX] [EX seconds | PX milliseconds | EXAT unix-seconds"
-                                    + " | PXAT unix-milliseconds | KEEPTTL] FIELDS count field"
+                            "hsetex key [NX|XX] [FNX|FXX] [EX seconds | PX milliseconds | EXAT unix-seconds"
+                                    + " | PXAT unix-milliseconds | KEEPTTL] FIELDS numfields field"
                                     + " value [field value …]",
                             Manner.ADDS_AT_ONCE,
                             Keys.ONE,
                             "Sets fields with an expiry; with FNX only if none exists, with FXX only "
-                                    + "if all exist.",
+                                    + "if all exist. NX and XX ask for the key.",
                             "sets as HSET does, and the newest value has its own time to live;"
-                                    + " looks at this replica for FNX and"
-                                    + " FXX",
+                                    + " looks at this replica for conditions",
                             FieldLifetimes::set));
 
     private FieldLifetimes() {}
@@ -166,18 +160,16 @@ public final class FieldLifetimes {
         return RedisType.update(writing, key, removal, () -> Answer.OK);
     }
 
-    /// Reads the fields at the end of a request, after FIELDS and their number.
-    private static Answer named(Request request, int at, Function<List<Bytes>, Answer> then) {
-        if (at + 1 >= request.size() || !request.keyword(at).equals("FIELDS")) {
+    /// One reply for each field behind the key, FIELDS and their number.
+    private static Answer eachNamed(Request request, Function<Bytes, Answer> answer) {
+        if (!request.keyword(2).equals("FIELDS")) {
             return FIELDS_MISSING;
         }
-        var count = request.word(at + 1).integer();
-        if (count.isEmpty() || count.getAsLong() < 1) {
+        var count = request.word(3).integer().orElse(0);
+        if (count < 1) {
             return NO_COUNT;
         }
-        return count.getAsLong() == request.size() - at - 2
-                ? then.apply(request.from(at + 2))
-                : OTHER_COUNT;
+        return count == request.size() - 4 ? each(request.from(4), answer) : OTHER_COUNT;
     }
 
     /// One reply for each field, or the first failure.
@@ -195,44 +187,32 @@ public final class FieldLifetimes {
 
     // --- HEXPIRE and its variants
 
-    private static Command expiring(String usage, String summary, boolean fromNow) {
-        var name = usage.substring(0, usage.indexOf(' '));
-        var unit = name.startsWith("hp") ? Unit.MILLISECONDS : Unit.SECONDS;
+    private static Command expiring(String usage, String summary) {
         return HASH.write(
-                usage + " [NX|XX|GT|LT] FIELDS count field …",
+                usage + " [NX|XX|GT|LT] FIELDS numfields field …",
                 Manner.TAKES_AT_ONCE,
                 Keys.ONE,
                 summary,
                 LONGEST_HERE,
                 (writing, request) ->
-                        expire(
-                                writing,
-                                request,
-                                new Time(request.word(2), unit, fromNow)
-                                        .endingOrPast(name, writing.time().millis())));
+                        Hashes.KIND.change(
+                                writing, request, (key, _) -> expire(writing, request, key)));
     }
 
-    private static Answer expire(Writing writing, Request request, Ending ending) {
-        var condition = Condition.of(request.keyword(3));
-        return named(
-                request,
-                condition.isEmpty() ? 3 : 4,
-                fields ->
-                        switch (ending) {
-                            case Ending.Malformed(var why) -> why;
-                            case Ending.At(var millis) ->
-                                    Hashes.KIND.change(
-                                            writing,
-                                            request,
-                                            (key, _) ->
-                                                    each(
-                                                            fields,
-                                                            field ->
-                                                                    expire(
-                                                                            writing, request, key,
-                                                                            field, condition,
-                                                                            millis)));
-                        });
+    private static Answer expire(
+            Writing writing, Request request, Key<RecursiveResetMap, Operation, Effect> key) {
+        var options = new FieldOptions(request, FieldOptions.Form.EXPIRE, writing.time().millis());
+        return options.orElse(() ->
+                each(
+                        options.fields(),
+                        field ->
+                                expire(
+                                        writing,
+                                        request,
+                                        key,
+                                        field,
+                                        options.condition(),
+                                        ((Life.Until) options.life()).millis())));
     }
 
     private static Answer expire(
@@ -258,14 +238,10 @@ public final class FieldLifetimes {
     }
 
     private static Answer persist(Writing writing, Request request) {
-        return named(
+        return Hashes.KIND.change(
+                writing,
                 request,
-                2,
-                fields ->
-                        Hashes.KIND.change(
-                                writing,
-                                request,
-                                (key, _) -> each(fields, field -> persist(writing, key, field))));
+                (key, _) -> eachNamed(request, field -> persist(writing, key, field)));
     }
 
     private static Answer persist(
@@ -287,27 +263,18 @@ public final class FieldLifetimes {
     /// @param form makes the reply from the expiry and the present time
     private static Command telling(String name, String summary, LongBinaryOperator form) {
         return HASH.read(
-                name + " key FIELDS count field …",
+                name + " key FIELDS numfields field …",
                 Manner.READS_AT_ONCE,
                 Keys.ONE,
                 summary,
                 (context, request) ->
-                        named(
+                        Hashes.KIND.look(
+                                context,
                                 request,
-                                2,
-                                fields ->
-                                        Hashes.KIND.look(
-                                                context,
+                                hash ->
+                                        eachNamed(
                                                 request,
-                                                hash ->
-                                                        each(
-                                                                fields,
-                                                                field ->
-                                                                        tell(
-                                                                                hash,
-                                                                                field,
-                                                                                context.now(),
-                                                                                form)))));
+                                                field -> tell(hash, field, context.now(), form))));
     }
 
     private static Answer tell(
@@ -327,48 +294,19 @@ public final class FieldLifetimes {
     // --- other commands on fields
 
     private static Answer getAndDelete(Writing writing, Request request) {
-        return named(
-                request,
-                2,
-                fields ->
-                        Hashes.KIND.change(
-                                writing,
-                                request,
-                                (key, _) ->
-                                        each(
-                                                fields,
-                                                field ->
-                                                        get(
-                                                                writing,
-                                                                key,
-                                                                field,
-                                                                () ->
-                                                                        remove(
-                                                                                writing, request,
-                                                                                key, field)))));
+        var key = Hashes.KIND.key(request, 1);
+        Function<Bytes, Answer> one =
+                field -> get(writing, key, field, () -> remove(writing, request, key, field));
+        return Hashes.KIND.change(writing, request, (_, _) -> eachNamed(request, one));
     }
 
     private static Answer getAndExpire(Writing writing, Request request) {
-        return FieldOptions.read(
-                request,
-                false,
-                writing.time().millis(),
-                (options, life) ->
-                        Hashes.KIND.change(
-                                writing,
-                                request,
-                                (key, _) ->
-                                        each(
-                                                request.from(options.from()),
-                                                field ->
-                                                        get(
-                                                                writing,
-                                                                key,
-                                                                field,
-                                                                () ->
-                                                                        give(
-                                                                                writing, key, field,
-                                                                                life)))));
+        var options = new FieldOptions(request, FieldOptions.Form.GET, writing.time().millis());
+        var key = Hashes.KIND.key(request, 1);
+        Function<Bytes, Answer> one =
+                field -> get(writing, key, field, () -> give(writing, key, field, options.life()));
+        return Hashes.KIND.change(
+                writing, request, (_, _) -> options.orElse(() -> each(options.fields(), one)));
     }
 
     /// Replies with the string in a field. If it exists, runs `then`, whose failure replaces the
@@ -385,36 +323,30 @@ public final class FieldLifetimes {
     }
 
     private static Answer set(Writing writing, Request request) {
-        return FieldOptions.read(
-                request,
-                true,
-                writing.time().millis(),
-                (options, life) ->
-                        Hashes.KIND.change(
-                                writing,
-                                request,
-                                (key, hash) -> {
-                                    var there = new ArrayList<Boolean>();
-                                    for (var i = options.from(); i < request.size(); i += 2) {
-                                        there.add(Hashes.string(hash, request.word(i)).exists());
-                                    }
-                                    return options.allows(there)
-                                            ? set(writing, key, request, options.from(), life)
-                                            : Answer.ZERO;
-                                }));
+        var options = new FieldOptions(request, FieldOptions.Form.SET, writing.time().millis());
+        return options.orElse(() ->
+                Hashes.KIND.change(
+                        writing,
+                        request,
+                        (key, hash) ->
+                                options.allows(hash)
+                                        ? set(writing, key, options.fields(), options.life())
+                                        : Answer.ZERO));
     }
 
     private static Answer set(
             Writing writing,
             Key<RecursiveResetMap, Operation, Effect> key,
-            Request request,
-            int from,
+            List<Bytes> pairs,
             Life life) {
-        for (var i = from; i < request.size(); i += 2) {
-            var field = request.word(i);
-            var done = Hashes.assign(writing, key, field, request.word(i + 1), Answer.OK);
+        for (var i = 0; i < pairs.size(); i += 2) {
+            var field = pairs.get(i);
+            // A removed field leaves its expiry behind, but only for concurrent updates.
+            var keepsNothing =
+                    life instanceof Life.Kept && !Hashes.string(writing.read(key), field).exists();
+            var done = Hashes.assign(writing, key, field, pairs.get(i + 1), Answer.OK);
             if (!(done instanceof Answer.Failure)) {
-                done = give(writing, key, field, life);
+                done = give(writing, key, field, keepsNothing ? Life.DROPPED : life);
             }
             if (done instanceof Answer.Failure) {
                 return done;

@@ -1,135 +1,164 @@
 package io.minidote.doors.redis.data;
 
 import io.minidote.base.Bytes;
+import io.minidote.crdt.RecursiveResetMap;
 import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.command.Request;
+import io.minidote.doors.redis.data.Lifetimes.Condition;
 import io.minidote.doors.redis.data.Lifetimes.Ending;
 import io.minidote.doors.redis.data.Lifetimes.Life;
 import io.minidote.doors.redis.data.Lifetimes.Time;
+import io.minidote.doors.redis.data.Lifetimes.Unit;
 import io.minidote.doors.redis.protocol.Answer;
 import java.util.List;
-import java.util.Optional;
-import java.util.function.BiFunction;
+import java.util.Locale;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
-/// The options of HSETEX and HGETEX: a condition, the expiry, and the fields.
-///
-/// @param condition FNX or FXX
-/// @param life the expiry if `time` is empty
-/// @param time the expiry as given in the request
-/// @param from the index of the first field
-record FieldOptions(Optional<String> condition, Life life, Optional<Time> time, int from) {
+/// The arguments of HSETEX, HGETEX, and HEXPIRE and its variants. Options may stand before and
+/// behind the fields.
+final class FieldOptions {
 
-    private static final Answer CONDITIONS =
-            Answer.error("Only one of FXX or FNX arguments can be specified");
+    enum Form {
+        SET,
+        GET,
+        EXPIRE
+    }
 
-    private static final Answer NO_COUNT = Answer.error("invalid number of fields");
+    private final Request request;
+    private final Form form;
+    private final long now;
+    private final OptionReader options;
 
-    private static final FieldOptions SET =
-            new FieldOptions(Optional.empty(), Life.DROPPED, Optional.empty(), 2);
+    private List<Bytes> fields = List.of();
+    private @Nullable Life life;
 
-    private static final FieldOptions GET =
-            new FieldOptions(Optional.empty(), Life.KEPT, Optional.empty(), 2);
+    /// FNX or FXX; for HEXPIRE one of NX, XX, GT and LT.
+    private String ofFields = "";
 
-    /// Parses the options. Calls `then` with them and the expiry, or returns an error.
-    ///
+    /// NX or XX of HSETEX.
+    private String ofKey = "";
+
     /// @param now in milliseconds since 1970
-    static Answer read(
-            Request request, boolean sets, long now, BiFunction<FieldOptions, Life, Answer> then) {
-        var command = sets ? "hsetex" : "hgetex";
-        var options = sets ? SET : GET;
-        var lives = false;
-        while (!options.is(request, "FIELDS")) {
-            if (options.from == request.size()) {
-                return Errors.wrongArity(command);
+    FieldOptions(Request request, Form form, long now) {
+        this.request = request;
+        this.form = form;
+        this.now = now;
+        options = new OptionReader(request, 2);
+        if (form == Form.EXPIRE) {
+            var name = request.keyword(0);
+            until(
+                    new Time(
+                            options.next(),
+                            name.startsWith("HP") ? Unit.MILLISECONDS : Unit.SECONDS,
+                            !name.endsWith("AT")));
+        }
+        while (options.hasNext()) {
+            read(request.keyword(options.place()), options.next());
+        }
+        if (fields.isEmpty()) {
+            options.fail("missing FIELDS argument");
+        }
+    }
+
+    private void read(String option, Bytes word) {
+        var untimed = form == Form.SET ? "KEEPTTL" : "PERSIST";
+        if (option.equals("FIELDS")) {
+            readFields();
+        } else if (form != Form.EXPIRE
+                && (StringOptions.isTime(option) || option.equals(untimed))) {
+            if (life != null) {
+                options.fail(
+                        "Only one of EX, PX, EXAT, PXAT or %s arguments can be specified"
+                                .formatted(untimed));
+            } else if (option.equals(untimed)) {
+                life = form == Form.SET ? Life.KEPT : Life.ENDLESS;
+            } else if (options.hasNext()) {
+                until(Time.of(option, options.next()));
+            } else {
+                options.fail("missing expire time");
             }
-            var word = request.keyword(options.from);
-            switch (word) {
-                case "FNX", "FXX" -> {
-                    if (!sets) {
-                        return unknown(request.word(options.from));
-                    }
-                    if (options.condition.isPresent()) {
-                        return CONDITIONS;
-                    }
-                    options = options.where(word);
-                }
-                case "KEEPTTL", "PERSIST", "EX", "PX", "EXAT", "PXAT" -> {
-                    if (word.equals(sets ? "PERSIST" : "KEEPTTL")) {
-                        return unknown(request.word(options.from));
-                    }
-                    if (lives) {
-                        return Answer.error(
-                                "Only one of EX, PX, EXAT, PXAT or %s arguments can be specified"
-                                        .formatted(sets ? "KEEPTTL" : "PERSIST"));
-                    }
-                    lives = true;
-                    if (word.equals("KEEPTTL") || word.equals("PERSIST")) {
-                        options = options.living(sets ? Life.KEPT : Life.ENDLESS);
-                    } else if (options.from + 1 < request.size()) {
-                        options = options.until(Time.of(word, request.word(options.from + 1)));
-                    } else {
-                        return Errors.wrongArity(command);
-                    }
-                }
-                default -> {
-                    return unknown(request.word(options.from));
-                }
+        } else if (form == Form.EXPIRE && !Condition.of(option).isEmpty()) {
+            ofFields = once(ofFields, option, "Multiple condition flags specified");
+        } else if (form == Form.SET && (option.equals("FNX") || option.equals("FXX"))) {
+            ofFields = once(ofFields, option, "Only one of FXX or FNX arguments can be specified");
+        } else if (form == Form.SET && (option.equals("NX") || option.equals("XX"))) {
+            ofKey = once(ofKey, option, "syntax error");
+        } else {
+            options.fail("unknown argument: " + Errors.shortened(word));
+        }
+    }
+
+    private String once(String earlier, String option, String error) {
+        if (!earlier.isEmpty()) {
+            options.fail(error);
+        }
+        return option;
+    }
+
+    private void until(Time time) {
+        switch (time.endingOrPast(name(), now)) {
+            case Ending.Malformed(var why) -> options.fail(why);
+            case Ending.At(var millis) -> life = new Life.Until(millis);
+        }
+    }
+
+    private String name() {
+        return request.keyword(0).toLowerCase(Locale.ROOT);
+    }
+
+    private void readFields() {
+        if (!fields.isEmpty()) {
+            options.fail("FIELDS keyword specified multiple times");
+        }
+        if (options.left() < 2) {
+            options.fail(
+                    form == Form.EXPIRE
+                            ? Answer.error(
+                                    "FIELDS requires at least numfields and one field argument")
+                            : Errors.wrongArity(name()));
+            return;
+        }
+        var count = options.next().integer().orElse(0);
+        var words = form == Form.SET ? 2 * count : count;
+        if (count < 1 || count > Integer.MAX_VALUE) {
+            options.fail(
+                    form == Form.EXPIRE
+                            ? "Parameter `numFields` should be greater than 0"
+                            : "invalid number of fields");
+        } else if (words > options.left()) {
+            options.fail("wrong number of arguments");
+        } else {
+            fields = options.next((int) words);
+        }
+    }
+
+    /// The first error in the request, or else the result of `answer`.
+    Answer orElse(Supplier<Answer> answer) {
+        return options.failure().orElseGet(answer);
+    }
+
+    /// For HSETEX each field is followed by its value.
+    List<Bytes> fields() {
+        return fields;
+    }
+
+    Life life() {
+        return life != null ? life : form == Form.SET ? Life.DROPPED : Life.KEPT;
+    }
+
+    Set<Condition> condition() {
+        return Condition.of(ofFields);
+    }
+
+    /// Whether the conditions of HSETEX are met.
+    boolean allows(RecursiveResetMap hash) {
+        for (var i = 0; i < fields.size() && !ofFields.isEmpty(); i += 2) {
+            if (Hashes.string(hash, fields.get(i)).exists() == ofFields.equals("FNX")) {
+                return false;
             }
         }
-        return options.fields(request, command, sets ? 2 : 1, now, then);
-    }
-
-    private boolean is(Request request, String keyword) {
-        return from < request.size() && request.keyword(from).equals(keyword);
-    }
-
-    private static Answer unknown(Bytes word) {
-        return Answer.error("unknown argument: " + Errors.shortened(word));
-    }
-
-    private FieldOptions where(String said) {
-        return new FieldOptions(Optional.of(said), life, time, from + 1);
-    }
-
-    private FieldOptions living(Life said) {
-        return new FieldOptions(condition, said, time, from + 1);
-    }
-
-    private FieldOptions until(Time said) {
-        return new FieldOptions(condition, life, Optional.of(said), from + 2);
-    }
-
-    /// @param words the number of words for each field
-    private Answer fields(
-            Request request,
-            String command,
-            int words,
-            long now,
-            BiFunction<FieldOptions, Life, Answer> then) {
-        if (from + 1 == request.size()) {
-            return Errors.wrongArity(command);
-        }
-        var count = request.word(from + 1).integer();
-        if (count.isEmpty() || count.getAsLong() < 1 || count.getAsLong() > Integer.MAX_VALUE) {
-            return NO_COUNT;
-        }
-        if (request.size() - from - 2 != count.getAsLong() * words) {
-            return Errors.wrongArity(command);
-        }
-        var options = new FieldOptions(condition, life, time, from + 2);
-        if (time.isEmpty()) {
-            return then.apply(options, life);
-        }
-        return switch (time.get().endingOrPast(command, now)) {
-            case Ending.Malformed(var why) -> why;
-            case Ending.At(var millis) -> then.apply(options, new Life.Until(millis));
-        };
-    }
-
-    /// Whether the condition is met.
-    ///
-    /// @param there whether each field exists
-    boolean allows(List<Boolean> there) {
-        return condition.isEmpty() || !there.contains(condition.get().equals("FNX"));
+        return !ofKey.equals(hash.exists() ? "NX" : "XX");
     }
 }

@@ -36,10 +36,11 @@ public final class Geo {
 
     private static final String AREA =
             "FROMMEMBER member BYRADIUS radius unit [FROMLONLAT longitude latitude]"
-                    + " [BYBOX width height unit]";
+                    + " [BYBOX width height unit] [BYPOLYGON count [longitude latitude …]]";
 
     private static final String ALTERNATIVES =
-            " FROMLONLAT can stand in place of FROMMEMBER, and BYBOX in place of BYRADIUS.";
+            " FROMLONLAT can stand in place of FROMMEMBER, BYBOX in place of BYRADIUS, and"
+                    + " BYPOLYGON in place of both.";
 
     private static final Answer NO_UNIT =
             Answer.error("unsupported unit provided. please use M, KM, FT, MI");
@@ -86,7 +87,7 @@ public final class Geo {
                             "geosearch key " + AREA + OPTIONS,
                             Manner.READS,
                             Keys.ONE,
-                            "The members in a circle or a rectangle." + ALTERNATIVES,
+                            "The members in a circle, a rectangle or a polygon." + ALTERNATIVES,
                             (context, request) -> search(context, request, GeoSearch.Form.SEARCH)),
                     GEO.write(
                             "geosearchstore destination source "

@@ -8,6 +8,8 @@ import io.minidote.doors.redis.data.Geo.Located;
 import io.minidote.doors.redis.data.Places.Place;
 import io.minidote.doors.redis.data.Places.Unit;
 import io.minidote.doors.redis.protocol.Answer;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 
 /// The arguments of GEOSEARCH and of its predecessors.
@@ -88,6 +90,7 @@ record GeoSearch(
         private double width;
         private double height;
         private boolean isCircle;
+        private final List<Place> corners = new ArrayList<>();
         private Unit unit = Unit.M;
         private Order order = Order.ANY;
         private long count;
@@ -132,7 +135,7 @@ record GeoSearch(
             }
             return new Asked.Right(
                     new GeoSearch(
-                            center.map(place -> new Area(place, width, height, isCircle)),
+                            center.map(place -> new Area(place, width, height, isCircle, corners)),
                             unit,
                             order == Order.ANY && count > 0 && !any ? Order.ASCENDING : order,
                             count == 0 ? Long.MAX_VALUE : count,
@@ -205,6 +208,11 @@ record GeoSearch(
                     rectangle(at + 1);
                     return at + 3;
                 }
+                case "BYPOLYGON" -> {
+                    return !form.isSearch() || left < 1
+                            ? wrong(at, Errors.SYNTAX)
+                            : polygon(at + 1);
+                }
                 default -> wrong(at, Errors.SYNTAX);
             }
             return at;
@@ -261,6 +269,27 @@ record GeoSearch(
             height *= unit.metres;
         }
 
+        /// @return the index of its last word
+        private int polygon(int at) {
+            var number = request.word(at).integer();
+            if (number.isEmpty()) {
+                return wrong(at, Answer.error("invalid number of vertices"));
+            }
+            if (number.getAsLong() < 3 || number.getAsLong() > (request.size() - at - 1) / 2) {
+                return wrong(at, Answer.error("GEOSEARCH BYPOLYGON must have at least 3 vertices"));
+            }
+            var last = at + 2 * (int) number.getAsLong();
+            corners.clear();
+            for (var i = at + 1; i < last; i += 2) {
+                switch (Geo.place(request, i)) {
+                    case Located.At(var place) -> corners.add(place);
+                    case Located.Nowhere(var answer) -> wrong(i, answer);
+                }
+            }
+            center = Optional.of(Area.middle(corners));
+            return last;
+        }
+
         private double length(int at, String wrong) {
             var number = request.word(at).number();
             if (number.isEmpty()) {
@@ -286,14 +315,17 @@ record GeoSearch(
                                                         ? "GEOSEARCHSTORE"
                                                         : "STORE option in GEORADIUS")));
             }
-            if (!fromMember && !fromPlace) {
+            if (!corners.isEmpty() && (fromMember || fromPlace || byRadius || byBox)) {
+                wrong(0, Errors.SYNTAX);
+            }
+            if (corners.isEmpty() && !fromMember && !fromPlace) {
                 wrong(
                         0,
                         Answer.error(
                                 "exactly one of FROMMEMBER or FROMLONLAT can be specified for "
                                         + name));
             }
-            if (!byRadius && !byBox) {
+            if (corners.isEmpty() && !byRadius && !byBox) {
                 wrong(
                         0,
                         Answer.error(

@@ -5,6 +5,8 @@ import io.minidote.crdt.StreamId;
 import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.protocol.Answer;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 
 /// Reads the words of a request in order. The first error ends the reading and becomes the reply.
@@ -66,6 +68,29 @@ final class OptionReader {
 
     Bytes next() {
         return request.word(at++);
+    }
+
+    List<Bytes> next(int count) {
+        at += count;
+        return request.from(at - count).subList(0, count);
+    }
+
+    /// The words behind their number.
+    List<Bytes> nextCounted(String notPositive, String tooFew) {
+        var count = next().integer().orElse(0);
+        if (count < 1 || count > left()) {
+            fail(count < 1 ? notPositive : tooFew);
+            return List.of();
+        }
+        return next((int) count);
+    }
+
+    List<StreamId> ids(List<Bytes> words) {
+        var ids = new ArrayList<StreamId>();
+        for (var word : words) {
+            StreamId.parse(word, 0).ifPresentOrElse(ids::add, () -> fail(INVALID_ID));
+        }
+        return ids;
     }
 
     long nextInteger() {

@@ -1,6 +1,5 @@
 package io.minidote.doors.redis.data;
 
-import io.minidote.base.Bytes;
 import io.minidote.doors.redis.protocol.Answer;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
@@ -143,13 +142,6 @@ final class Places {
 
     /// A number with up to 17 decimals; a double in RESP3.
     private static Answer degrees(double value) {
-        var text =
-                new BigDecimal(value)
-                        .setScale(17, RoundingMode.HALF_EVEN)
-                        .stripTrailingZeros()
-                        .toPlainString();
-        return new Answer.Written(
-                Bytes.of("$%d\r\n%s\r\n".formatted(text.length(), text)),
-                Bytes.of(",%s\r\n".formatted(text)));
+        return Answer.decimal(new BigDecimal(value).setScale(17, RoundingMode.HALF_EVEN));
     }
 }

@@ -42,7 +42,8 @@ public final class ReadWork {
     public static @Nullable Estimate of(Command command) {
         return switch (command.name()) {
             case "keys" -> (context, request) -> context.bucket(request.bucket()).count();
-            case "hgetall", "hkeys", "hvals", "smembers", "sort", "sort_ro" -> ReadWork::whole;
+            case "hgetall", "hkeys", "hvals", "smembers", "sort", "sort_ro", "digest" ->
+                    ReadWork::whole;
             case "dump" ->
                     (context, request) ->
                             measure(

@@ -51,10 +51,13 @@ public final class RequestKeys {
         var at = command.countAt();
         if (at > 0) {
             var count = count(words.get(at));
-            if (count < 1 || count > words.size() - at - 1) {
+            var step = command.usage().startsWith("numkeys key value") ? 2 : 1;
+            if (count < 1 || (count - 1L) * step >= words.size() - at - 1) {
                 return Optional.empty();
             }
-            found.addAll(words.subList(at + 1, at + 1 + count));
+            for (var i = 0; i < count; i++) {
+                found.add(words.get(at + 1 + i * step));
+            }
         }
         if (keys == Command.Keys.ONE_AND_COUNTED && at == 0) {
             storeOption(command, words).ifPresent(found::add);

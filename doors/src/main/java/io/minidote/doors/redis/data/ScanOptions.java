@@ -39,9 +39,10 @@ public record ScanOptions(Optional<Glob> match, int count, Optional<String> type
         var values = true;
         for (var i = from; i < request.size(); i++) {
             var option = request.keyword(i);
-            if (option.equals(NO_VALUES)) {
-                if (!request.keyword(0).equals("HSCAN")) {
-                    return Answer.error("NOVALUES option can only be used in HSCAN");
+            if (option.equals(NO_VALUES) || option.equals("NOSCORES")) {
+                var command = option.equals(NO_VALUES) ? "HSCAN" : "ZSCAN";
+                if (!request.keyword(0).equals(command)) {
+                    return Answer.error(option + " option can only be used in " + command);
                 }
                 values = false;
                 continue;

@@ -78,7 +78,7 @@ public final class Scans {
                                     Scans::members),
                     new CommandGroup("sorted-set")
                             .read(
-                                    "zscan key cursor [MATCH pattern] [COUNT count]",
+                                    "zscan key cursor [MATCH pattern] [COUNT count] [NOSCORES]",
                                     Manner.READS,
                                     Keys.ONE,
                                     "Returns members and scores in parts, like SCAN; up to 128 at once.",

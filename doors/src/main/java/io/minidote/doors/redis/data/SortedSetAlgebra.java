@@ -108,11 +108,12 @@ final class SortedSetAlgebra {
     private enum Aggregate {
         SUM,
         MIN,
-        MAX;
+        MAX,
+        COUNT;
 
         private double of(double score, double more) {
             return switch (this) {
-                case SUM -> orZero(score + more);
+                case SUM, COUNT -> orZero(score + more);
                 case MIN -> more < score ? more : score;
                 case MAX -> more > score ? more : score;
             };
@@ -123,9 +124,14 @@ final class SortedSetAlgebra {
         return Double.isNaN(score) ? 0 : score;
     }
 
-    private record Weighted(Operand set, double weight) {
+    /// @param counts whether each score is taken as 1
+    private record Weighted(Operand set, double weight, boolean counts) {
+        private double times(double score) {
+            return counts ? weight : weight * score;
+        }
+
         private double first(double score) {
-            return orZero(weight * score);
+            return orZero(times(score));
         }
     }
 
@@ -238,7 +244,8 @@ final class SortedSetAlgebra {
         List<Weighted> weighted(List<Operand> sets) {
             var weighted = new ArrayList<Weighted>(sets.size());
             for (var i = 0; i < sets.size(); i++) {
-                weighted.add(new Weighted(sets.get(i), weights.get(i)));
+                weighted.add(
+                        new Weighted(sets.get(i), weights.get(i), aggregate == Aggregate.COUNT));
             }
             return weighted;
         }
@@ -345,7 +352,7 @@ final class SortedSetAlgebra {
                                 if (more.isEmpty()) {
                                     return;
                                 }
-                                score = aggregate.of(score, more.getAsDouble() * other.weight());
+                                score = aggregate.of(score, other.times(more.getAsDouble()));
                             }
                             scores.put(scored.member(), score);
                             FreeHeap.toGrow(scores.size());

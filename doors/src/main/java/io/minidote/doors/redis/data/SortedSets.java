@@ -220,7 +220,7 @@ public final class SortedSets {
                             SortedSetPops::choose),
                     SORTED_SET.read(
                             "zinter numkeys key … [WEIGHTS weight [weight …]]"
-                                    + " [AGGREGATE SUM|MIN|MAX] [WITHSCORES]",
+                                    + " [AGGREGATE SUM|MIN|MAX|COUNT] [WITHSCORES]",
                             Manner.READS,
                             Keys.COUNTED,
                             "Returns the members that all sets share, sorted sets or plain ones.",
@@ -228,7 +228,7 @@ public final class SortedSets {
                                     SortedSetAlgebra.show(Rule.INTER, context, request)),
                     SORTED_SET.read(
                             "zunion numkeys key … [WEIGHTS weight [weight …]]"
-                                    + " [AGGREGATE SUM|MIN|MAX] [WITHSCORES]",
+                                    + " [AGGREGATE SUM|MIN|MAX|COUNT] [WITHSCORES]",
                             Manner.READS,
                             Keys.COUNTED,
                             "Returns the members of all sets, sorted sets or plain ones.",
@@ -249,7 +249,7 @@ public final class SortedSets {
                             SortedSetAlgebra::count),
                     SORTED_SET.write(
                             "zinterstore destination numkeys key … [WEIGHTS weight [weight …]]"
-                                    + " [AGGREGATE SUM|MIN|MAX]",
+                                    + " [AGGREGATE SUM|MIN|MAX|COUNT]",
                             Manner.ADDS,
                             Keys.ONE_AND_COUNTED,
                             "Stores the result of ZINTER, replacing any value.",
@@ -258,7 +258,7 @@ public final class SortedSets {
                                     SortedSetAlgebra.store(Rule.INTER, writing, request)),
                     SORTED_SET.write(
                             "zunionstore destination numkeys key … [WEIGHTS weight [weight …]]"
-                                    + " [AGGREGATE SUM|MIN|MAX]",
+                                    + " [AGGREGATE SUM|MIN|MAX|COUNT]",
                             Manner.ADDS,
                             Keys.ONE_AND_COUNTED,
                             "Stores the result of ZUNION, replacing any value.",

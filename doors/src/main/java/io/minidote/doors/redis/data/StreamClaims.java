@@ -146,7 +146,12 @@ public final class StreamClaims {
                 var since = pending.map(each -> each.delivery().millis()).orElse(Long.MIN_VALUE);
                 if (since == Long.MIN_VALUE || idle == 0 || now - since >= idle) {
                     claiming.add(
-                            id, options.deliveries().orElse(options.justIds() ? count : count + 1));
+                            id,
+                            options.deliveries()
+                                    .orElse(
+                                            options.justIds()
+                                                    ? count
+                                                    : StreamReleases.again(count)));
                 }
             }
         }
@@ -253,7 +258,11 @@ public final class StreamClaims {
             if (!claiming.stream.contains(pending.id())) {
                 claiming.gone.add(pending.id());
             } else if (search.idle() == 0 || now - delivery.millis() >= search.idle()) {
-                claiming.add(pending.id(), delivery.count() + (claiming.justIds ? 0 : 1));
+                claiming.add(
+                        pending.id(),
+                        claiming.justIds
+                                ? delivery.count()
+                                : StreamReleases.again(delivery.count()));
             }
         }
         return claiming.end(writing, request, now) instanceof Answer.Failure failure

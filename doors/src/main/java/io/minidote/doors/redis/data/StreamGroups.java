@@ -339,13 +339,14 @@ public final class StreamGroups {
             return new Answer.Many(List.of(Answer.ZERO, Answer.NIL, Answer.NIL, Answer.NO_ARRAY));
         }
         var consumers = new ArrayList<Answer>();
-        group.owners()
-                .forEach((name, count) ->
-                        consumers.add(
-                                new Answer.Many(
-                                        List.of(
-                                                new Answer.Bulk(name),
-                                                Answer.bulk(Integer.toString(count))))));
+        var owners = group.owners();
+        owners.keySet().removeIf(name -> !StreamReleases.isShown(group, name));
+        owners.forEach((name, count) ->
+                consumers.add(
+                        new Answer.Many(
+                                List.of(
+                                        new Answer.Bulk(name),
+                                        Answer.bulk(Integer.toString(count))))));
         return new Answer.Many(
                 List.of(
                         Answer.number(all.size()),
@@ -364,14 +365,17 @@ public final class StreamGroups {
             var idle = Math.max(0, now - delivery.millis());
             if (idle >= wanted.idle()
                     && wanted.consumer()
-                            .filter(name -> !name.equals(delivery.consumer()))
+                            .filter(name ->
+                                    !name.equals(delivery.consumer())
+                                            || StreamReleases.isReleased(delivery))
                             .isEmpty()) {
                 answers.add(
                         new Answer.Many(
                                 List.of(
                                         Streams.id(pending.id()),
                                         new Answer.Bulk(delivery.consumer()),
-                                        Answer.number(idle),
+                                        Answer.number(
+                                                StreamReleases.isReleased(delivery) ? -1 : idle),
                                         Answer.number(delivery.count()))));
             }
         }

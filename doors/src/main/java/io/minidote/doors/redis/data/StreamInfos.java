@@ -5,6 +5,7 @@ import io.minidote.crdt.EntryStream;
 import io.minidote.crdt.StreamEntry;
 import io.minidote.crdt.StreamGroup;
 import io.minidote.crdt.StreamId;
+import io.minidote.crdt.StreamProducers;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Command.Keys;
 import io.minidote.doors.redis.command.Command.Manner;
@@ -40,7 +41,7 @@ public final class StreamInfos {
                                             request,
                                             stream ->
                                                     each(
-                                                            stream.groupNames(),
+                                                            StreamProducers.otherGroups(stream),
                                                             name -> group(stream, name)))),
                     Streams.STREAM.read(
                             "xinfo|consumers key group",
@@ -82,6 +83,7 @@ public final class StreamInfos {
         if (options.hasNext()) {
             return Errors.wrongSubcommand(request);
         }
+        var now = context.now();
         var most = Streams.most(count < 0 ? SHOWN : count);
         return options.failure()
                 .orElseGet(() ->
@@ -91,11 +93,11 @@ public final class StreamInfos {
                                 stream ->
                                         Answer.pairs(
                                                 isFull
-                                                        ? full(request, stream, most)
-                                                        : brief(stream))));
+                                                        ? full(request, stream, most, now)
+                                                        : brief(stream, now))));
     }
 
-    private static SequencedMap<String, Answer> about(EntryStream stream) {
+    private static SequencedMap<String, Answer> about(EntryStream stream, long now) {
         var about = new LinkedHashMap<String, Answer>();
         var nodes = (stream.size() + NODE - 1) / NODE;
         about.put("length", Answer.number(stream.size()));
@@ -111,6 +113,7 @@ public final class StreamInfos {
                                 .map(StreamEntry::id)
                                 .findFirst()
                                 .orElse(StreamId.ZERO)));
+        StreamToken.describe(stream, now, about);
         return about;
     }
 
@@ -122,9 +125,9 @@ public final class StreamInfos {
                 : StreamId.ZERO;
     }
 
-    private static SequencedMap<String, Answer> brief(EntryStream stream) {
-        var about = about(stream);
-        about.put("groups", Answer.number(stream.groups().size()));
+    private static SequencedMap<String, Answer> brief(EntryStream stream, long now) {
+        var about = about(stream, now);
+        about.put("groups", Answer.number(StreamProducers.otherGroups(stream).size()));
         about.put("first-entry", entry(stream.range(StreamId.ZERO, StreamId.GREATEST, 1)));
         about.put("last-entry", entry(stream.reverseRange(StreamId.ZERO, StreamId.GREATEST, 1)));
         return about;
@@ -135,12 +138,14 @@ public final class StreamInfos {
     }
 
     private static SequencedMap<String, Answer> full(
-            Request request, EntryStream stream, int most) {
-        var about = about(stream);
+            Request request, EntryStream stream, int most, long now) {
+        var about = about(stream, now);
         about.put("entries", Streams.entries(stream.range(StreamId.ZERO, StreamId.GREATEST, most)));
         about.put(
                 "groups",
-                each(stream.groupNames(), name -> fullGroup(request, stream, name, most)));
+                each(
+                        StreamProducers.otherGroups(stream),
+                        name -> fullGroup(request, stream, name, most)));
         return about;
     }
 
@@ -150,7 +155,7 @@ public final class StreamInfos {
         var group = stream.group(name).orElseThrow();
         var about = new LinkedHashMap<String, Answer>();
         about.put("name", new Answer.Bulk(name));
-        about.put("consumers", Answer.number(group.consumers().size()));
+        about.put("consumers", Answer.number(StreamReleases.consumers(group)));
         about.put("pending", Answer.number(group.pending().size()));
         about.putAll(progress(stream, group));
         return Answer.pairs(about);
@@ -173,6 +178,7 @@ public final class StreamInfos {
         about.put("name", new Answer.Bulk(name));
         about.putAll(progress(stream, group));
         about.put("pel-count", Answer.number(group.pending().size()));
+        about.put("nacked-count", Answer.number(StreamReleases.count(group)));
         about.put(
                 "pending",
                 new Answer.Many(
@@ -182,7 +188,7 @@ public final class StreamInfos {
         about.put(
                 "consumers",
                 each(
-                        group.consumerNames(),
+                        StreamReleases.consumerNames(group),
                         each -> fullConsumer(group, named(request, name, each), most)));
         return Answer.pairs(about);
     }
@@ -227,7 +233,7 @@ public final class StreamInfos {
                         stream.group(request.word(3))
                                 .map(group ->
                                         each(
-                                                group.consumerNames(),
+                                                StreamReleases.consumerNames(group),
                                                 name ->
                                                         consumer(
                                                                 request,

@@ -50,13 +50,14 @@ public final class StreamReads {
                             StreamReads::read),
                     Streams.STREAM.write(
                             "xreadgroup GROUP group consumer [COUNT count] [BLOCK milliseconds]"
-                                    + " [NOACK] STREAMS key … id …",
-                            Manner.WAITS_ALSO_IN_SCRIPTS,
+                                    + " [CLAIM min-idle-time] [NOACK] STREAMS key … id …",
+                            Manner.WAITS,
                             Keys.STREAMS,
                             "Hands new entries of a group to a consumer, or waits for some; or"
-                                    + " returns those that are pending for it.",
+                                    + " returns those that are pending for it. CLAIM first takes"
+                                    + " over idle entries.",
                             "each entry is handed out once per replica: two that are asked at the"
-                                    + " same moment may both hand it out",
+                                    + " same moment may both hand it out, or both claim it",
                             StreamReads::readGroup));
 
     private StreamReads() {}
@@ -65,11 +66,13 @@ public final class StreamReads {
 
     /// @param keys one for each of `ids`
     /// @param atMost the maximum wait; empty if the client does not wait
+    /// @param idle of CLAIM; -1 without it
     private record Asked(
             List<Bytes> keys,
             List<Bytes> ids,
             int most,
             Optional<Duration> atMost,
+            long idle,
             boolean keeps,
             Bytes group,
             Bytes consumer) {
@@ -85,6 +88,7 @@ public final class StreamReads {
         var group = Optional.<Bytes>empty();
         var consumer = Bytes.EMPTY;
         var keeps = true;
+        var idle = -1L;
         while (options.hasNext()) {
             if (options.skips(BLOCK, 1)) {
                 atMost = timeout(options);
@@ -96,6 +100,14 @@ public final class StreamReads {
                 group = Optional.of(options.next());
                 consumer = options.next();
                 refuse(options, ofGroup, "GROUP");
+            } else if (options.skips("CLAIM", 1)) {
+                refuse(options, ofGroup, "CLAIM");
+                idle =
+                        options.nextInteger(
+                                Answer.error("min-idle-time is not an integer or out of range"));
+                if (idle < 0) {
+                    options.fail("min-idle-time must be a positive integer");
+                }
             } else if (options.skips("NOACK", 0)) {
                 keeps = false;
                 refuse(options, ofGroup, "NOACK");
@@ -108,8 +120,10 @@ public final class StreamReads {
             options.fail(Errors.SYNTAX);
         } else if (rest.size() % 2 == 1) {
             options.fail(
-                    "Unbalanced XREAD list of streams: for each stream key an ID or '$' must be"
-                            + " specified.");
+                    "Unbalanced '%s' list of streams: for each stream key an ID%s must be specified."
+                            .formatted(
+                                    ofGroup ? "xreadgroup" : "xread",
+                                    ofGroup ? " or '>'" : ", '+', or '$'"));
         } else if (ofGroup && group.isEmpty()) {
             options.fail("Missing GROUP option for XREADGROUP");
         }
@@ -118,6 +132,7 @@ public final class StreamReads {
                 rest.subList(rest.size() / 2, rest.size()),
                 Math.min(MOST, Streams.most(count)),
                 atMost,
+                idle,
                 keeps,
                 group.orElse(Bytes.EMPTY),
                 consumer);
@@ -293,7 +308,11 @@ public final class StreamReads {
             }
         }
         var found = deliver(writing, request, asked, true);
-        return orWait(request, asked, found, later -> again(later, request, asked), polls);
+        var answer = orWait(request, asked, found, later -> again(later, request, asked), polls);
+        // An entry becomes idle without a change of its stream.
+        return asked.idle() >= 0 && answer instanceof Answer.Later later
+                ? later.every(Duration.ofMillis(Math.clamp(asked.idle() / 10, 10, 1_000)))
+                : answer;
     }
 
     /// A stream or its group may have been removed during the wait.
@@ -376,15 +395,28 @@ public final class StreamReads {
 
     private static Answer deliverNew(
             Writing writing, StreamConsumer consumer, Asked asked, boolean polls) {
+        var answers = new ArrayList<Answer>();
+        var claims = asked.idle() >= 0;
+        if (claims
+                && StreamReleases.claim(writing, consumer, asked.idle(), asked.most(), answers)
+                        instanceof Answer.Failure failure) {
+            return failure;
+        }
+        var most = asked.most() - answers.size();
         var stream = writing.read(consumer.stream());
-        var due = stream.due(stream.group(asked.group()).orElseThrow(), asked.most());
-        if (due.isEmpty()) {
+        var due = stream.due(stream.group(asked.group()).orElseThrow(), most);
+        if (due.isEmpty() && answers.isEmpty()) {
             return polls && consumer.poll(writing) instanceof Answer.Failure failure
                     ? failure
                     : Answer.NO_ARRAY;
         }
-        var done = consumer.deliver(writing, asked.most(), asked.keeps());
-        return done instanceof Answer.Failure ? done : Streams.entries(due);
+        var done = consumer.deliver(writing, most, asked.keeps());
+        if (claims) {
+            due.forEach(entry -> answers.add(StreamReleases.entry(entry, 0, 0)));
+        }
+        return done instanceof Answer.Failure
+                ? done
+                : claims ? new Answer.Many(answers) : Streams.entries(due);
     }
 
     /// Returns the pending entries of the consumer, and counts another delivery of each. For a
@@ -405,7 +437,11 @@ public final class StreamReads {
                             .orElseGet(() ->
                                     new Answer.Many(List.of(Streams.id(id), Answer.NO_ARRAY))));
             if (entry.isPresent()) {
-                again.add(new Claimed(id, group.find(id).orElseThrow().delivery().count() + 1));
+                again.add(
+                        new Claimed(
+                                id,
+                                StreamReleases.again(
+                                        group.find(id).orElseThrow().delivery().count())));
             }
         }
         var done = consumer.claim(writing, writing.time().millis(), again);

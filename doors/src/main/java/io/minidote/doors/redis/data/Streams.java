@@ -1,5 +1,6 @@
 package io.minidote.doors.redis.data;
 
+import io.minidote.base.Bytes;
 import io.minidote.crdt.EntryStream;
 import io.minidote.crdt.Prepared;
 import io.minidote.crdt.StreamEffect;
@@ -36,13 +37,17 @@ public final class Streams {
     public static final List<Command> COMMANDS =
             List.of(
                     STREAM.write(
-                            "xadd key [NOMKSTREAM] [MAXLEN|MINID [=|~] threshold [LIMIT count]]"
+                            "xadd key [NOMKSTREAM] "
+                                    + StreamReferences.USAGE
+                                    + " [IDMPAUTO producer | IDMP producer token]"
+                                    + " [MAXLEN|MINID [=|~] threshold [LIMIT count]]"
                                     + " *|new-id field value [field value …]",
                             Manner.ADDS_AT_ONCE,
                             Keys.ONE,
                             "Adds an entry. `*` generates an ID that no replica has given before.",
                             "all entries exist, in the order of their IDs; readers get those that"
-                                    + " arrive late, too",
+                                    + " arrive late, too. A token prevents a second entry only"
+                                    + " at replicas that have the first",
                             Streams::add),
                     STREAM.read(
                             "xlen key",
@@ -74,7 +79,8 @@ public final class Streams {
                             REMOVES,
                             Streams::delete),
                     STREAM.write(
-                            "xtrim key MAXLEN|MINID [=|~] threshold [LIMIT count]",
+                            "xtrim key MAXLEN|MINID [=|~] threshold [LIMIT count] "
+                                    + StreamReferences.USAGE,
                             Manner.TAKES,
                             Keys.ONE,
                             "Removes the oldest entries. With `~` it removes hundreds only.",
@@ -138,6 +144,18 @@ public final class Streams {
                 : NOT_UPGRADED;
     }
 
+    /// Updates the stream at the key in word 1. Returns `done` or the reason for a refusal.
+    static Answer update(
+            Writing writing, Request request, List<StreamOperation> operations, Answer done) {
+        for (var operation : operations) {
+            if (writing.update(KIND.key(request, 1), operation)
+                    instanceof Prepared.Refused<StreamEffect>(var why)) {
+                return Answer.error(why);
+            }
+        }
+        return done;
+    }
+
     // --- XADD
 
     /// The id of a new entry.
@@ -152,15 +170,24 @@ public final class Streams {
     private static Answer add(Writing writing, Request request) {
         var options = new OptionReader(request, 2);
         var makes = true;
+        StreamToken token = null;
         var trimming = new Trimming.Reader();
         while (options.hasNext()) {
             if (options.skips("NOMKSTREAM", 0)) {
                 makes = false;
+            } else if (StreamToken.read(options) instanceof StreamToken read) {
+                if (token != null) {
+                    options.fail("syntax error, IDMP/IDMPAUTO specified multiple times");
+                }
+                token = read;
             } else if (!trimming.reads(options)) {
                 break;
             }
         }
         var asked = options.hasNext() ? asked(options) : new Asked.Generated();
+        if (token != null && asked instanceof Asked.Within) {
+            options.fail("syntax error, IDMP/IDMPAUTO can be used only with auto-generated IDs");
+        }
         var trim = trimming.end(options, false);
         if (options.failure().isPresent()) {
             return options.failure().get();
@@ -172,38 +199,46 @@ public final class Streams {
         if (asked.equals(new Asked.Exactly(StreamId.ZERO))) {
             return Answer.error("The ID specified in XADD must be greater than 0-0");
         }
-        var creates = makes;
-        return KIND.change(
-                writing,
-                request,
-                (key, stream) -> {
-                    if (!stream.exists() && !creates) {
-                        return Answer.NIL;
-                    }
-                    var last = stream.lastId();
-                    if (last.equals(StreamId.GREATEST)) {
-                        return EXHAUSTED;
-                    }
-                    var id = id(writing, asked, last);
-                    if (id.isEmpty() || id.get().compareTo(last) <= 0) {
-                        return TOO_SMALL;
-                    }
-                    if (!writing.isUpgraded()) {
-                        return NOT_UPGRADED;
-                    }
-                    if (writing.update(key, new StreamOperation.Add(id.get(), words))
-                            instanceof Prepared.Refused<StreamEffect>(var why)) {
-                        return Answer.error(why);
-                    }
-                    return trim.upTo(writing.read(key))
-                            .map(upTo ->
-                                    RedisType.update(
-                                            writing,
-                                            key,
-                                            new StreamOperation.Trim(upTo),
-                                            () -> id(id.get())))
-                            .orElseGet(() -> id(id.get()));
-                });
+        var found = KIND.find(ReadContext.of(writing), request.bucket(), request.word(1));
+        if (found.isEmpty()) {
+            return Errors.WRONG_TYPE;
+        }
+        if (!found.get().exists() && !makes) {
+            return Answer.NIL;
+        }
+        var last = found.get().lastId();
+        return token == null
+                ? add(writing, request, last, asked, words, trim)
+                : token.once(
+                        writing,
+                        request,
+                        words,
+                        asked instanceof Asked.Exactly,
+                        () -> add(writing, request, last, asked, words, trim));
+    }
+
+    private static Answer add(
+            Writing writing,
+            Request request,
+            StreamId last,
+            Asked asked,
+            List<Bytes> words,
+            Trimming trim) {
+        if (last.equals(StreamId.GREATEST)) {
+            return EXHAUSTED;
+        }
+        var id = id(writing, asked, last);
+        if (id.isEmpty() || id.get().compareTo(last) <= 0) {
+            return TOO_SMALL;
+        }
+        if (!writing.isUpgraded()) {
+            return NOT_UPGRADED;
+        }
+        var key = KIND.key(request, 1);
+        return writing.update(key, new StreamOperation.Add(id.get(), words))
+                        instanceof Prepared.Refused<StreamEffect>(var why)
+                ? Answer.error(why)
+                : update(writing, request, trim.of(writing.read(key)), id(id.get()));
     }
 
     private static Asked asked(OptionReader options) {
@@ -283,7 +318,10 @@ public final class Streams {
                     }
                     return options.failure()
                             .orElseGet(() ->
-                                    remove(writing, request, new StreamOperation.Delete(ids)));
+                                    remove(
+                                            writing,
+                                            request,
+                                            List.of(new StreamOperation.Delete(ids))));
                 });
     }
 
@@ -301,19 +339,18 @@ public final class Streams {
                         KIND.change(
                                 writing,
                                 request,
-                                (_, stream) ->
-                                        trim.upTo(stream)
-                                                .map(StreamOperation.Trim::new)
-                                                .map(gone -> remove(writing, request, gone))
-                                                .orElse(Answer.ZERO)));
+                                (_, stream) -> remove(writing, request, trim.of(stream))));
     }
 
     /// Removes entries, and replies with their number.
-    private static Answer remove(Writing writing, Request request, StreamOperation operation) {
+    private static Answer remove(
+            Writing writing, Request request, List<StreamOperation> operations) {
         var key = KIND.key(request, 1);
         var before = writing.read(key).size();
-        return RedisType.update(
-                writing, key, operation, () -> Answer.number(before - writing.read(key).size()));
+        var done = update(writing, request, operations, Answer.OK);
+        return done instanceof Answer.Failure
+                ? done
+                : Answer.number(before - writing.read(key).size());
     }
 
     private static Answer setLast(Writing writing, Request request) {

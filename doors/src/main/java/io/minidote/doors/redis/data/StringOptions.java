@@ -7,96 +7,94 @@ import io.minidote.doors.redis.data.Lifetimes.Time;
 import io.minidote.doors.redis.protocol.Answer;
 import java.util.Optional;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
-/// The options of SET and GETEX: conditions, the reply, and the expiry.
+/// The options of SET, MSETEX and GETEX: conditions, the reply, and the expiry.
 ///
 /// @param onlyNew NX: the key must not exist
 /// @param onlyOld XX: the key must exist
 /// @param getting GET: the reply is the old value
-/// @param life the expiry if `time` is empty
+/// @param life the expiry if there is no `time`
 /// @param time the expiry as given in the request
 record StringOptions(
-        boolean onlyNew, boolean onlyOld, boolean getting, Life life, Optional<Time> time) {
-
-    private static final Optional<StringOptions> SET =
-            Optional.of(new StringOptions(false, false, false, Life.DROPPED, Optional.empty()));
-
-    private static final Optional<StringOptions> GETEX =
-            Optional.of(new StringOptions(false, false, false, Life.KEPT, Optional.empty()));
+        boolean onlyNew,
+        boolean onlyOld,
+        @Nullable ValueCondition condition,
+        boolean getting,
+        Life life,
+        @Nullable Time time) {
 
     /// Empty if the options are invalid.
     static Optional<StringOptions> ofSet(Request request) {
-        return SET.flatMap(options -> options.parse(request, 3, true));
+        return parse(request, 3, true);
     }
 
     /// Empty if the options are invalid.
     static Optional<StringOptions> ofGetAndExpire(Request request) {
-        return GETEX.flatMap(options -> options.parse(request, 2, false));
+        return parse(request, 2, false);
     }
 
-    private Optional<StringOptions> parse(Request request, int from, boolean sets) {
-        var options = this;
-        var lives = Optional.<String>empty(); // the option that has set the expiry
-        for (var i = from; i < request.size(); i++) {
-            var option = request.keyword(i);
-            switch (option) {
-                case "NX", "XX", "GET" -> {
-                    if (!sets) {
-                        return Optional.empty();
-                    }
-                    options = options.with(option);
-                    if (options.onlyNew && options.onlyOld) {
-                        return Optional.empty();
-                    }
-                }
-                case "KEEPTTL", "PERSIST", "EX", "PX", "EXAT", "PXAT" -> {
-                    var timed = option.endsWith("X") || option.endsWith("AT");
-                    if (lives.isPresent() && !lives.get().equals(option)
-                            || option.equals(sets ? "PERSIST" : "KEEPTTL")
-                            || timed && i + 1 == request.size()) {
-                        return Optional.empty();
-                    }
-                    lives = Optional.of(option);
-                    if (timed) {
-                        i++;
-                        options = options.until(Time.of(option, request.word(i)));
-                    } else {
-                        options = options.with(sets ? Life.KEPT : Life.ENDLESS);
-                    }
-                }
-                default -> {
-                    return Optional.empty();
-                }
+    /// An option may be repeated, but not be combined with another of its kind.
+    static Optional<StringOptions> parse(Request request, int from, boolean sets) {
+        var when = "";
+        var lives = "";
+        var getting = false;
+        var life = sets ? Life.DROPPED : Life.KEPT;
+        ValueCondition condition = null;
+        Time time = null;
+        var at = from;
+        while (at < request.size()) {
+            var option = request.keyword(at++);
+            var mayLive = lives.isEmpty() || lives.equals(option);
+            var mayCheck = sets && (when.isEmpty() || when.equals(option));
+            if (mayLive && isTime(option) && at < request.size()) {
+                lives = option;
+                time = Time.of(option, request.word(at++));
+            } else if (mayCheck && (option.equals("NX") || option.equals("XX"))) {
+                when = option;
+            } else if (mayLive && option.equals(sets ? "KEEPTTL" : "PERSIST")) {
+                lives = option;
+                life = sets ? Life.KEPT : Life.ENDLESS;
+            } else if (sets && option.equals("GET")) {
+                getting = true;
+            } else if (mayCheck && ValueCondition.OPTIONS.contains(option) && at < request.size()) {
+                when = option;
+                condition = new ValueCondition(option, request.word(at++));
+            } else {
+                return Optional.empty();
             }
         }
-        return Optional.of(options);
+        return Optional.of(
+                new StringOptions(
+                        when.equals("NX"), when.equals("XX"), condition, getting, life, time));
     }
 
-    private StringOptions with(String option) {
-        return new StringOptions(
-                onlyNew || option.equals("NX"),
-                onlyOld || option.equals("XX"),
-                getting || option.equals("GET"),
-                life,
-                time);
+    /// Whether a time follows this option.
+    static boolean isTime(String option) {
+        return option.equals("EX")
+                || option.equals("PX")
+                || option.equals("EXAT")
+                || option.equals("PXAT");
     }
 
-    private StringOptions with(Life said) {
-        return new StringOptions(onlyNew, onlyOld, getting, said, time);
-    }
-
-    private StringOptions until(Time said) {
-        return new StringOptions(onlyNew, onlyOld, getting, life, Optional.of(said));
+    /// Whether NX and XX allow the update of a key.
+    boolean allows(boolean exists) {
+        return exists ? !onlyNew : !onlyOld;
     }
 
     /// Calls `then` with the expiry, or returns an error if it is invalid.
     ///
     /// @param command the name in an error
     Answer living(String command, long now, Function<Life, Answer> then) {
-        if (time.isEmpty()) {
+        return living(time, life, command, now, then);
+    }
+
+    static Answer living(
+            @Nullable Time time, Life life, String command, long now, Function<Life, Answer> then) {
+        if (time == null) {
             return then.apply(life);
         }
-        return switch (time.get().ending(command, now)) {
+        return switch (time.ending(command, now)) {
             case Ending.Malformed(var why) -> why;
             case Ending.At(var millis) -> then.apply(new Life.Until(millis));
         };

@@ -45,7 +45,9 @@ public final class Strings {
                             "Returns the string at a key.",
                             (context, request) -> get(context, request.bucket(), request.word(1))),
                     STRING.write(
-                            "set key value [NX|XX] [GET] [EX seconds | PX milliseconds | EXAT"
+                            "set key value [NX | XX | "
+                                    + ValueCondition.USAGE
+                                    + "] [GET] [EX seconds | PX milliseconds | EXAT"
                                     + " unix-seconds | PXAT unix-milliseconds | KEEPTTL]",
                             Manner.ADDS,
                             Keys.ONE,
@@ -53,7 +55,7 @@ public final class Strings {
                                     + "expire.",
                             WITH_ITS_LIFE
                                     + "; increments and edits that it has not seen come on top."
-                                    + " NX, XX and GET look at this replica",
+                                    + " Conditions and GET look at this replica",
                             Strings::set),
                     STRING.write(
                             "setex key seconds value",
@@ -194,14 +196,20 @@ public final class Strings {
 
     private static Answer set(Writing writing, Request request, StringOptions options, Life life) {
         var types = writing.types(request.bucket(), request.word(1));
-        if (options.getting() && !KeySpace.fits(types, StringValue.TYPE)) {
+        var condition = options.condition();
+        if ((options.getting() || condition != null) && !KeySpace.fits(types, StringValue.TYPE)) {
             return Errors.WRONG_TYPE;
         }
         var before =
                 options.getting()
                         ? get(ReadContext.of(writing), request.bucket(), request.word(1))
                         : Answer.NIL;
-        if (options.onlyNew() && !types.isEmpty() || options.onlyOld() && types.isEmpty()) {
+        if (condition != null && !types.isEmpty() && !condition.isValid()) {
+            return ValueCondition.NO_DIGEST;
+        }
+        if (condition == null
+                ? !options.allows(!types.isEmpty())
+                : !condition.holds(writing.read(KIND.key(request, 1)))) {
             return before;
         }
         return assign(writing, KIND.key(request, 1), types, request.word(2), life)
@@ -234,7 +242,7 @@ public final class Strings {
     }
 
     /// @param types the types of the objects at the key
-    private static Answer assign(
+    static Answer assign(
             Writing writing,
             Key<StringValue, Operation, StringValue.Effect> key,
             List<DataType<?, ?, ?>> types,

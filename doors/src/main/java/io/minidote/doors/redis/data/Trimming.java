@@ -1,8 +1,14 @@
 package io.minidote.doors.redis.data;
 
 import io.minidote.crdt.EntryStream;
+import io.minidote.crdt.StreamEntry;
 import io.minidote.crdt.StreamId;
+import io.minidote.crdt.StreamOperation;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /// The limits of a stream, from the options of XADD and XTRIM.
 ///
@@ -10,7 +16,7 @@ import java.util.Optional;
 /// @param least the smallest id that stays, besides late entries: see [EntryStream#sparingLate]
 /// @param limit the maximum number of entries to remove at once
 /// @param step the number of removed entries is a multiple of this
-record Trimming(long length, StreamId least, long limit, int step) {
+record Trimming(long length, StreamId least, long limit, int step, StreamReferences references) {
 
     static final Trimming NONE = new Trimming(Long.MAX_VALUE, StreamId.ZERO, Long.MAX_VALUE, 1);
 
@@ -20,8 +26,40 @@ record Trimming(long length, StreamId least, long limit, int step) {
     /// The default of LIMIT with `~`.
     private static final long USUAL_LIMIT = 100L * NODE;
 
+    private Trimming(long length, StreamId least, long limit, int step) {
+        this(length, least, limit, step, StreamReferences.KEEPREF);
+    }
+
+    /// The operations that trim a stream. If the groups count, `step` only rounds the limit.
+    List<StreamOperation> of(EntryStream stream) {
+        if (references == StreamReferences.KEEPREF) {
+            var upTo = upTo(stream);
+            return upTo.isEmpty() ? List.of() : List.of(new StreamOperation.Trim(upTo.get()));
+        }
+        var needed = references.needed(stream);
+        var end = least.previous().map(stream::sparingLate).orElse(StreamId.GREATEST);
+        var most =
+                Math.min(
+                        limit < stream.size() ? limit / step * step : limit,
+                        least.equals(StreamId.ZERO) ? stream.size() - length : stream.size());
+        var gone = new ArrayList<StreamId>();
+        for (var from = Optional.of(StreamId.ZERO); from.isPresent() && gone.size() < most; ) {
+            var page =
+                    stream.range(
+                            from.get(),
+                            Collections.min(List.of(end, needed.delivered())),
+                            (int) Math.min(NODE, most - gone.size()));
+            page.stream()
+                    .map(StreamEntry::id)
+                    .filter(id -> !needed.contains(id))
+                    .forEach(gone::add);
+            from = page.isEmpty() ? Optional.empty() : page.getLast().id().next();
+        }
+        return references.remove(stream, gone);
+    }
+
     /// The id up to which entries are removed; empty if none are.
-    Optional<StreamId> upTo(EntryStream stream) {
+    private Optional<StreamId> upTo(EntryStream stream) {
         var kept = least.previous().map(stream::sparingLate).flatMap(StreamId::next).orElse(least);
         var tooMany = Math.max(stream.size() - length, stream.countBelow(kept));
         var all = tooMany >= stream.size() && tooMany <= limit;
@@ -40,6 +78,7 @@ record Trimming(long length, StreamId least, long limit, int step) {
         private boolean isApproximate;
         private long limit;
         private boolean isLimited;
+        private @Nullable StreamReferences references;
 
         /// @return whether the next word was one of these options
         boolean reads(OptionReader options) {
@@ -59,6 +98,9 @@ record Trimming(long length, StreamId least, long limit, int step) {
                 if (limit < 0) {
                     options.fail("The LIMIT argument must be >= 0.");
                 }
+            } else if (references == null) {
+                references = StreamReferences.read(options);
+                return references != null;
             } else {
                 return false;
             }
@@ -86,13 +128,14 @@ record Trimming(long length, StreamId least, long limit, int step) {
             } else if (isLimited && !isApproximate) {
                 options.fail("syntax error, LIMIT cannot be used without the special ~ option");
             }
-            return isApproximate
-                    ? new Trimming(
-                            said.length,
-                            said.least,
-                            !isLimited ? USUAL_LIMIT : limit == 0 ? Long.MAX_VALUE : limit,
-                            NODE)
-                    : said;
+            var most =
+                    isApproximate && !isLimited ? USUAL_LIMIT : limit == 0 ? Long.MAX_VALUE : limit;
+            return new Trimming(
+                    said.length,
+                    said.least,
+                    most,
+                    isApproximate ? NODE : 1,
+                    references == null ? StreamReferences.KEEPREF : references);
         }
     }
 }

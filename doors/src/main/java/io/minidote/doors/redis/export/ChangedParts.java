@@ -11,6 +11,7 @@ import io.minidote.crdt.ScoredSet;
 import io.minidote.crdt.Sequence;
 import io.minidote.crdt.StreamEffect;
 import io.minidote.crdt.StreamId;
+import io.minidote.crdt.StreamProducers;
 import io.minidote.crdt.StringValue;
 import io.minidote.replica.KeyChange;
 import java.util.HashSet;
@@ -91,6 +92,8 @@ final class ChangedParts {
                     HyperLogLog.Effect _,
                     StreamEffect.SetLast _,
                     StreamEffect.MoveGroup _ -> {} // these parts are always compared
+            case StreamEffect.OfGroup change
+                    when StreamProducers.GROUPS.contains(change.group()) -> {}
             case AddWinsSet.Operation.Add(var elements) -> elements.forEach(this::name);
             case AddWinsSet.Operation.Remove(var elements) -> elements.forEach(this::name);
             case ScoredSet.Effect.Add(var members) -> members.forEach(each -> name(each.member()));

@@ -51,14 +51,28 @@ final class Output {
     ///
     /// @param words [Bytes], or values whose `toString` is the word
     void command(Object... words) {
-        line("*" + words.length);
+        length('*', words.length);
         for (var word : words) {
             var bytes = word instanceof Bytes given ? given : Bytes.of(word.toString());
-            line("$" + bytes.length());
+            length('$', bytes.length());
             write(bytes);
             write('\r');
             write('\n');
         }
+    }
+
+    private void length(char kind, int length) {
+        write(kind);
+        digits(length);
+        write('\r');
+        write('\n');
+    }
+
+    private void digits(int number) {
+        if (number >= 10) {
+            digits(number / 10);
+        }
+        write('0' + number % 10);
     }
 
     void flush() {

@@ -5,6 +5,7 @@ import io.minidote.crdt.EntryStream;
 import io.minidote.crdt.StreamEntry;
 import io.minidote.crdt.StreamGroup;
 import io.minidote.crdt.StreamId;
+import io.minidote.crdt.StreamProducers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.LongSummaryStatistics;
@@ -58,7 +59,7 @@ final class RdbStreamWriter {
         id(first.isEmpty() ? StreamId.ZERO : first.getFirst().id(), out);
         id(StreamId.ZERO, out); // the greatest deleted id is not known
         out.number(GroupPlace.added(stream));
-        var names = stream.groupNames();
+        var names = StreamProducers.otherGroups(stream);
         out.number(names.size());
         for (var name : names) {
             out.string(name);

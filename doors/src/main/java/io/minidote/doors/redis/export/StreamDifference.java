@@ -4,6 +4,7 @@ import io.minidote.base.Bytes;
 import io.minidote.crdt.EntryStream;
 import io.minidote.crdt.StreamGroup;
 import io.minidote.crdt.StreamId;
+import io.minidote.crdt.StreamProducers;
 import io.minidote.doors.redis.export.ChangedParts.GroupConsumer;
 import io.minidote.doors.redis.export.ChangedParts.PendingEntry;
 import io.minidote.state.Location;
@@ -90,7 +91,7 @@ final class StreamDifference {
                         ? parts.all(ChangedParts.Group.class).stream()
                                 .map(ChangedParts.Group::group)
                                 .toList()
-                        : stream.groupNames();
+                        : StreamProducers.otherGroups(stream);
         for (var name : whole) {
             for (var group :
                     Stream.of(old, stream).flatMap(each -> each.group(name).stream()).toList()) {
@@ -167,12 +168,12 @@ final class StreamDifference {
     }
 
     private void writeGroups() {
-        for (var name : old.groupNames()) {
+        for (var name : StreamProducers.otherGroups(old)) {
             if (!stream.hasGroup(name)) {
                 out.command("XGROUP", "DESTROY", key, name);
             }
         }
-        for (var name : stream.groupNames()) {
+        for (var name : StreamProducers.otherGroups(stream)) {
             var was = old.group(name).map(group -> GroupPlace.of(old, group));
             var is = GroupPlace.of(stream, stream.group(name).orElseThrow());
             if (!was.equals(Optional.of(is))) {

@@ -7,6 +7,7 @@ import io.minidote.crdt.Key;
 import io.minidote.doors.heap.FreeHeap;
 import io.minidote.replica.Change;
 import io.minidote.replica.Writing;
+import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -65,16 +66,22 @@ public sealed interface Answer {
     ///
     /// @param again what is tried when one of them has come
     /// @param meanwhile the changes that a waiting command makes; its other changes are dropped
+    /// @param retry see [io.minidote.replica.Intent.Outcome.Expects]
     record Later(
             List<Key<?, ?, ?>> objects,
             Duration atMost,
             Answer now,
             Function<Writing, Answer> again,
-            List<Change<?, ?, ?>> meanwhile)
+            List<Change<?, ?, ?>> meanwhile,
+            Duration retry)
             implements Answer {
         public Later {
             objects = List.copyOf(objects);
             meanwhile = List.copyOf(meanwhile);
+        }
+
+        public Later every(Duration pause) {
+            return new Later(objects, atMost, now, again, meanwhile, pause);
         }
     }
 
@@ -159,6 +166,14 @@ public sealed interface Answer {
 
     static Answer number(long value) {
         return value == 0 ? ZERO : value == 1 ? ONE : new Whole(value);
+    }
+
+    /// A number with all its digits: a double in RESP3.
+    static Answer decimal(BigDecimal value) {
+        var text = value.stripTrailingZeros().toPlainString();
+        return new Written(
+                Bytes.of("$" + text.length() + "\r\n" + text + "\r\n"),
+                Bytes.of("," + text + "\r\n"));
     }
 
     static Answer bulks(List<String> texts) {

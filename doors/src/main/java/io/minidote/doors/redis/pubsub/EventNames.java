@@ -10,6 +10,7 @@ import io.minidote.crdt.RecursiveResetMap;
 import io.minidote.crdt.ScoredSet;
 import io.minidote.crdt.Sequence;
 import io.minidote.crdt.StreamEffect;
+import io.minidote.crdt.StreamProducers;
 import io.minidote.crdt.StringValue;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Request;
@@ -71,6 +72,8 @@ final class EventNames {
             case RecursiveResetMap.Effect.Update(
                             Field.Effect<?, ?, ?>(_, StringValue.Effect.IncrementDecimal _)) ->
                     "hincrbyfloat";
+            case RecursiveResetMap.Effect.Update(Field.Effect<?, ?, ?>(_, Expiry.Operation life)) ->
+                    of(life).equals(GONE) ? GONE : "h" + of(life);
             case RecursiveResetMap.Effect.Update _ -> "hset";
             case RecursiveResetMap.Effect.Remove _ -> "hdel";
             case AddWinsSet.Operation.Add _ -> "sadd";
@@ -82,6 +85,8 @@ final class EventNames {
             case StreamEffect.Delete _ -> "xdel";
             case StreamEffect.Trim _ -> "xtrim";
             case StreamEffect.SetLast _ -> "xsetid";
+            case StreamEffect.OfGroup change when StreamProducers.GROUPS.contains(change.group()) ->
+                    GONE;
             case StreamEffect.CreateGroup _ -> "xgroup-create";
             case StreamEffect.MoveGroup _ -> "xgroup-setid";
             case StreamEffect.DestroyGroup _ -> "xgroup-destroy";
@@ -91,15 +96,21 @@ final class EventNames {
             case Sequence.Effect.Insert _ -> "linsert";
             case Sequence.Effect.Delete _ -> "lrem";
             case Sequence.Effect.Set _ -> "lset";
-            case Expiry.Operation.ExpireAt _ -> "expire";
-            case Expiry.Operation.Persist _ -> "persist";
-            case Expiry.Operation.Give given ->
-                    given.since().isPresent() ? GONE : given.persists() ? "persist" : "expire";
-            case Expiry.Operation.Free _ -> GONE;
+            case Expiry.Operation life -> of(life);
             default ->
                     effect.key().type().removes(effect.effect())
                             ? GONE
                             : effect.key().type().name();
+        };
+    }
+
+    private static String of(Expiry.Operation life) {
+        return switch (life) {
+            case Expiry.Operation.ExpireAt _ -> "expire";
+            case Expiry.Operation.Persist _ -> "persist";
+            case Expiry.Operation.Give given when given.since().isEmpty() ->
+                    given.persists() ? "persist" : "expire";
+            default -> GONE;
         };
     }
 
@@ -133,6 +144,7 @@ final class EventNames {
             case "rename", "renamenx" -> name.equals(GONE) ? GONE : "rename_to";
             case "move" -> name.equals(GONE) ? GONE : "move_to";
             case "restore" -> name.equals(GONE) ? GONE : "restore";
+            case "xadd", "xtrim" -> name.equals("xdel") ? "xtrim" : name;
             case "xclaim" -> name.equals("xgroup-setid") ? GONE : name;
             default -> name;
         };

@@ -2,14 +2,18 @@ package io.minidote.doors.redis.rdb;
 
 import io.minidote.base.Bytes;
 import io.minidote.crdt.StreamId;
+import io.minidote.crdt.StreamProducers;
+import io.minidote.crdt.StreamProducers.Figure;
 import io.minidote.doors.heap.FreeHeap;
 import io.minidote.doors.redis.rdb.Slice.Kind;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.NoSuchElementException;
+import java.util.Set;
 
 /// Reads a stream with its groups.
 final class RdbStream {
@@ -33,6 +37,7 @@ final class RdbStream {
     private final int type;
     private StreamId previous = StreamId.ZERO;
     private long entries;
+    private final Set<Bytes> reserved = new HashSet<>();
 
     RdbStream(RdbInput in, RdbValue value, int type) {
         this.in = in;
@@ -143,15 +148,34 @@ final class RdbStream {
     }
 
     private void readProducers() throws IOException {
-        in.skipNumbers(2);
+        readFigure(Figure.SECONDS);
+        readFigure(Figure.MOST);
         for (var producers = in.count(); producers > 0; producers--) {
-            in.skipString();
+            var producer = value.word();
             for (var left = in.count(); left > 0; left--) {
-                in.skipString();
-                in.skipNumbers(2);
+                var token = StreamProducers.name(producer, value.word());
+                var id = new StreamId(in.number(), in.number());
+                put(StreamProducers.PRODUCERS, producer, id, 1);
+                put(StreamProducers.TOKENS, token, id, 1);
             }
         }
-        in.skipNumbers(2); // statistics
+        readFigure(Figure.ADDED);
+        readFigure(Figure.DUPLICATES);
+    }
+
+    private void readFigure(Figure figure) throws IOException {
+        var number = in.number();
+        if (number != figure.usual) {
+            put(StreamProducers.FIGURES, Bytes.EMPTY, figure.id(), number);
+        }
+    }
+
+    /// Adds to a group of [StreamProducers].
+    private void put(Bytes group, Bytes name, StreamId id, long count) {
+        if (reserved.add(group)) {
+            value.add(Kind.GROUP, group, word(StreamId.ZERO), Bytes.of(-1));
+        }
+        value.add(Kind.PENDING, group, name, word(id), Bytes.of(0), Bytes.of(count));
     }
 
     private StreamId rawId() throws IOException {

@@ -25,6 +25,12 @@ final class ScriptApi {
     /// The position of the keys in EVAL and FCALL.
     private static final int FIRST_KEY = 3;
 
+    /// The origin of `os.clock`, by [System#nanoTime].
+    private static final long LOADED = System.nanoTime();
+
+    /// The Valkey whose commands scripts can use.
+    private static final String VALKEY_VERSION = "9.1.0";
+
     private static final double DEBUG = 0;
     private static final double VERBOSE = 1;
     private static final double NOTICE = 2;
@@ -52,45 +58,75 @@ final class ScriptApi {
     private static LuaTable library(Object... more) {
         var names =
                 Stream.<Object>of(
-                        "call", (Body) ScriptApi::call,
-                        "pcall", (Body) arguments -> ScriptHost.work(arguments).call(arguments),
-                        "error_reply", (Body) ScriptApi::errorReply,
-                        "status_reply", (Body) ScriptApi::statusReply,
-                        "sha1hex", (Body) ScriptApi::sha1,
-                        "log", (Body) ScriptApi::log,
-                        "setresp", (Body) ScriptApi::chooseProtocol,
-                        "replicate_commands", (Body) _ -> true,
-                        "set_repl", (Body) ScriptApi::chooseReplication,
-                        "breakpoint", (Body) _ -> false,
-                        "debug", (Body) _ -> Arguments.results(),
+                        "call",
+                        (Body) ScriptApi::call,
+                        "pcall",
+                        (Body) arguments -> ScriptHost.work(arguments).call(arguments),
+                        "error_reply",
+                        (Body) ScriptApi::errorReply,
+                        "status_reply",
+                        (Body) ScriptApi::statusReply,
+                        "sha1hex",
+                        (Body) ScriptApi::sha1,
+                        "log",
+                        (Body) ScriptApi::log,
+                        "setresp",
+                        (Body) ScriptApi::chooseProtocol,
+                        "replicate_commands",
+                        (Body) _ -> true,
+                        "set_repl",
+                        (Body) ScriptApi::chooseReplication,
+                        "breakpoint",
+                        (Body) _ -> false,
+                        "debug",
+                        (Body) _ -> Arguments.results(),
                         "acl_check_cmd",
-                                (Body) arguments -> ScriptHost.work(arguments).mayCall(arguments),
-                        "LOG_DEBUG", DEBUG,
-                        "LOG_VERBOSE", VERBOSE,
-                        "LOG_NOTICE", NOTICE,
-                        "LOG_WARNING", WARNING,
-                        "REPL_NONE", 0.0,
-                        "REPL_AOF", 1.0,
-                        "REPL_SLAVE", 2.0,
-                        "REPL_REPLICA", 2.0,
-                        "REPL_ALL", 3.0,
-                        "REDIS_VERSION", LuaString.of(CommandTable.REDIS_VERSION),
-                        "REDIS_VERSION_NUM", versionNumber());
+                        (Body) arguments -> ScriptHost.work(arguments).mayCall(arguments),
+                        "LOG_DEBUG",
+                        DEBUG,
+                        "LOG_VERBOSE",
+                        VERBOSE,
+                        "LOG_NOTICE",
+                        NOTICE,
+                        "LOG_WARNING",
+                        WARNING,
+                        "REPL_NONE",
+                        0.0,
+                        "REPL_AOF",
+                        1.0,
+                        "REPL_SLAVE",
+                        2.0,
+                        "REPL_REPLICA",
+                        2.0,
+                        "REPL_ALL",
+                        3.0,
+                        "REDIS_VERSION",
+                        LuaString.of(CommandTable.REDIS_VERSION),
+                        "REDIS_VERSION_NUM",
+                        versionNumber(CommandTable.REDIS_VERSION),
+                        "SERVER_NAME",
+                        LuaString.of("minidote"),
+                        "VALKEY_VERSION",
+                        LuaString.of(VALKEY_VERSION),
+                        "VALKEY_VERSION_NUM",
+                        versionNumber(VALKEY_VERSION));
         return Builtin.library(Stream.concat(names, Stream.of(more)).toArray());
     }
 
     private static LuaTable shared(LuaTable redis) {
         var globals = Globals.create();
         globals.set("redis", redis);
+        globals.set("server", redis);
+        globals.set("os", Builtin.library("clock", (Body) _ -> (System.nanoTime() - LOADED) / 1e9));
         globals.metatable(GUARD);
         globals.set(KEYS, Nil.NIL);
         globals.set(ARGV, Nil.NIL);
         return globals;
     }
 
-    private static double versionNumber() {
+    private static double versionNumber(String version) {
         var number = 0;
-        for (var part : CommandTable.REDIS_VERSION.split("\\.")) {
+        for (var part : version.split("\\.")) {
             number = number << 8 | Integer.parseInt(part);
         }
         return number;

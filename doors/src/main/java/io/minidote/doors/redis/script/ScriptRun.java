@@ -9,7 +9,6 @@ import io.minidote.doors.redis.command.Command.Action;
 import io.minidote.doors.redis.command.Databases;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
-import io.minidote.doors.redis.data.StreamReads;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.protocol.Doubles;
 import io.minidote.doors.redis.protocol.RespWriter;
@@ -123,10 +122,6 @@ final class ScriptRun {
             return refused.get();
         }
         ScriptContext.of(request).monitors().showCall(command, asked);
-        if (StreamReads.waits(command, asked)) {
-            return Answer.error(
-                    words[0].text() + " command is not allowed with BLOCK option from scripts");
-        }
         var reading = command.reading();
         if (reading.isPresent()) {
             ScriptContext.of(request).invalidations().reads(command, asked);
