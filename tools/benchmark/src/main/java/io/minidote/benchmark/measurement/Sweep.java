@@ -46,15 +46,11 @@ public record Sweep() implements Measurement {
         var rows = new ArrayList<Row>();
         var sizes = bench.scale().isQuick() ? Size.ALL.subList(0, 1) : Size.ALL;
         try (var group = Group.start(bench, bench.besidePeers(WITHOUT_SNAPSHOTS), 1)) {
+            rehearse(bench, group.systems().getFirst(), sizes.getFirst());
             for (var commands : SweepGroup.all()) {
-                var chosen =
-                        commands.rows().stream()
-                                .filter(row ->
-                                        bench.choice().has(commands.name())
-                                                || bench.choice().has(SweepGroup.command(row)))
-                                .toList();
+                var chosen = chosen(bench, commands);
                 if (!chosen.isEmpty()) {
-                    fill(group, commands, sizes);
+                    fill(group.ports(), commands, sizes);
                 }
                 for (var row : chosen) {
                     try {
@@ -75,13 +71,37 @@ public record Sweep() implements Measurement {
         return ProcessorTime.missing();
     }
 
-    private static void fill(Group group, SweepGroup commands, List<Size> sizes)
+    private static List<String> chosen(Workbench bench, SweepGroup commands) {
+        return bench.choice().has(commands.name())
+                ? commands.rows()
+                : commands.rows().stream()
+                        .filter(row -> bench.choice().has(SweepGroup.command(row)))
+                        .toList();
+    }
+
+    /// Lets the JVM see all rows, and compile the code that they have in common.
+    private static void rehearse(Workbench bench, Started ours, Size size) throws IOException {
+        var count = SweepGroup.all().stream().mapToInt(each -> chosen(bench, each).size()).sum();
+        for (var commands : SweepGroup.all()) {
+            fill(ours.ports(), commands, List.of(size));
+            for (var row : chosen(bench, commands)) {
+                try (var probe = new Probe(ours)) {
+                    for (var expires : List.of(false, true)) {
+                        probe.prepare(row, size, expires);
+                        probe.warmUp(bench.scale().warmUp().multipliedBy(2).dividedBy(count));
+                    }
+                }
+            }
+        }
+    }
+
+    private static void fill(List<Integer> ports, SweepGroup commands, List<Size> sizes)
             throws IOException {
         var data = new ArrayList<Steps>();
         data.add(Steps.of(1, _ -> "FLUSHALL"));
         data.add(Steps.of(OTHER_KEYS, i -> "SET other:" + i + " x"));
         sizes.forEach(size -> data.addAll(commands.data(size)));
-        for (var port : group.ports()) {
+        for (var port : ports) {
             for (var steps : data) {
                 ClosedLoop.fill(port, steps);
             }
@@ -99,8 +119,8 @@ public record Sweep() implements Measurement {
                 for (var expires : List.of(false, true)) {
                     ours.prepare(row, size, expires);
                     var depth =
-                            ours.warmUp(
-                                    bench.scale().warmUp().dividedBy(rows.isEmpty() ? 20 : 150));
+                            ours.settle(
+                                    bench.scale().warmUp().dividedBy(150), rows.isEmpty() ? 30 : 3);
                     var figures =
                             new ArrayList<>(List.of(ours.micros(depth, bench.rounds(), round)));
                     if (theirs != null) {
@@ -169,6 +189,20 @@ public record Sweep() implements Measurement {
                             row,
                             size,
                             row.contains("$dump") ? control.call("DUMP", size.key(0)).text() : "");
+        }
+
+        /// Warms up until the compilers rest, for at most `slices` times `slice`.
+        ///
+        /// @return see [#warmUp]
+        int settle(Duration slice, int slices) throws IOException {
+            for (var done = 1; ; done++) {
+                var depth = warmUp(slice);
+                time.lap();
+                if (done == slices
+                        || done > slices / 6 && time.compiling() < slice.toNanos() / 10) {
+                    return depth;
+                }
+            }
         }
 
         /// @return the depth of the pipeline: slow steps get a smaller one

@@ -16,6 +16,7 @@ public final class ProcessorTime {
     private final Path tasks;
     private final Map<Path, Long> latest = new HashMap<>();
     private final Set<Path> compilers = new HashSet<>();
+    private long compiling;
 
     public ProcessorTime(long pid) {
         tasks = Path.of("/proc", Long.toString(pid), "task");
@@ -30,12 +31,23 @@ public final class ProcessorTime {
     /// The nanoseconds since the last call.
     public long lap() throws IOException {
         var sum = 0L;
+        compiling = 0;
         try (var threads = Files.newDirectoryStream(tasks)) {
             for (var thread : threads) {
-                sum += compilers.contains(thread) ? 0 : lap(thread);
+                var nanos = lap(thread);
+                if (compilers.contains(thread)) {
+                    compiling += nanos;
+                } else {
+                    sum += nanos;
+                }
             }
         }
         return sum;
+    }
+
+    /// The nanoseconds of the compilers in the latest lap.
+    public long compiling() {
+        return compiling;
     }
 
     private long lap(Path thread) {
@@ -43,7 +55,6 @@ public final class ProcessorTime {
             if (!latest.containsKey(thread)
                     && Files.readString(thread.resolve("comm")).contains("Compiler")) {
                 compilers.add(thread);
-                return 0;
             }
             var line = Files.readString(thread.resolve("schedstat"));
             var nanos = Long.parseLong(line, 0, line.indexOf(' '), 10);
