@@ -55,8 +55,14 @@ final class ExportCommand implements Callable<Integer> {
             paramLabel = "ADDRESS",
             description =
                     "In place of FILE: end the writes of Redis clients at all nodes, and make this"
-                            + " follower of the node a primary. The login is the same for all servers.")
+                            + " follower of the node a primary.")
     private @Nullable String follower;
+
+    @Option(
+            names = "--switch-password-file",
+            paramLabel = "FILE",
+            description = "The password of that follower (default: the login of the nodes).")
+    private @Nullable Path password;
 
     @Option(
             names = "--also",
@@ -82,7 +88,13 @@ final class ExportCommand implements Callable<Integer> {
             write(file, out);
         } else if (file == null && follower != null) {
             try (var back = new SwitchBack()) {
-                var held = back.run(target, others, follower);
+                var held =
+                        back.run(
+                                target,
+                                others,
+                                password == null
+                                        ? target.at(follower)
+                                        : target.at(follower, password));
                 out.println(
                         "%s is the primary now, after %d ms without writes; the nodes answer writes with READONLY"
                                 .formatted(follower, held.toMillis()));

@@ -57,6 +57,20 @@ final class NodeAccess {
             description = "A file in PEM with the private key of that certificate.")
     private @Nullable Path key;
 
+    /// The login of another server, with its own password. Its address names the user.
+    ///
+    /// @param isSecured whether it shares the files for TLS
+    NodeAccess withPassword(Path file, boolean isSecured) {
+        var other = new NodeAccess();
+        other.passwordFile = file;
+        if (isSecured) {
+            other.ca = ca;
+            other.certificate = certificate;
+            other.key = key;
+        }
+        return other;
+    }
+
     Optional<String> user() {
         return Optional.of(user).filter(each -> !each.isEmpty());
     }

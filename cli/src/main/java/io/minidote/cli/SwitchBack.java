@@ -22,12 +22,12 @@ final class SwitchBack implements AutoCloseable {
 
     /// @param others the addresses of the other members
     /// @return the time during which no server took writes
-    Duration run(Target followed, List<String> others, String follower)
+    Duration run(Target followed, List<String> others, Target follower)
             throws InterruptedException {
         connections.add(followed.connect());
         others.forEach(address -> connections.add(followed.at(address).connect()));
         var nodes = List.copyOf(connections);
-        var redis = followed.at(follower).connect();
+        var redis = follower.connect();
         connections.add(redis);
         try {
             requireAllMembers(nodes);

@@ -4,6 +4,7 @@ import io.minidote.local.Reply;
 import io.minidote.local.RespConnection;
 import java.io.EOFException;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -126,6 +127,13 @@ final class Target {
     /// @param patience the maximum wait for a reply, except for requests that take long by nature
     Target(Duration patience) {
         this.patience = patience;
+    }
+
+    /// Another server, with the password in a file.
+    Target at(String address, Path password) {
+        var other = at(address);
+        other.access = access.withPassword(password, address.startsWith(Address.SECURED));
+        return other;
     }
 
     /// Another server, with the same login.

@@ -10,6 +10,7 @@ import io.minidote.node.Setting;
 import io.minidote.programs.Program;
 import io.minidote.programs.RedisServer;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -156,7 +157,7 @@ class ExportTest {
             var said = export("--switch", address, "--also", "" + b.port());
 
             assertThat(said.out()).as(said.err()).contains("is the primary now");
-            System.out.println(said.out());
+
             var answered = byA.get() + byB.get();
             assertThat(redis.call("INCR", "counter").number()).isEqualTo(answered + 1);
             assertThat(redis.call("LRANGE", "queue", "0", "-1"))
@@ -164,7 +165,32 @@ class ExportTest {
             assertThat(worker.receive().failsWith("READONLY")).isTrue();
             assertThat(atA.call("SET", "k", "v").failsWith("READONLY")).isTrue();
             atA.call("MINIDOTE.WRITES", "ON");
+            atB.call("MINIDOTE.WRITES", "ON");
             assertThat(atA.call("SET", "k", "v").text()).isEqualTo("OK");
+        }
+    }
+
+    @Test
+    void theNodesTakeWritesAgainIfTheFollowerRefusesToTakeOver(@TempDir Path folder)
+            throws IOException {
+        try (var server = new RedisServer(Program.REDIS_8, folder);
+                var redis = connect(server);
+                var atB = b.connect()) {
+            redis.call("ACL", "SETUSER", "u", "on", ">secret", "+info");
+            redis.call("REPLICAOF", "127.0.0.1", "" + a.port());
+            await().atMost(Duration.ofSeconds(60))
+                    .until(() ->
+                            redis.call("INFO", "replication").text().contains("link_status:up"));
+            var said =
+                    export(
+                            "--switch",
+                            "redis://u@127.0.0.1:" + server.address().getPort(),
+                            "--also",
+                            "" + b.port(),
+                            "--switch-password-file",
+                            Files.writeString(folder.resolve("password"), "secret").toString());
+            assertThat(said.err()).contains("NOPERM", "the nodes take writes again");
+            assertThat(atB.call("SET", "k", "v").text()).isEqualTo("OK");
         }
     }
 

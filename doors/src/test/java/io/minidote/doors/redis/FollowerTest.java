@@ -302,6 +302,18 @@ return all
     }
 
     @Test
+    void theFollowerFetchesAllDataAgainAfterAStateWasMerged() throws IOException {
+        follow(Program.VALKEY);
+        replicas.node("a").reportMerge();
+        a.ask("SET", "k", "v");
+        awaitInfo(redis, "master_replid", id -> !id.equals(history));
+        awaitInfo(redis, "master_link_status", "up"::equals);
+        history = info(redis, "master_replid");
+        catchUp();
+        assertSameData();
+    }
+
+    @Test
     void aGroupGetsALateEntryAfterTheSwitch() throws IOException {
         a.ask("XGROUP", "CREATE", "x", "g", "0", "MKSTREAM");
         a.ask("XADD", "x", "1", "f", "first");

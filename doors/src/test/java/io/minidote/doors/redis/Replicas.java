@@ -200,6 +200,13 @@ public final class Replicas {
             }
         }
 
+        /// Reports to the listeners what the merge of a state reports.
+        void reportMerge() {
+            synchronized (Replicas.this) {
+                noticing.forEach(listener -> listener.accept(new KeyChange.AnyKey()));
+            }
+        }
+
         void fillDisk() {
             run(this, new Input.Room(0));
         }

@@ -43,7 +43,7 @@ final class Backlog implements AutoCloseable {
     /// @param giveUp receives the reason if the follower needs all data again
     Backlog(ReplicaAccess replica, long limit, Consumer<String> giveUp) {
         this.replica = replica;
-        this.limit = limit;
+        this.limit = Math.min(limit, Runtime.getRuntime().maxMemory() / 16);
         this.giveUp = giveUp;
         stopListening = replica.notice(this::add);
     }
@@ -69,7 +69,7 @@ final class Backlog implements AutoCloseable {
         weight += parts.weight();
         if (weight > limit) {
             lose(
-                    "the changes that it lacks take more than limit.client-output, %d bytes"
+                    "the changes that it lacks take more than %d bytes (limit.client-output, or a sixteenth of the heap)"
                             .formatted(limit));
         }
     }
