@@ -57,7 +57,7 @@ public final class NodeProcess {
                     "-XX:MinHeapFreeRatio=",
                     "-XX:MaxHeapFreeRatio=",
                     "-XX:TrimNativeHeapInterval=",
-                    "-XX:CompileCommandFile=",
+                    "-XX:MaxInlineLevel=",
                     "-XX:InlineSmallCode=",
                     "-XX:FreqInlineSize=",
                     "-Dio.netty.",
