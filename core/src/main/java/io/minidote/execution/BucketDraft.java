@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.SequencedSet;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /// The keys of a bucket as an unfinished transaction sees them.
 ///
@@ -33,11 +34,16 @@ record BucketDraft(
     }
 
     @Override
-    public long walk(long place, int count, BiConsumer<Bytes, List<DataType<?, ?, ?>>> action) {
+    public long walk(
+            long place,
+            int count,
+            Predicate<Bytes> wanted,
+            BiConsumer<Bytes, List<DataType<?, ?, ?>>> action) {
         var next =
                 before.walk(
                         place,
                         count,
+                        wanted,
                         (key, _) -> {
                             if (!drafted.contains(key)) {
                                 show(key, action);
@@ -45,7 +51,7 @@ record BucketDraft(
                         });
         for (var key : drafted) {
             var here = PersistentMap.place(key);
-            if (place <= here && (next == PersistentMap.START || here < next)) {
+            if (place <= here && (next == PersistentMap.START || here < next) && wanted.test(key)) {
                 show(key, action);
             }
         }

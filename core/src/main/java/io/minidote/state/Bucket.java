@@ -4,6 +4,7 @@ import io.minidote.base.Bytes;
 import io.minidote.crdt.DataType;
 import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 
 /// The keys of a bucket at one moment, for walks in parts and for random selection.
 public interface Bucket {
@@ -26,5 +27,14 @@ public interface Bucket {
     /// @param place 0 for the beginning
     /// @param count approximate number of keys to examine
     /// @return the place to continue at; 0 at the end
-    long walk(long place, int count, BiConsumer<Bytes, List<DataType<?, ?, ?>>> action);
+    default long walk(long place, int count, BiConsumer<Bytes, List<DataType<?, ?, ?>>> action) {
+        return walk(place, count, _ -> true, action);
+    }
+
+    /// The same for the `wanted` keys. The values of other keys are not read.
+    long walk(
+            long place,
+            int count,
+            Predicate<Bytes> wanted,
+            BiConsumer<Bytes, List<DataType<?, ?, ?>>> action);
 }

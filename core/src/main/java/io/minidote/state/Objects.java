@@ -18,6 +18,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// All objects of a replica at one moment: an immutable value, by bucket, then key, then type.
@@ -211,10 +212,15 @@ public final class Objects implements Weighed {
         }
 
         @Override
-        public long walk(long place, int count, BiConsumer<Bytes, List<DataType<?, ?, ?>>> action) {
+        public long walk(
+                long place,
+                int count,
+                Predicate<Bytes> wanted,
+                BiConsumer<Bytes, List<DataType<?, ?, ?>>> action) {
             return keys.walk(
                     place,
                     count,
+                    wanted,
                     (key, slot) -> {
                         var types = slot.types(time);
                         if (!types.isEmpty()) {

@@ -14,6 +14,7 @@ import java.util.Queue;
 import java.util.function.BiConsumer;
 import java.util.function.IntConsumer;
 import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /// The keys of one bucket and their values at one moment. It never changes, any thread may read it,
@@ -46,7 +47,16 @@ public interface KeyMap<V extends Weighed> extends Weighed {
     /// Passes entries to `action` in the order of their places: see [PersistentMap#walk].
     ///
     /// @return the place to continue at; [PersistentMap#START] at the end
-    long walk(long place, int count, BiConsumer<? super Bytes, ? super V> action);
+    default long walk(long place, int count, BiConsumer<? super Bytes, ? super V> action) {
+        return walk(place, count, _ -> true, action);
+    }
+
+    /// The same for the `wanted` keys. The values of other keys are not read.
+    long walk(
+            long place,
+            int count,
+            Predicate<Bytes> wanted,
+            BiConsumer<? super Bytes, ? super V> action);
 
     /// Passes places to `action` in their order, as long as it returns true, without reading their
     /// entries. Some may be [unused][#isUsed].

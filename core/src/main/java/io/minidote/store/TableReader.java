@@ -9,6 +9,7 @@ import io.minidote.clock.ReplicaNumbers;
 import java.lang.invoke.VarHandle;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 
 /// Reads the records of a [Table] as of a version, on any thread and without a lock.
 final class TableReader<V extends Weighed> {
@@ -115,12 +116,13 @@ final class TableReader<V extends Weighed> {
             Boxes.Version boxes,
             long from,
             int count,
+            Predicate<Bytes> wanted,
             BiConsumer<? super Bytes, ? super V> action) {
         PersistentMap.checkWalk(count);
         if (!PersistentMap.isPlace(from)) {
             return PersistentMap.START;
         }
-        var walk = new Walk(version, boxes, count, action);
+        var walk = new Walk(version, boxes, count, wanted, action);
         places.walk((int) from, walk);
         return walk.next;
     }
@@ -147,10 +149,27 @@ final class TableReader<V extends Weighed> {
     }
 
     void show(int record, Boxes.Version boxes, BiConsumer<? super Bytes, ? super V> action) {
-        switch (records.form(record)) {
-            case Records.BYTES -> action.accept(records.key(record), decode(record));
-            case Records.BOXED -> action.accept(records.key(record), boxed(record, boxes));
-            default -> several(record, boxes).forEach(action);
+        show(record, boxes, _ -> true, action);
+    }
+
+    private void show(
+            int record,
+            Boxes.Version boxes,
+            Predicate<Bytes> wanted,
+            BiConsumer<? super Bytes, ? super V> action) {
+        var form = records.form(record);
+        if (form != Records.BYTES && form != Records.BOXED) {
+            several(record, boxes)
+                    .forEach((key, value) -> {
+                        if (wanted.test(key)) {
+                            action.accept(key, value);
+                        }
+                    });
+            return;
+        }
+        var key = records.key(record);
+        if (wanted.test(key)) {
+            action.accept(key, form == Records.BYTES ? decode(record) : boxed(record, boxes));
         }
     }
 
@@ -159,6 +178,7 @@ final class TableReader<V extends Weighed> {
         private final long version;
         private final Boxes.Version boxes;
         private final BiConsumer<? super Bytes, ? super V> action;
+        private final Predicate<Bytes> wanted;
         private int left;
         private long next = PersistentMap.START;
 
@@ -166,10 +186,12 @@ final class TableReader<V extends Weighed> {
                 long version,
                 Boxes.Version boxes,
                 int count,
+                Predicate<Bytes> wanted,
                 BiConsumer<? super Bytes, ? super V> action) {
             this.version = version;
             this.boxes = boxes;
             this.left = count;
+            this.wanted = wanted;
             this.action = action;
         }
 
@@ -185,7 +207,7 @@ final class TableReader<V extends Weighed> {
                 return false;
             }
             left -= count;
-            show(record, boxes, action);
+            show(record, boxes, wanted, action);
             return true;
         }
     }

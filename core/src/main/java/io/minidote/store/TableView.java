@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 
 /// One version of a [Table]. While it is reachable, its content stays in memory: see [Views]. So
 /// each method keeps the view reachable until it has finished reading.
@@ -77,9 +78,13 @@ final class TableView<V extends Weighed> implements KeyMap<V> {
     }
 
     @Override
-    public long walk(long place, int count, BiConsumer<? super Bytes, ? super V> action) {
+    public long walk(
+            long place,
+            int count,
+            Predicate<Bytes> wanted,
+            BiConsumer<? super Bytes, ? super V> action) {
         try {
-            return table.reader().walk(version, boxes, place, count, action);
+            return table.reader().walk(version, boxes, place, count, wanted, action);
         } finally {
             Reference.reachabilityFence(this);
         }

@@ -5,6 +5,7 @@ import io.minidote.base.PersistentMap;
 import io.minidote.base.Weighed;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 
 /// A [KeyMap] of Java objects, which shares structure with the versions it was made from.
 record ValueMap<V extends Weighed>(PersistentMap<Bytes, V> all) implements KeyMap<V> {
@@ -36,8 +37,19 @@ record ValueMap<V extends Weighed>(PersistentMap<Bytes, V> all) implements KeyMa
     }
 
     @Override
-    public long walk(long place, int count, BiConsumer<? super Bytes, ? super V> action) {
-        return all.walk(place, count, action);
+    public long walk(
+            long place,
+            int count,
+            Predicate<Bytes> wanted,
+            BiConsumer<? super Bytes, ? super V> action) {
+        return all.walk(
+                place,
+                count,
+                (key, value) -> {
+                    if (wanted.test(key)) {
+                        action.accept(key, value);
+                    }
+                });
     }
 
     @Override

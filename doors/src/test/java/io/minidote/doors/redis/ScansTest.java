@@ -155,6 +155,19 @@ class ScansTest {
     }
 
     @Test
+    void patternSelectsAmongTheKeysOfATableAndOfATransaction() throws Exception {
+        try (var door = open(Replicas.running("a").node("a"));
+                var me = new RespClient(door.address())) {
+            me.ask("EVAL", "for i = 1, 600 do redis.call('SET', 'k' .. i, i) end", "0");
+            me.ask("MULTI");
+            me.ask("MSET", "k60x", "1", "other", "1");
+            me.ask("KEYS", "k60?");
+
+            assertThat(me.ask("EXEC")).contains("k600", "k60x").doesNotContain("other", "k1");
+        }
+    }
+
+    @Test
     void aTransactionScansWhatItHasWritten() throws Exception {
         try (var door = open(Replicas.running("a").node("a"));
                 var me = new RespClient(door.address())) {

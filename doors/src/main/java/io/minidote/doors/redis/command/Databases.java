@@ -10,6 +10,7 @@ import io.minidote.state.Bucket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.LongStream;
 
 /// The commands about all keys of a database.
@@ -67,18 +68,21 @@ public final class Databases {
         var pattern = Glob.exact(request.word(1));
         var all = request.word(1).equals(EVERYTHING);
         return new Answer.Many(
-                keys(context.bucket(request.bucket())).stream()
-                        .filter(key -> all || pattern.matches(key))
+                keys(context.bucket(request.bucket()), key -> all || pattern.matches(key)).stream()
                         .<Answer>map(Answer.Bulk::new)
                         .toList());
     }
 
     public static List<Bytes> keys(Bucket bucket) {
+        return keys(bucket, _ -> true);
+    }
+
+    private static List<Bytes> keys(Bucket bucket, Predicate<Bytes> wanted) {
         FreeHeap.toList(bucket.count());
         var keys = new ArrayList<Bytes>();
         var place = 0L;
         do {
-            place = bucket.walk(place, Integer.MAX_VALUE, (key, _) -> keys.add(key));
+            place = bucket.walk(place, Integer.MAX_VALUE, wanted, (key, _) -> keys.add(key));
         } while (place != 0);
         return keys;
     }

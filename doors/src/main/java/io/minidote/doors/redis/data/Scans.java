@@ -38,7 +38,7 @@ public final class Scans {
     private static final int SMALL = 128;
 
     /// RANDOMKEY chooses one of this many keys after a random place.
-    private static final int CHOICES = 32;
+    private static final int CHOICES = 16;
 
     /// The number of keys that are read at a time where nearly all are invisible.
     private static final int MANY = 1_000;
@@ -105,8 +105,12 @@ public final class Scans {
             values = options.values();
         }
 
+        boolean matches(Bytes name) {
+            return match.isEmpty() || match.get().matches(name);
+        }
+
         void add(Bytes name, Answer... more) {
-            if (match.isEmpty() || match.get().matches(name)) {
+            if (matches(name)) {
                 meter.step();
                 found.add(new Answer.Bulk(name));
                 if (values) {
@@ -137,6 +141,7 @@ public final class Scans {
                                     .walk(
                                             place.getAsLong(),
                                             options.count(),
+                                            part::matches,
                                             (key, types) -> {
                                                 if (options.wants(KeySpace.shownAs(types))) {
                                                     part.add(key);
@@ -155,7 +160,11 @@ public final class Scans {
         }
         if (place == 0 && found.size() < CHOICES) { // continues at the first place, as on a circle
             do {
-                place = keys.walk(place, MANY, (key, _) -> found.add(key));
+                place =
+                        keys.walk(
+                                place,
+                                place == 0 ? CHOICES - found.size() : MANY,
+                                (key, _) -> found.add(key));
             } while (found.isEmpty() && place != 0);
         }
         return found.isEmpty()
