@@ -196,6 +196,11 @@ public final class AddWinsSet
         }
 
         @Override
+        public Optional<Operation> reset() {
+            return Optional.of(new Operation.Reset());
+        }
+
+        @Override
         public boolean removes(Operation effect) {
             return !(effect instanceof Operation.Add);
         }

@@ -63,6 +63,11 @@ final class ExpiryType implements DataType<Expiry, Operation, Operation> {
     }
 
     @Override
+    public Optional<Operation> reset() {
+        return Optional.of(new Operation.Reset());
+    }
+
+    @Override
     public boolean removes(Operation effect) {
         return effect instanceof Operation.Reset || effect instanceof Operation.Leave;
     }

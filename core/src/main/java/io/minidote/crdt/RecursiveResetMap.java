@@ -180,11 +180,13 @@ public record RecursiveResetMap(Fields fields)
                     isOver(change.field(), time)
                             ? List.of(new Operation.Remove(List.of(change.field())), operation)
                             : List.of(operation);
-            case Operation.Remove _ when !expires() -> List.of(operation);
-            case Operation.Remove(var gone) ->
-                    List.of(
-                            new Operation.Remove(
-                                    gone.stream().filter(field -> !isOver(field, time)).toList()));
+            case Operation.Remove(var gone) -> {
+                var left = new ArrayList<>(gone);
+                yield List.of(
+                        left.removeIf(field -> isOver(field, time))
+                                ? new Operation.Remove(left)
+                                : operation);
+            }
             case Operation.Reset _, Operation.Leave _, Operation.Delete _ -> List.of(operation);
         };
     }
@@ -209,9 +211,7 @@ public record RecursiveResetMap(Fields fields)
                     when change.operation() instanceof StringValue.Operation update && expires() ->
                     string(change.field().key(), update, time, stamped, told, self);
             case Operation.Remove _, Operation.Reset _ when expires() ->
-                    at(operation, time).stream()
-                            .<Operation>map(removal -> new Operation.Leave(removal, time))
-                            .toList();
+                    List.of(new Operation.Leave(at(operation, time).getFirst(), time));
             default -> at(operation, time);
         };
     }
@@ -274,6 +274,9 @@ public record RecursiveResetMap(Fields fields)
     }
 
     private boolean isOver(Field<?, ?, ?> field, HybridTime time) {
+        if (due().orElse(Long.MAX_VALUE) > time.millis()) {
+            return false;
+        }
         var due = fields.due(field.key());
         return (field.type() == StringValue.TYPE || field.type() == Expiry.TYPE)
                 && due.isPresent()

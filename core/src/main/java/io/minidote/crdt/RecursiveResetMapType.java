@@ -5,6 +5,7 @@ import io.minidote.clock.CausalWriter;
 import io.minidote.crdt.RecursiveResetMap.Effect;
 import io.minidote.crdt.RecursiveResetMap.Operation;
 import java.util.List;
+import java.util.Optional;
 
 /// The operations and the codec of a [RecursiveResetMap].
 final class RecursiveResetMapType implements DataType<RecursiveResetMap, Operation, Effect> {
@@ -39,6 +40,11 @@ final class RecursiveResetMapType implements DataType<RecursiveResetMap, Operati
                                 + " seen it",
                         Operation.Delete::new),
                 Syntax.plain("reset", "resets every object in it", new Operation.Reset()));
+    }
+
+    @Override
+    public Optional<Operation> reset() {
+        return Optional.of(new Operation.Reset());
     }
 
     @Override

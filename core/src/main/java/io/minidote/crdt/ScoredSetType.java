@@ -15,6 +15,7 @@ import io.minidote.crdt.ScoredSet.Score;
 import io.minidote.crdt.ScoredSet.Seen;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 
@@ -87,6 +88,11 @@ final class ScoredSetType implements DataType<ScoredSet, Operation, Effect> {
                         "reset",
                         "removes all members, except for adds and increases it has not seen",
                         new Operation.Reset()));
+    }
+
+    @Override
+    public Optional<Operation> reset() {
+        return Optional.of(new Operation.Reset());
     }
 
     private static Syntax<Operation> conditional(String name, String meaning, Condition condition) {

@@ -357,18 +357,6 @@ final class StringValueType implements DataType<StringValue, Operation, Effect> 
         writeState(readState(in), out);
     }
 
-    /// Skips a plain string.
-    ///
-    /// @return false if it is not plain; the position is then anywhere in it
-    static boolean skipPlain(ByteReader in) {
-        if (!in.skip(1)) {
-            return false;
-        }
-        in.skipVarints(3); // the replica's number, the counter and the time
-        in.skipBytes();
-        return skipsNothings(in);
-    }
-
     /// See [StringValue#checkPlain].
     static boolean checkPlain(CausalReader in, int longest) {
         if (!in.skip(1) || in.skip(0)) {

@@ -106,18 +106,17 @@ record Area(Place center, double width, double height, boolean isCircle, List<Pl
     /// @param most the maximum number of members
     List<Found> members(ScoredSet set, long most) {
         var found = new ArrayList<Found>();
-        collect(
-                set,
-                new Square(0, 0),
-                corners.isEmpty() ? new Frame(this) : new Frame(corners),
-                most,
-                found);
+        var frame = frame();
+        collect(set, frame.enclosing(), frame, most, found);
         return found;
     }
 
+private Frame frame() { return corners.isEmpty() ? new Frame(this) : new Frame(corners); }
+
     /// The number of members in and near the area, about. It stops counting above `most`.
     long near(ScoredSet set, int most) {
-        return near(set, new Square(0, 0), new Frame(this), most);
+        var frame = frame();
+        return near(set, frame.enclosing(), frame, most);
     }
 
     private long near(ScoredSet set, Square square, Frame frame, int most) {
@@ -151,7 +150,7 @@ record Area(Place center, double width, double height, boolean isCircle, List<Pl
         }
         for (var member : set.ranking().slice(from, to)) {
             var place = Places.of(member.score());
-            var distance = distance(place);
+            var distance = frame.touches(place, place) ? distance(place) : OptionalDouble.empty();
             if (distance.isPresent() && found.size() < most) {
                 found.add(new Found(member, place, distance.getAsDouble()));
                 FreeHeap.toGrow(found.size());
@@ -192,9 +191,24 @@ record Area(Place center, double width, double height, boolean isCircle, List<Pl
                             : Math.toDegrees(2 * Math.asin(sine)) + MARGIN;
         }
 
+        /// The smallest square that contains it.
+        Square enclosing() {
+            var from = new Place(center - reach, south);
+            var to = new Place(center + reach, north);
+            var least = (long) Places.score(from);
+            var differing = Long.SIZE - Long.numberOfLeadingZeros(least ^ (long) Places.score(to));
+            var levels = Math.ceilDiv(differing, 2);
+            return from.isValid() && to.isValid() && levels < Places.STEPS
+                    ? new Square(Places.STEPS - levels, least >>> 2 * levels)
+                    : new Square(0, 0);
+        }
+
         boolean touches(Square square) {
-            var from = square.southWest();
-            var to = square.northEast();
+            return touches(square.southWest(), square.northEast());
+        }
+
+        /// Whether it overlaps the rectangle with these corners in the south-west and north-east.
+        boolean touches(Place from, Place to) {
             if (to.latitude() < south || from.latitude() > north) {
                 return false;
             }

@@ -282,7 +282,9 @@ public final class Hashes {
     }
 
     static Operation removal(List<Bytes> names) {
-        return new Operation.Remove(names.stream().<Field<?, ?, ?>>map(Hashes::field).toList());
+        var fields = new ArrayList<Field<?, ?, ?>>(names.size());
+        names.forEach(name -> fields.add(field(name)));
+        return new Operation.Remove(fields);
     }
 
     static Answer delete(

@@ -4,7 +4,6 @@ import io.minidote.doors.redis.protocol.Answer;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 
 /// Encodes places on the earth as scores of a sorted set, as Redis does: 26 bits of latitude and 26
@@ -133,7 +132,9 @@ final class Places {
 
     /// A distance with four decimals.
     static Answer distance(double metres, Unit unit) {
-        return Answer.bulk(String.format(Locale.ROOT, "%.4f", metres / unit.metres));
+        return Answer.bulk(
+                BigDecimal.valueOf((long) Math.rint(metres / unit.metres * 1e4), 4)
+                        .toPlainString());
     }
 
     static Answer answer(Place place) {

@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
 
 /// Commands that iterate over keys, fields and members in parts.
@@ -197,19 +198,18 @@ public final class Scans {
     }
 
     private static Answer scores(ReadContext context, Request request) {
-        return part(
-                SortedSets.KIND,
-                context,
-                request,
-                ScoredSet::size,
-                (set, place, count, part) ->
-                        set.walk(
-                                place,
-                                count,
-                                scored ->
-                                        part.add(
-                                                scored.member(),
-                                                Answer.bulk(Doubles.text(scored.score())))));
+        return part(SortedSets.KIND, context, request, ScoredSet::size, Scans::scores);
+    }
+
+    /// The ranking shows all members without passing removed ones, and in the order of Redis.
+    private static long scores(ScoredSet set, long place, int count, Part part) {
+        Consumer<ScoredSet.Scored> add =
+                scored -> part.add(scored.member(), Answer.bulk(Doubles.text(scored.score())));
+        if (place != 0 || count < set.size()) {
+            return set.walk(place, count, add);
+        }
+        set.ranking().forEach(add);
+        return 0;
     }
 
     /// Scans a part of the collection at the key in word 1.

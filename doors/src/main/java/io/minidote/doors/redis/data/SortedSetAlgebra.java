@@ -3,7 +3,6 @@ package io.minidote.doors.redis.data;
 import io.minidote.base.Bytes;
 import io.minidote.crdt.AddWinsSet;
 import io.minidote.crdt.ScoredSet;
-import io.minidote.crdt.ScoredSet.Score;
 import io.minidote.crdt.ScoredSet.Scored;
 import io.minidote.doors.heap.FreeHeap;
 import io.minidote.doors.heap.HeapMeter;
@@ -44,23 +43,22 @@ final class SortedSetAlgebra {
 
         OptionalDouble score(Bytes member);
 
-        /// Shows some members from a place on, and returns the next place; 0 at the end.
-        long walk(long place, Consumer<Scored> action);
+        /// Shows some members from a position on, and returns the next position; 0 at the end.
+        long walk(long position, Consumer<Scored> action);
 
-        /// Shows members until there are no more, or until `isDone`. The order is the same in all
-        /// sets, so a search in another one reads its leaves one after the other.
+        /// Shows members until there are no more, or until `isDone`.
         default void forEach(BooleanSupplier isDone, Consumer<Scored> action) {
             var meter = new HeapMeter();
-            var place = 0L;
+            var position = 0L;
             do {
-                place =
+                position =
                         walk(
-                                place,
+                                position,
                                 scored -> {
                                     meter.step();
                                     action.accept(scored);
                                 });
-            } while (place != 0 && !isDone.getAsBoolean());
+            } while (position != 0 && !isDone.getAsBoolean());
         }
 
         record Ranked(ScoredSet set) implements Operand {
@@ -75,8 +73,10 @@ final class SortedSetAlgebra {
             }
 
             @Override
-            public long walk(long place, Consumer<Scored> action) {
-                return set.walk(place, SOME, action);
+            public long walk(long position, Consumer<Scored> action) {
+                var end = (int) Math.min(position + SOME, size());
+                set.ranking().slice((int) position, end).forEach(action);
+                return end == size() ? 0 : end;
             }
         }
 
@@ -94,10 +94,10 @@ final class SortedSetAlgebra {
             }
 
             @Override
-            public long walk(long place, Consumer<Scored> action) {
+            public long walk(long position, Consumer<Scored> action) {
                 return set.members()
                         .walk(
-                                place,
+                                position,
                                 SOME,
                                 member -> action.accept(new Scored(SCORE_IN_SETS, member)));
             }
@@ -183,7 +183,7 @@ final class SortedSetAlgebra {
         return switch (asked(new Form(rule, Use.STORE), ReadContext.of(writing), request, 2)) {
             case Asked.Not(var why) -> why;
             case Asked.Result(var scores, _) ->
-                    SortedSets.replace(writing, request, ranked(scores));
+                    SortedSets.replace(writing, request, listed(scores));
         };
     }
 
@@ -312,13 +312,18 @@ final class SortedSetAlgebra {
         }
     }
 
-    /// Sorts the members by score. Turns -0 into 0.
-    private static List<Scored> ranked(Map<Bytes, Double> scores) {
+    /// Turns -0 into 0.
+    private static List<Scored> listed(Map<Bytes, Double> scores) {
         FreeHeap.toList(scores.size());
-        return scores.entrySet().stream()
-                .map(entry -> new Scored(new Score(entry.getValue()).number(), entry.getKey()))
-                .sorted()
-                .toList();
+        var all = new ArrayList<Scored>(scores.size());
+        scores.forEach((member, score) -> all.add(new Scored(score + 0.0, member)));
+        return all;
+    }
+
+    private static List<Scored> ranked(Map<Bytes, Double> scores) {
+        var all = listed(scores);
+        all.sort(null);
+        return all;
     }
 
     /// Combines scores in the order of Redis, from the smallest set to the largest: the sum of
