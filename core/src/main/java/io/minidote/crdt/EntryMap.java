@@ -31,7 +31,8 @@ final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed> imple
     /// This object with its numbers, its bound and a decoded entry.
     private static final long OWN_WEIGHT = 300;
 
-    private record Decoded<K, V>(K key, V value) {}
+    /// @param beside another entry with the same name, such as the expiry of a string
+    private record Decoded<K, V>(K key, V value, @Nullable Decoded<K, V> beside) {}
 
     /// A summary of [EntryForm#dots].
     ///
@@ -125,8 +126,12 @@ final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed> imple
     }
 
     V get(K key) {
-        var known = latest;
-        return known != null && known.key().equals(key) ? known.value() : find(key);
+        for (var known = latest; known != null; known = known.beside()) {
+            if (known.key().equals(key)) {
+                return known.value();
+            }
+        }
+        return find(key);
     }
 
     private V find(K key) {
@@ -137,15 +142,21 @@ final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed> imple
         var in = reader(at);
         var _ = form.readKey(form.name(key), in);
         var value = value(key, at, in);
-        remember(new Decoded<>(key, value));
+        latest = remember(latest, key, value);
         return value;
     }
 
-    /// A long name is not kept a second time.
-    private void remember(Decoded<K, V> entry) {
-        if (form.name(entry.key()).length() <= ByteTree.SMALL_BYTES) {
-            latest = entry;
+    /// The successor of a [#latest] entry. A long name is not kept a second time.
+    private @Nullable Decoded<K, V> remember(@Nullable Decoded<K, V> known, K key, V value) {
+        var name = form.name(key);
+        if (known == null || !form.name(known.key()).equals(name)) {
+            return name.length() <= ByteTree.SMALL_BYTES ? new Decoded<>(key, value, null) : null;
         }
+        var beside =
+                known.key().equals(key)
+                        ? known.beside()
+                        : new Decoded<>(known.key(), known.value(), null);
+        return new Decoded<>(key, value, beside);
     }
 
     private CausalReader reader(TreeEntry entry) {
@@ -259,6 +270,7 @@ final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed> imple
         private Waits<K> waits;
         private @Nullable Bound bound;
         private @Nullable Decoded<K, V> latest;
+        private boolean isChanged;
 
         private Editor(EntryMap<K, V> base) {
             this.base = base;
@@ -266,6 +278,7 @@ final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed> imple
             large = base.large;
             waits = base.waits;
             bound = base.bound;
+            latest = base.latest;
         }
 
         /// @param before the value of the key so far
@@ -285,7 +298,8 @@ final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed> imple
                 bound = bound == null ? null : bound.with(form.dots(after));
             }
             waits = waits.with(key, form.awaitsStability(before), form.awaitsStability(after));
-            latest = new Decoded<>(key, isNothing ? form.nothing(key) : after);
+            latest = base.remember(latest, key, isNothing ? form.nothing(key) : after);
+            isChanged = true;
         }
 
         private Bytes encode(K key, V value) {
@@ -305,7 +319,7 @@ final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed> imple
         /// Ends the changes. Without any it returns the map that they began with.
         @SuppressWarnings("ReferenceEquality")
         EntryMap<K, V> build() {
-            if (latest == null) {
+            if (!isChanged) {
                 return base;
             }
             var numbers =
@@ -320,7 +334,7 @@ final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed> imple
                         new EntryMap<>(
                                 base.form, map.tree, numbers, large, waits, awaited, map.bound());
             }
-            map.remember(latest);
+            map.latest = latest;
             return map;
         }
     }

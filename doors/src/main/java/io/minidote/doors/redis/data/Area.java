@@ -111,7 +111,9 @@ record Area(Place center, double width, double height, boolean isCircle, List<Pl
         return found;
     }
 
-private Frame frame() { return corners.isEmpty() ? new Frame(this) : new Frame(corners); }
+    private Frame frame() {
+        return corners.isEmpty() ? new Frame(this) : new Frame(corners);
+    }
 
     /// The number of members in and near the area, about. It stops counting above `most`.
     long near(ScoredSet set, int most) {
