@@ -46,6 +46,11 @@ final class BitCursor {
     }
 
     long read(int width) {
+        position += width;
+        return read(words, position - width, width);
+    }
+
+    static long read(long[] words, int position, int width) {
         if (width == 0) {
             return 0;
         }
@@ -54,7 +59,6 @@ final class BitCursor {
         if ((position + width - 1) / Long.SIZE > first) {
             bits |= words[first + 1] << -position;
         }
-        position += width;
         return bits & -1L >>> -width;
     }
 

@@ -144,6 +144,11 @@ public sealed interface DotFun<V extends Weighed> extends Weighed {
 
     /// Changes the values of those dots that `saw` names.
     default DotFun<V> map(Predicate<Dot> saw, UnaryOperator<V> change) {
+        if (this instanceof Entry<V> only) {
+            return saw.test(only.dot())
+                    ? new Entry<>(only.replica, only.counter, change.apply(only.value))
+                    : this;
+        }
         return of(
                 entries().stream()
                         .map(entry ->

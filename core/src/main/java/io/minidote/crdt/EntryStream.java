@@ -103,19 +103,24 @@ public record EntryStream(List<StreamLane> lanes, PersistentMap<Bytes, GroupCrea
             int most,
             Comparator<StreamEntry> order,
             Function<StreamLane, List<StreamEntry>> ofLane) {
+        if (lanes.size() == 1) {
+            return ofLane.apply(lanes.getFirst());
+        }
         var found = new ArrayList<StreamEntry>();
         for (var lane : lanes) {
             found.addAll(ofLane.apply(lane));
         }
-        if (lanes.size() > 1) {
-            found.sort(order);
-        }
+        found.sort(order);
         return found.size() > most ? found.subList(0, most) : found;
     }
 
     /// Number of entries with lesser ids.
     public long countBelow(StreamId id) {
-        return lanes.stream().mapToLong(lane -> lane.countBelow(id)).sum();
+        var count = 0L;
+        for (var lane : lanes) {
+            count += lane.countBelow(id);
+        }
+        return count;
     }
 
     /// Whether there is an entry with this id.
@@ -130,9 +135,23 @@ public record EntryStream(List<StreamLane> lanes, PersistentMap<Bytes, GroupCrea
         if (gone <= 0) {
             return Optional.empty();
         }
-        return stay == 0
-                ? Optional.of(StreamId.GREATEST)
-                : range(StreamId.ZERO, StreamId.GREATEST, (int) gone + 1).getLast().id().previous();
+        return stay == 0 ? Optional.of(StreamId.GREATEST) : idAt((int) gone).previous();
+    }
+
+    /// The id of the entry at an index: the greatest id with no more entries before it.
+    private StreamId idAt(int index) {
+        if (lanes.size() == 1) {
+            return lanes.getFirst().entries().at(index).id();
+        }
+        if (index <= 2) {
+            return range(StreamId.ZERO, StreamId.GREATEST, index + 1).getLast().id();
+        }
+        var id = StreamId.ZERO;
+        for (var lane : lanes) {
+            var count = lane.entries().count((leaf, at) -> countBelow(leaf.id(at)) <= index);
+            id = count == 0 ? id : id.max(lane.entries().at(count - 1).id());
+        }
+        return id;
     }
 
     // --- readers
@@ -332,16 +351,14 @@ public record EntryStream(List<StreamLane> lanes, PersistentMap<Bytes, GroupCrea
             }
             case StreamEffect.SetLast(var id, var number) ->
                     with(lane(stamp.dot().replica()).with(stamp.dot(), id, number));
-            case StreamEffect.Delete(var ids) -> {
-                var rest = this;
-                for (var entry : ids.stream().flatMap(id -> all(id).stream()).toList()) {
-                    if (stamp.saw(entry.dot())) {
-                        var lane = rest.lane(entry.replica());
-                        rest = rest.with(lane.with(lane.entries().without(entry)));
-                    }
-                }
-                yield rest;
-            }
+            case StreamEffect.Delete(var ids) ->
+                    each(lane -> {
+                        var rest = lane;
+                        for (var id : ids) {
+                            rest = rest.withoutOne(stamp, id);
+                        }
+                        return Optional.of(rest);
+                    });
             case StreamEffect.Trim(var upTo) ->
                     each(lane -> Optional.of(lane.without(stamp, upTo)));
             case StreamEffect.Reset() -> {
@@ -364,15 +381,20 @@ public record EntryStream(List<StreamLane> lanes, PersistentMap<Bytes, GroupCrea
 
     /// The same dots, with the replica ids that the lanes already hold in memory.
     private DotSet named(DotSet dots) {
-        return dots.isEmpty()
-                ? dots
-                : DotSet.of(
-                        dots.list().stream()
-                                .map(dot -> new Dot(lane(dot.replica()).replica(), dot.counter()))
-                                .toList());
+        if (dots.isEmpty()) {
+            return dots;
+        }
+        var named = new ArrayList<Dot>(dots.size());
+        for (var dot : dots.list()) {
+            named.add(new Dot(lane(dot.replica()).replica(), dot.counter()));
+        }
+        return DotSet.of(named);
     }
 
     private EntryStream with(StreamLane changed) {
+        if (lanes.size() == 1 && lanes.getFirst().replica().equals(changed.replica())) {
+            return new EntryStream(List.of(changed), groups);
+        }
         var all = new ArrayList<StreamLane>(lanes.size() + 1);
         var place = 0;
         for (var lane : lanes) {
@@ -387,15 +409,19 @@ public record EntryStream(List<StreamLane> lanes, PersistentMap<Bytes, GroupCrea
     }
 
     private EntryStream each(Function<StreamLane, Optional<StreamLane>> change) {
-        return new EntryStream(
-                lanes.stream().flatMap(lane -> change.apply(lane).stream()).toList(), groups);
+        var changed = new ArrayList<StreamLane>(lanes.size());
+        for (var lane : lanes) {
+            change.apply(lane).ifPresent(changed::add);
+        }
+        return new EntryStream(changed, groups);
     }
 
     private EntryStream apply(StreamEffect.OfGroup effect, Stamp stamp) {
         var name = effect.group();
-        var changed = groups.builder();
-        put(changed, name, creations(name).apply(effect, stamp));
-        return new EntryStream(lanes, changed.build());
+        var changed = creations(name).apply(effect, stamp);
+        return new EntryStream(
+                lanes,
+                changed.each().isEmpty() ? groups.without(name) : groups.with(name, changed));
     }
 
     private static void put(

@@ -47,7 +47,7 @@ public final class StreamCopy {
 
     private static void addConsumers(
             Bytes name, StreamGroup group, List<StreamOperation> operations) {
-        for (var pending : group.pending().list()) {
+        for (var pending : group.pending()) {
             var delivery = pending.delivery();
             operations.add(
                     new StreamOperation.Claim(

@@ -1,5 +1,6 @@
 package io.minidote.crdt;
 
+import io.minidote.base.ByteReader;
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
@@ -11,8 +12,7 @@ import io.minidote.clock.VectorClock;
 import java.util.ArrayList;
 import java.util.List;
 
-/// An entry of a stream. There are millions of these, so the dot is kept in its parts, and all
-/// words in one byte string.
+/// An entry of a stream. All its words are in one byte string.
 ///
 /// @param replica the origin of the entry
 /// @param counter the event of that replica which added it
@@ -23,27 +23,31 @@ public record StreamEntry(StreamId id, ReplicaId replica, long counter, DotSet h
 
     /// Joins words into one byte string, each after its length.
     public static Bytes pack(List<Bytes> words) {
-        var out = new ByteWriter();
+        var room = 10L;
+        for (var word : words) {
+            room += word.length() + 3;
+        }
+        var out = new ByteWriter((int) Math.min(room, ByteWriter.LARGE));
         words.forEach(out::writeBytes);
         return out.toBytes();
     }
 
     /// The words that [#pack] has joined.
     static List<Bytes> unpack(Bytes packed) {
-        return read(packed) instanceof Decoded.Value<List<Bytes>>(var words) ? words : List.of();
+        return readWords(new ByteReader(packed));
     }
 
     /// The same for bytes from an untrusted source.
     static Decoded<List<Bytes>> read(Bytes packed) {
-        return Decoded.of(
-                packed,
-                in -> {
-                    var words = new ArrayList<Bytes>();
-                    while (in.remaining() > 0) {
-                        words.add(in.readBytes());
-                    }
-                    return words;
-                });
+        return Decoded.of(packed, StreamEntry::readWords);
+    }
+
+    private static List<Bytes> readWords(ByteReader in) {
+        var words = new ArrayList<Bytes>();
+        while (in.remaining() > 0) {
+            words.add(in.readBytes());
+        }
+        return words;
     }
 
     /// The names and values of its fields, alternating.

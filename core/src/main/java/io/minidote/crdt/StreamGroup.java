@@ -2,7 +2,6 @@ package io.minidote.crdt;
 
 import io.minidote.base.Bytes;
 import io.minidote.base.PersistentMap;
-import io.minidote.base.PersistentSortedSet;
 import io.minidote.base.Weighed;
 import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
@@ -11,13 +10,11 @@ import io.minidote.crdt.StreamOperation.Claimed;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.function.BinaryOperator;
 import java.util.function.Predicate;
-import java.util.stream.IntStream;
 
 /// A consumer group of a stream: the entries delivered to it, and those of them that are pending.
 ///
@@ -27,21 +24,13 @@ import java.util.stream.IntStream;
 /// @param places where the group began, and its progress from there; several if replicas created or
 ///   moved it concurrently
 /// @param pending the entries that were delivered and not acknowledged, by id
-/// @param owned the same entries by consumer
 /// @param consumers the latest events of each consumer
 public record StreamGroup(
-        DotFun<Place> places,
-        PersistentSortedSet<Pending> pending,
-        PersistentSortedSet<Owned> owned,
-        PersistentMap<Bytes, DotFun<Seen>> consumers)
+        DotFun<Place> places, PendingEntries pending, PersistentMap<Bytes, DotFun<Seen>> consumers)
         implements Weighed {
 
     static final StreamGroup EMPTY =
-            new StreamGroup(
-                    DotFun.empty(),
-                    PersistentSortedSet.empty(),
-                    PersistentSortedSet.empty(),
-                    PersistentMap.empty());
+            new StreamGroup(DotFun.empty(), PendingEntries.EMPTY, PersistentMap.empty());
 
     /// @param last the greatest delivered id, or the id after which the group began
     /// @param skipped the entries that are never delivered to the group
@@ -84,41 +73,10 @@ public record StreamGroup(
     }
 
     /// @param deliveries those that no acknowledgement or claim has seen: the newest counts
-    public record Pending(StreamId id, DotFun<Delivery> deliveries)
-            implements Comparable<Pending>, Weighed {
+    public record Pending(StreamId id, DotFun<Delivery> deliveries) {
 
         public Delivery delivery() {
             return DotFun.newest(deliveries).orElseThrow().value();
-        }
-
-        Owned owned() {
-            return new Owned(delivery().consumer(), id);
-        }
-
-        @Override
-        public int compareTo(Pending other) {
-            return id.compareTo(other.id);
-        }
-
-        @Override
-        public long weight() {
-            return Weighed.object(8) + id.weight() + deliveries.weight();
-        }
-    }
-
-    /// The name of a pending entry in the index by consumer.
-    public record Owned(Bytes consumer, StreamId id) implements Comparable<Owned>, Weighed {
-
-        @Override
-        public int compareTo(Owned other) {
-            var order = consumer.compareTo(other.consumer);
-            return order != 0 ? order : id.compareTo(other.id);
-        }
-
-        /// The pending entry already counts both parts.
-        @Override
-        public long weight() {
-            return Weighed.object(8);
         }
     }
 
@@ -211,16 +169,13 @@ public record StreamGroup(
     }
 
     public Optional<Pending> find(StreamId id) {
-        var before = pending.count(each -> each.id().compareTo(id) < 0);
-        return before < pending.size() && pending.at(before).id().equals(id)
-                ? Optional.of(pending.at(before))
-                : Optional.empty();
+        var deliveries = pending.deliveries(id);
+        return deliveries.isEmpty() ? Optional.empty() : Optional.of(new Pending(id, deliveries));
     }
 
     /// The pending entries from an id on.
     public Iterable<Pending> pendingFrom(StreamId id) {
-        var first = pending.count(each -> each.id().compareTo(id) < 0);
-        return () -> IntStream.range(first, pending.size()).mapToObj(pending::at).iterator();
+        return pending.from(id);
     }
 
     public boolean has(Bytes consumer) {
@@ -229,33 +184,17 @@ public record StreamGroup(
 
     /// Number of entries that are pending for a consumer.
     public int countOwned(Bytes consumer) {
-        return owned.count(each -> each.consumer().compareTo(consumer) <= 0) - firstOwned(consumer);
-    }
-
-    private int firstOwned(Bytes consumer) {
-        return owned.count(each -> each.consumer().compareTo(consumer) < 0);
+        return pending.count(consumer);
     }
 
     /// Number of pending entries of each consumer that has any, in the order of names.
     public SequencedMap<Bytes, Integer> owners() {
-        var owners = new LinkedHashMap<Bytes, Integer>();
-        var at = 0;
-        while (at < owned.size()) {
-            var consumer = owned.at(at).consumer();
-            var count = countOwned(consumer);
-            owners.put(consumer, count);
-            at += count;
-        }
-        return owners;
+        return pending.owners();
     }
 
     /// The first pending ids of a consumer, from `from` on.
     public List<StreamId> owned(Bytes consumer, StreamId from, int most) {
-        var first = owned.count(each -> each.compareTo(new Owned(consumer, from)) < 0);
-        var end = firstOwned(consumer) + countOwned(consumer);
-        return owned.slice(first, (int) Math.min(end, (long) first + most)).stream()
-                .map(Owned::id)
-                .toList();
+        return pending.ids(consumer, from, most);
     }
 
     /// The names of all consumers, in their order.
@@ -296,27 +235,26 @@ public record StreamGroup(
             case StreamEffect.Deliver(_, var consumer, var last, var upTo, var ids) -> {
                 var delivery = new Delivery(consumer, stamp.time().millis(), 1, stamp.time());
                 var given = with(places.map(stamp::saw, place -> place.with(last, upTo)));
-                for (var id : ids) {
-                    given = given.deliver(id, delivery, stamp);
+                if (!ids.isEmpty()) {
+                    var editor = pending.edit();
+                    ids.forEach(id -> deliver(editor, id, delivery, stamp));
+                    given = given.with(editor.build());
                 }
                 yield given.see(consumer, stamp.time().millis(), stamp);
             }
             case StreamEffect.Acknowledge(_, var ids) -> {
-                var rest = this;
-                for (var id : ids) {
-                    rest = rest.put(id, rest.deliveries(id).without(stamp::saw));
-                }
-                yield rest;
+                var editor = pending.edit();
+                ids.forEach(id -> editor.change(id, before -> before.withoutSeen(stamp)));
+                yield with(editor.build());
             }
             case StreamEffect.Claim(_, var consumer, var millis, _) when effect.isPoll() ->
                     see(consumer, millis > 0 ? millis : active(consumer), stamp);
             case StreamEffect.Claim(_, var consumer, var millis, var entries) -> {
-                var claimed = this;
+                var editor = pending.edit();
                 for (var each : entries) {
-                    claimed =
-                            claimed.deliver(each.id(), claim(each, consumer, millis, stamp), stamp);
+                    deliver(editor, each.id(), claim(each, consumer, millis, stamp), stamp);
                 }
-                yield claimed.see(consumer, stamp.time().millis(), stamp);
+                yield with(editor.build()).see(consumer, stamp.time().millis(), stamp);
             }
         };
     }
@@ -326,7 +264,11 @@ public record StreamGroup(
     }
 
     private StreamGroup with(DotFun<Place> changed) {
-        return new StreamGroup(changed, pending, owned, consumers);
+        return new StreamGroup(changed, pending, consumers);
+    }
+
+    private StreamGroup with(PendingEntries changed) {
+        return new StreamGroup(places, changed, consumers);
     }
 
     private StreamGroup see(Bytes consumer, long active, Stamp stamp) {
@@ -335,24 +277,17 @@ public record StreamGroup(
                         .getOrDefault(consumer, DotFun.empty())
                         .without(stamp::saw)
                         .with(stamp.dot(), new Seen(stamp.time(), active));
-        return new StreamGroup(places, pending, owned, consumers.with(consumer, seen));
+        return new StreamGroup(places, pending, consumers.with(consumer, seen));
     }
 
     private StreamGroup without(Bytes consumer, Predicate<Dot> saw) {
         Predicate<DotFun.Entry<Delivery>> gone =
                 delivery ->
                         saw.test(delivery.dot()) && delivery.value().consumer().equals(consumer);
-        var rest = this;
-        for (var each : pending.list()) {
-            if (each.deliveries().anyMatch(gone)) {
-                rest = rest.put(each.id(), without(each.deliveries(), gone));
-            }
-        }
         var seen = consumers.getOrDefault(consumer, DotFun.empty()).without(saw);
         return new StreamGroup(
                 places,
-                rest.pending,
-                rest.owned,
+                pending.change(consumer, deliveries -> without(deliveries, gone)),
                 seen.isEmpty() ? consumers.without(consumer) : consumers.with(consumer, seen));
     }
 
@@ -367,26 +302,9 @@ public record StreamGroup(
         return rest;
     }
 
-    private StreamGroup deliver(StreamId id, Delivery delivery, Stamp stamp) {
-        return put(id, deliveries(id).without(stamp::saw).with(stamp.dot(), delivery));
-    }
-
-    private DotFun<Delivery> deliveries(StreamId id) {
-        return find(id).map(Pending::deliveries).orElseGet(DotFun::empty);
-    }
-
-    StreamGroup put(StreamId id, DotFun<Delivery> deliveries) {
-        var before = find(id);
-        if (before.map(Pending::deliveries).orElseGet(DotFun::empty).equals(deliveries)) {
-            return this;
-        }
-        var left = before.map(pending::without).orElse(pending);
-        var leftOwned = before.map(each -> owned.without(each.owned())).orElse(owned);
-        if (deliveries.isEmpty()) {
-            return new StreamGroup(places, left, leftOwned, consumers);
-        }
-        var after = new Pending(id, deliveries);
-        return new StreamGroup(places, left.with(after), leftOwned.with(after.owned()), consumers);
+    private static void deliver(
+            PendingEntries.Editor editor, StreamId id, Delivery delivery, Stamp stamp) {
+        editor.change(id, before -> before.withoutSeen(stamp).with(stamp.dot(), delivery));
     }
 
     // --- merges
@@ -416,24 +334,16 @@ public record StreamGroup(
             BinaryOperator<DotFun<Place>> ofPlaces,
             BinaryOperator<DotFun<Delivery>> ofDeliveries,
             BinaryOperator<DotFun<Seen>> ofConsumers) {
-        var together =
-                new StreamGroup(
-                        ofPlaces.apply(places, other.places),
-                        pending,
-                        owned,
-                        PersistentMap.empty());
-        for (var each : pending.list()) {
-            together =
-                    together.put(
-                            each.id(),
-                            ofDeliveries.apply(each.deliveries(), other.deliveries(each.id())));
+        var editor = pending.edit();
+        for (var each : pending) {
+            editor.change(
+                    each.id(),
+                    here -> ofDeliveries.apply(here, other.pending.deliveries(each.id())));
         }
-        for (var each : other.pending.list()) {
-            if (find(each.id()).isEmpty()) {
-                together =
-                        together.put(
-                                each.id(), ofDeliveries.apply(DotFun.empty(), each.deliveries()));
-            }
+        for (var each : other.pending) {
+            editor.change(
+                    each.id(),
+                    here -> here.isEmpty() ? ofDeliveries.apply(here, each.deliveries()) : here);
         }
         var names = consumers.builder();
         other.consumers.forEach((name, _) -> names.put(name, DotFun.empty()));
@@ -448,7 +358,7 @@ public record StreamGroup(
                         all.put(name, seen);
                     }
                 });
-        return new StreamGroup(together.places, together.pending, together.owned, all.build());
+        return new StreamGroup(ofPlaces.apply(places, other.places), editor.build(), all.build());
     }
 
     private static <V extends Weighed> DotFun<V> all(DotFun<V> one, DotFun<V> other) {
@@ -470,10 +380,6 @@ public record StreamGroup(
 
     @Override
     public long weight() {
-        return Weighed.object(16)
-                + places.weight()
-                + pending.weight()
-                + owned.weight()
-                + consumers.weight();
+        return Weighed.object(12) + places.weight() + pending.weight() + consumers.weight();
     }
 }

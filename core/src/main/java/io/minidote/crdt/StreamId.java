@@ -46,8 +46,10 @@ public record StreamId(long millis, long sequence) implements Comparable<StreamI
 
     /// Parses an unsigned number of 64 bits.
     public static Optional<Long> number(String digits) {
-        if (!digits.chars().allMatch(digit -> digit >= '0' && digit <= '9')) {
-            return Optional.empty();
+        for (var i = 0; i < digits.length(); i++) {
+            if (digits.charAt(i) < '0' || digits.charAt(i) > '9') {
+                return Optional.empty();
+            }
         }
         try {
             return Optional.of(Long.parseUnsignedLong(digits));
@@ -146,6 +148,8 @@ public record StreamId(long millis, long sequence) implements Comparable<StreamI
 
     @Override
     public String toString() {
-        return Long.toUnsignedString(millis) + "-" + Long.toUnsignedString(sequence);
+        return (millis | sequence) >= 0
+                ? millis + "-" + sequence
+                : Long.toUnsignedString(millis) + "-" + Long.toUnsignedString(sequence);
     }
 }

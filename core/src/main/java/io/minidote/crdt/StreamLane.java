@@ -1,6 +1,5 @@
 package io.minidote.crdt;
 
-import io.minidote.base.PersistentSortedSet;
 import io.minidote.base.Weighed;
 import io.minidote.clock.Dot;
 import io.minidote.clock.ReplicaId;
@@ -15,15 +14,11 @@ import java.util.List;
 /// @param top the last id that the replica has set: that of its last entry, or a greater one
 /// @param added number of entries ever added
 public record StreamLane(
-        ReplicaId replica,
-        long last,
-        StreamId top,
-        long added,
-        PersistentSortedSet<StreamEntry> entries)
+        ReplicaId replica, long last, StreamId top, long added, StreamEntries entries)
         implements Weighed {
 
     static StreamLane of(ReplicaId replica) {
-        return new StreamLane(replica, 0, StreamId.ZERO, 0, PersistentSortedSet.empty());
+        return new StreamLane(replica, 0, StreamId.ZERO, 0, StreamEntries.EMPTY);
     }
 
     Dot lastDot() {
@@ -44,7 +39,7 @@ public record StreamLane(
         return new StreamLane(replica, Math.max(last, dot.counter()), top.max(id), number, entries);
     }
 
-    StreamLane with(PersistentSortedSet<StreamEntry> rest) {
+    StreamLane with(StreamEntries rest) {
         return rest == entries ? this : new StreamLane(replica, last, top, added, rest);
     }
 
@@ -63,30 +58,33 @@ public record StreamLane(
         return without(0, countTo(counter));
     }
 
-    private StreamLane without(int from, int to) {
-        if (from >= to) {
+    /// Removes the entry with this id, if an effect has seen it.
+    StreamLane withoutOne(Stamp stamp, StreamId id) {
+        var at = countBelow(id);
+        if (at == entries.size()) {
             return this;
         }
-        var staying = entries.size() - to;
-        return with(
-                from == 0 && staying < to // common when many entries are trimmed at once
-                        ? PersistentSortedSet.of(entries.slice(to, entries.size()))
-                        : entries.without(entries.slice(from, to)));
+        var entry = entries.at(at);
+        return entry.id().equals(id) && stamp.saw(entry.dot()) ? without(at, at + 1) : this;
+    }
+
+    private StreamLane without(int from, int to) {
+        return with(entries.without(from, to));
     }
 
     /// Number of entries with ids up to this one.
     int countUpTo(StreamId id) {
-        return entries.count(entry -> entry.id().compareTo(id) <= 0);
+        return entries.count((leaf, at) -> leaf.id(at).compareTo(id) <= 0);
     }
 
     /// Number of entries with lesser ids.
     int countBelow(StreamId id) {
-        return entries.count(entry -> entry.id().compareTo(id) < 0);
+        return entries.count((leaf, at) -> leaf.id(at).compareTo(id) < 0);
     }
 
     /// Number of entries up to the event with this counter.
     int countTo(long counter) {
-        return entries.count(entry -> entry.counter() <= counter);
+        return entries.count((leaf, at) -> leaf.counter(at) <= counter);
     }
 
     /// The first entries after the event with this counter.
@@ -104,23 +102,27 @@ public record StreamLane(
     /// The lane after both histories, if both sides have it.
     StreamLane merge(VectorClock mine, StreamLane other, VectorClock theirs) {
         var newest = last >= other.last ? this : other;
-        var rest = entries;
-        for (var entry : entries.list()) {
-            if (theirs.contains(entry.dot()) && !other.hasEventOf(entry)) {
-                rest = rest.without(entry);
-            }
-        }
-        for (var entry : other.after(mine.get(replica), Integer.MAX_VALUE)) {
-            rest = rest.with(entry);
-        }
-        return newest.with(rest);
+        var rest = new StreamEntries[] {StreamEntries.EMPTY};
+        entries.forEach(
+                0,
+                entry -> {
+                    if (!theirs.contains(entry.dot()) || other.hasEventOf(entry)) {
+                        rest[0] = rest[0].with(entry);
+                    }
+                });
+        var known = other.countTo(Math.max(last, mine.get(replica)));
+        var from =
+                rest[0].isEmpty()
+                        ? known
+                        : Math.max(known, other.countUpTo(rest[0].at(rest[0].size() - 1).id()));
+        other.entries.forEach(from, entry -> rest[0] = rest[0].with(entry));
+        return newest.with(rest[0]);
     }
 
     /// Whether it has this very entry. Another one may have its id: after the stream was removed,
     /// ids begin again.
     private boolean hasEventOf(StreamEntry entry) {
-        var upTo = countTo(entry.counter());
-        return upTo > 0 && entries.at(upTo - 1).counter() == entry.counter();
+        return countTo(entry.counter()) > countTo(entry.counter() - 1);
     }
 
     @Override

@@ -72,7 +72,7 @@ record StreamPreparation(EntryStream stream, ReplicaId self) {
             case StreamOperation.Deliver(var group, var consumer, var most, var keeps) -> {
                 var due =
                         stream.group(group).map(found -> stream.due(found, most)).orElse(List.of());
-                yield stream.hasGroup(group) && due.isEmpty()
+                yield due.isEmpty() && stream.hasGroup(group)
                         ? Prepared.nothing()
                         : ofGroup(group, _ -> deliver(group, consumer, due, keeps));
             }
@@ -88,7 +88,12 @@ record StreamPreparation(EntryStream stream, ReplicaId self) {
     }
 
     private static <T extends Comparable<T>> List<T> sorted(List<T> some) {
-        return List.copyOf(new TreeSet<>(some));
+        for (var i = 1; i < some.size(); i++) {
+            if (some.get(i - 1).compareTo(some.get(i)) >= 0) {
+                return List.copyOf(new TreeSet<>(some));
+            }
+        }
+        return some;
     }
 
     private Prepared<StreamEffect> create(Bytes group, StreamId after, VectorClock skipped) {

@@ -3,7 +3,6 @@ package io.minidote.crdt;
 import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
 import io.minidote.base.PersistentMap;
-import io.minidote.base.PersistentSortedSet;
 import io.minidote.base.Weighed;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
@@ -19,6 +18,9 @@ import java.util.function.Supplier;
 
 /// The operations and the codec of an [EntryStream].
 final class StreamType implements DataType<EntryStream, StreamOperation, StreamEffect> {
+
+    /// Maximum number of entries of a stream that is kept as bytes. Each use decodes them all.
+    private static final int MOST_KEPT = 10;
 
     private static final int ADD = 1;
     private static final int DELETE = 2;
@@ -192,7 +194,7 @@ final class StreamType implements DataType<EntryStream, StreamOperation, StreamE
     /// A stream with consumers is kept as objects: its bytes lack [StreamGroup.Seen#active].
     @Override
     public int longestKept(EntryStream state) {
-        var longest = DataType.super.longestKept(state);
+        var longest = state.size() > MOST_KEPT ? 0 : DataType.super.longestKept(state);
         return longest > 0 && hasConsumers(state) ? 0 : longest;
     }
 
@@ -398,12 +400,14 @@ final class StreamType implements DataType<EntryStream, StreamOperation, StreamE
             out.writeSigned(lane.added());
             out.writeVarint(lane.entries().size());
             lane.entries()
-                    .forEach(entry -> {
-                        writeId(out, entry.id());
-                        out.writeVarint(entry.counter());
-                        out.writeDots(entry.heard());
-                        out.writeBytes(entry.packed());
-                    });
+                    .forEach(
+                            0,
+                            entry -> {
+                                writeId(out, entry.id());
+                                out.writeVarint(entry.counter());
+                                out.writeDots(entry.heard());
+                                out.writeBytes(entry.packed());
+                            });
         }
         out.writeVarint(state.groups().size());
         for (var group : state.groups().sorted(Comparator.naturalOrder())) {
@@ -434,7 +438,7 @@ final class StreamType implements DataType<EntryStream, StreamOperation, StreamE
                 });
     }
 
-    private static void writeDelivery(CausalWriter out, StreamGroup.Delivery delivery) {
+    static void writeDelivery(CausalWriter out, StreamGroup.Delivery delivery) {
         out.writeBytes(delivery.consumer());
         out.writeVarint(delivery.millis());
         out.writeVarint(delivery.count());
@@ -474,19 +478,21 @@ final class StreamType implements DataType<EntryStream, StreamOperation, StreamE
         var last = in.readCounter();
         var top = readId(in);
         var added = in.readSigned();
-        var entries =
-                in.readAscending("entries", reader -> readEntry(reader, replica), StreamEntry::id);
-        var before = 0L;
-        for (var entry : entries) {
-            if (entry.counter() <= before) {
-                throw in.malformed(start, "ascending dots", entry.dot().toString());
+        var entries = StreamEntries.EMPTY;
+        StreamEntry before = null;
+        for (var left = in.readCount("entries"); left > 0; left--) {
+            var entry = readEntry(in, replica);
+            if (before != null
+                    && (entry.counter() <= before.counter() || entry.compareTo(before) <= 0)) {
+                throw in.malformed(start, "ascending ids and dots", entry.dot().toString());
             }
-            before = entry.counter();
+            if (entry.counter() > last || entry.id().compareTo(top) > 0) {
+                throw in.malformed(start, "a last entry up to " + top, entry.toString());
+            }
+            entries = entries.with(entry);
+            before = entry;
         }
-        if (before > last || !entries.isEmpty() && entries.getLast().id().compareTo(top) > 0) {
-            throw in.malformed(start, "a last entry up to " + top, entries.getLast().toString());
-        }
-        return new StreamLane(replica, last, top, added, PersistentSortedSet.of(entries));
+        return new StreamLane(replica, last, top, added, entries);
     }
 
     private static StreamEntry readEntry(CausalReader in, ReplicaId replica) {
@@ -521,15 +527,12 @@ final class StreamType implements DataType<EntryStream, StreamOperation, StreamE
                                 new StreamGroup.Pending(
                                         readId(reader), readSome(reader, StreamType::readDelivery)),
                         StreamGroup.Pending::id);
-        return new StreamGroup(
-                places,
-                PersistentSortedSet.of(pending),
-                PersistentSortedSet.of(
-                        pending.stream().map(StreamGroup.Pending::owned).sorted().toList()),
-                consumers.build());
+        var editor = PendingEntries.EMPTY.edit();
+        pending.forEach(each -> editor.change(each.id(), _ -> each.deliveries()));
+        return new StreamGroup(places, editor.build(), consumers.build());
     }
 
-    private static StreamGroup.Delivery readDelivery(CausalReader in) {
+    static StreamGroup.Delivery readDelivery(CausalReader in) {
         return new StreamGroup.Delivery(
                 in.readBytes(), readNumber(in), readNumber(in), in.readTime());
     }

@@ -461,7 +461,7 @@ public record StringValue(Adjusted<Bytes> adjusted, Edits edits)
 
     /// The bytes of the value from `from` up to, not including, `to`.
     public Bytes slice(int from, int to) {
-        return value().slice(from, to);
+        return bytes().slice(from, to);
     }
 
     /// The least rank of an edit that comes after all edits of this string.

@@ -77,7 +77,7 @@ class EntryStreamTest extends CrdtContract<EntryStream, StreamOperation, StreamE
                 assertThat(group).isEqualTo(GroupCreations.of(creations.each()).combined());
             }
             var pending = new TreeMap<StreamId, Bytes>();
-            for (var each : group.pending().list()) {
+            for (var each : group.pending()) {
                 pending.put(each.id(), each.delivery().consumer());
             }
             var due = stream.due(group, Integer.MAX_VALUE);

@@ -6,11 +6,11 @@ import static io.minidote.sim.BrokenReplicas.mixed;
 import static io.minidote.sim.BrokenReplicas.publishing;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.minidote.base.PersistentSortedSet;
 import io.minidote.clock.Dot;
 import io.minidote.clock.DotSet;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.EntryStream;
+import io.minidote.crdt.StreamEntries;
 import io.minidote.crdt.StreamEntry;
 import io.minidote.crdt.StreamLane;
 import io.minidote.replica.Action;
@@ -324,7 +324,7 @@ class BrokenReadsTest {
                             lane.last(),
                             lane.top(),
                             lane.added(),
-                            PersistentSortedSet.of(entries)));
+                            StreamEntries.of(entries)));
         }
         var objects = view.objects().builder();
         objects.put(Journal.ENTRIES, new EntryStream(lanes, stream.groups()));

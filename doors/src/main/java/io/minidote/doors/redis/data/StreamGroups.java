@@ -357,7 +357,11 @@ public final class StreamGroups {
 
     private static Answer list(StreamGroup group, Wanted wanted, long now) {
         var answers = new ArrayList<Answer>();
-        for (var pending : group.pendingFrom(wanted.from())) {
+        var candidates =
+                wanted.consumer()
+                        .map(name -> group.pending().of(name, wanted.from()))
+                        .orElseGet(() -> group.pendingFrom(wanted.from()));
+        for (var pending : candidates) {
             if (answers.size() >= wanted.count() || pending.id().compareTo(wanted.to()) > 0) {
                 break;
             }
