@@ -42,7 +42,7 @@ public final class SavedCodec {
     private static final int VERSION = 4;
 
     /// Size at which a chunk ends.
-    private static final int CHUNK_BYTES = 256 << 10;
+    static final int CHUNK_BYTES = 256 << 10;
 
     private SavedCodec() {}
 
@@ -55,9 +55,9 @@ public final class SavedCodec {
         return new Chunks(saved, chunkBytes);
     }
 
-    private static Bytes writeHeader(SavedState saved) {
+    static Bytes writeHeader(SavedState saved, int version) {
         var out = new CausalWriter();
-        out.writeByte(VERSION);
+        out.writeByte(version);
         out.writeVarint(saved.appends());
         out.writeTime(saved.time());
         out.writeClock(saved.view().clock());
@@ -157,7 +157,7 @@ public final class SavedCodec {
             objects = saved.view().objects();
             all = answers.size() + objects.buckets().stream().mapToLong(objects::size).sum();
             buckets = new ArrayDeque<>(objects.buckets());
-            ready.add(writeHeader(saved));
+            ready.add(writeHeader(saved, VERSION));
         }
 
         /// The written part, in percent.
@@ -233,7 +233,7 @@ public final class SavedCodec {
         }
     }
 
-    private static void writeAnswer(
+    static void writeAnswer(
             RememberedReplies.Moment moment, RememberedReplies answers, CausalWriter out) {
         out.writeBytes(moment.request());
         out.writeBytes(answers.find(moment.request()).orElseThrow().answer());
@@ -259,6 +259,10 @@ public final class SavedCodec {
         private final boolean whole;
 
         private boolean first = true;
+
+        /// Whether the objects of a [draft][DraftCodec] are being read.
+        private boolean replaces;
+
         private long appends;
         private HybridTime time = HybridTime.ZERO;
         private VectorClock clock = VectorClock.EMPTY;
@@ -302,12 +306,16 @@ public final class SavedCodec {
                 first = false;
                 return Decoded.of(reader, this::readHeader);
             }
+            replaces &= chunk.length() > 0;
             return Decoded.of(
                     reader,
                     in -> {
                         var count = 0;
                         while (in.remaining() > 0) {
-                            if (answersLeft > 0) {
+                            if (replaces) {
+                                var type = FrameCodec.readType(in);
+                                replace(new Key<>(in.readBytes(), in.readBytes(), type), in);
+                            } else if (answersLeft > 0) {
                                 readAnswer(in);
                                 answersLeft--;
                             } else {
@@ -332,7 +340,8 @@ public final class SavedCodec {
 
         private int readHeader(CausalReader in) {
             var version = in.readByte();
-            if (version != VERSION) {
+            replaces = version == DraftCodec.VERSION;
+            if (version != VERSION && !replaces) {
                 throw in.malformed(0, "snapshot version " + VERSION, "version " + version);
             }
             appends = in.readVarint(Long.MAX_VALUE, "a number of frames");
@@ -347,6 +356,9 @@ public final class SavedCodec {
                         new Head(in.readCounter(), in.readClock(), in.readTime()));
             }
             answersLeft = (int) in.readVarint(Integer.MAX_VALUE, "a number of answers");
+            while (replaces && in.skip(0)) {
+                continue;
+            }
             return 0;
         }
 
@@ -367,7 +379,7 @@ public final class SavedCodec {
         /// Whether all further chunks contain only objects and all are kept, so that [#readObjects]
         /// can decode them.
         public boolean isAtObjects() {
-            return whole && !first && answersLeft == 0;
+            return whole && !first && !replaces && answersLeft == 0;
         }
 
         /// Adds the objects of the next chunk.
@@ -393,6 +405,14 @@ public final class SavedCodec {
             var object = Objects.Entry.read(new Key<>(in.readBytes(), in.readBytes(), type), in);
             if (!put(object)) {
                 throw in.malformed(start, ONCE, again(object));
+            }
+        }
+
+        private <S extends Crdt<S, O, E>, O, E> void replace(Key<S, O, E> key, CausalReader in) {
+            var state = key.type().readState(in);
+            if (scope.needs(key)) {
+                objects.beginLoading(key.bucket(), 0);
+                objects.put(key, state);
             }
         }
 

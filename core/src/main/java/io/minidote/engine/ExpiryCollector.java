@@ -82,7 +82,6 @@ final class ExpiryCollector {
 
     private final ReplicaContext context;
     private final Writer writer;
-    private final ExpiryIndex expiryIndex;
 
     private final Deque<Reached> coming = new ArrayDeque<>();
 
@@ -117,7 +116,6 @@ final class ExpiryCollector {
     ExpiryCollector(ReplicaContext context, Writer writer) {
         this.context = context;
         this.writer = writer;
-        expiryIndex = context.state.expiryIndex();
     }
 
     /// Number of expired keys that this replica has removed.
@@ -133,7 +131,7 @@ final class ExpiryCollector {
             beginSpan();
             island().ifPresent(this::forgetUndone);
         }
-        if (expiryIndex.isEmpty()) {
+        if (index().isEmpty()) {
             coming.clear();
             return;
         }
@@ -192,8 +190,7 @@ final class ExpiryCollector {
     private List<Expired> expired(long time) {
         var most = context.settings.expiring().keys();
         var expired = new ArrayList<Expired>();
-        expiryIndex
-                .keys()
+        index().keys()
                 .forEachUpTo(
                         time,
                         most,
@@ -202,7 +199,7 @@ final class ExpiryCollector {
                                 expired.add(new Expired(location, Optional.empty()));
                             }
                         });
-        for (var location : expiryIndex.maps().upTo(time, most)) {
+        for (var location : index().maps().upTo(time, most)) {
             context.state
                     .get(location.map())
                     .over(time, reached.stable(), most - expired.size())
@@ -220,19 +217,19 @@ final class ExpiryCollector {
         var names = context.state.newNames();
         names.keep(known);
         var expired = new ArrayList<Expired>();
-        expiryIndex.keys().resumeUpTo(time);
-        for (var location : expiryIndex.keys().upTo(time, most)) {
+        index().keys().resumeUpTo(time);
+        for (var location : index().keys().upTo(time, most)) {
             var end = end(location);
             if (!names.isNew(NewNames.name(location), known)) {
-                expiryIndex.keys().defer(location);
+                index().keys().defer(location);
             } else if (end > time) {
-                expiryIndex.keys().defer(location, end);
+                index().keys().defer(location, end);
                 more = true;
             } else if (isKnown(location, context.state.slot(location), island.stable())) {
                 expired.add(new Expired(location, Optional.empty()));
             }
         }
-        for (var location : expiryIndex.maps().upTo(time, most - expired.size())) {
+        for (var location : index().maps().upTo(time, most - expired.size())) {
             var map = context.state.get(location.map());
             var isNew = names.isNew(NewNames.name(location), known);
             var fields =
@@ -243,8 +240,7 @@ final class ExpiryCollector {
             var ended = fields.stream().filter(field -> end(map, field) <= time).toList();
             if (ended.isEmpty()) {
                 var ends = fields.stream().mapToLong(field -> end(map, field));
-                expiryIndex
-                        .maps()
+                index().maps()
                         .defer(
                                 location,
                                 LongStream.concat(ends, map.dueAfter(time).stream()).min());
@@ -296,8 +292,8 @@ final class ExpiryCollector {
 
     /// Checks deferred removals again: the silent members may have received the content meanwhile.
     private void resume() {
-        expiryIndex.keys().resume();
-        expiryIndex.maps().resume(location -> context.state.get(location.map()));
+        index().keys().resume();
+        index().maps().resume(location -> context.state.get(location.map()));
     }
 
     // --- progress of the members
@@ -307,7 +303,7 @@ final class ExpiryCollector {
         if (coming.isEmpty()
                 || !context.steadyTime.isBefore(
                         coming.getLast().at().plus(Durations.part(delay, NOTES)))) {
-            expiryIndex.leftovers().begin(context.delivered());
+            index().leftovers().begin(context.delivered());
             var stability = context.stability;
             coming.add(
                     new Reached(
@@ -333,7 +329,7 @@ final class ExpiryCollector {
     /// Whether all members had all extensions of a key's life.
     private boolean isKnown(Location location, Slot slot, VectorClock stable) {
         return slot.get(Expiry.TYPE).isStable(stable)
-                && expiryIndex.leftovers().isSettled(location, stable);
+                && index().leftovers().isSettled(location, stable);
     }
 
     /// Whether a new view is needed although nothing has changed: because content has expired,
@@ -343,11 +339,11 @@ final class ExpiryCollector {
         if (shown.millis() - now > MachineClocks.CLOSE.toMillis()) {
             return true;
         }
-        if (expiryIndex.isEmpty()) {
+        if (index().isEmpty()) {
             return false;
         }
-        var keys = expiryIndex.keys();
-        var fields = expiryIndex.maps();
+        var keys = index().keys();
+        var fields = index().maps();
         return hasCome(keys.after(shown.millis()), now)
                 || hasCome(fields.next(), now)
                 || now - shown.millis() > context.settings.expiring().delay().toMillis()
@@ -356,13 +352,13 @@ final class ExpiryCollector {
 
     /// True if nothing expires within `soon`, and nothing expired can be removed.
     boolean isIdle(Duration soon) {
-        if (expiryIndex.isEmpty()) {
+        if (index().isEmpty()) {
             return true;
         }
         var then = context.expiryTime().millis() + soon.toMillis();
-        return !expiryIndex.keys().isAnyDue(then)
-                && expiryIndex.maps().upTo(then, 1).isEmpty()
-                && !hasCome(expiryIndex.maps().next(), then);
+        return !index().keys().isAnyDue(then)
+                && index().maps().upTo(then, 1).isEmpty()
+                && !hasCome(index().maps().next(), then);
     }
 
     private static boolean hasCome(OptionalLong millis, long now) {
@@ -372,6 +368,11 @@ final class ExpiryCollector {
     void made(View view) {
         context.keyChangeFeed.passes(view.time());
         shown = view.time();
-        expiryIndex.maps().hide(shown, location -> context.state.get(location.map()));
+        index().maps().hide(shown, location -> context.state.get(location.map()));
+    }
+
+    /// A merged state brings a new index.
+    private ExpiryIndex index() {
+        return context.state.expiryIndex();
     }
 }

@@ -8,12 +8,17 @@ import io.minidote.broadcast.PeerMessage;
 import io.minidote.broadcast.PeerMessage.Phase;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
+import io.minidote.codec.DraftCodec;
 import io.minidote.execution.Parts;
+import io.minidote.execution.StateMerge;
 import io.minidote.replica.Action;
+import io.minidote.state.Objects;
 import io.minidote.state.SavedState;
 import io.minidote.state.View;
 import io.minidote.transaction.Transaction;
+import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Accepts the updates of other replicas: frame by frame, or, if logs no longer have the frames, as
 /// a state.
@@ -21,6 +26,15 @@ final class RemoteApplier {
 
     /// The keys of more effects would leave the processor's cache before their turn.
     private static final int FETCHED_TOGETHER = 64;
+
+    /// A slice of a merge takes objects that weigh as much as this many messages: some thousand
+    /// keys.
+    private static final long MESSAGES_IN_SLICE = 8;
+
+    /// @param drafts whether its objects are written ahead
+    /// @param first the number of its first slice
+    private record Merging(
+            ReplicaId donor, SavedState theirs, StateMerge merge, boolean drafts, long first) {}
 
     private final ReplicaContext context;
     private final RemovalHandler removalHandler;
@@ -34,6 +48,11 @@ final class RemoteApplier {
     private long droppedForMemory;
 
     private boolean memoryFull;
+
+    private @Nullable Merging merging;
+
+    /// The number of the latest slice of any merge.
+    private long slices;
 
     /// The clock of the latest state, if there was no memory to merge it.
     private VectorClock refusedState = VectorClock.EMPTY;
@@ -206,26 +225,78 @@ final class RemoteApplier {
     void state(ReplicaId from, PeerMessage.State chunk) {
         context.stateFetcher
                 .received(from, chunk, context.steadyTime)
-                .ifPresent(theirs -> merge(from, theirs));
+                .ifPresent(theirs -> beginMerge(from, theirs));
     }
 
-    /// Merges the state of another replica, in one step. It counts as one append, so that nothing
-    /// which could have seen it leaves before it is on disk.
-    private void merge(ReplicaId donor, SavedState theirs) {
+    private void beginMerge(ReplicaId donor, SavedState theirs) {
         var view = theirs.view();
-        var before = context.membership();
         if (!theirs.isCoherent() || view.membership().cluster() != context.cluster()) {
             context.note("the state of " + donor + " contradicts itself and is not taken");
+            context.stateFetcher.done();
             return;
         }
         context.meet(donor, view.clock());
+        merging =
+                new Merging(
+                        donor, theirs, new StateMerge(context.state, view), mayDraft(), slices + 1);
+        mergeSlice(merging);
+    }
+
+    private boolean mayDraft() {
+        return context.isReadable() && context.state.level() >= DraftCodec.LEVEL;
+    }
+
+    void drafted(long slice) {
+        if (merging != null && slice == slices) {
+            mergeSlice(merging);
+        }
+    }
+
+    /// A replica without clients merges all at once.
+    private void mergeSlice(Merging current) {
+        var view = current.theirs.view();
+        var isFirst = ++slices == current.first;
         if (context.hasEnded
                 || context.leave.isPresent()
                 || context.delivered().covers(view.clock())
-                || !mayTake(view, donor)) {
+                || !mayTake(view, current.donor)) {
+            current.merge.abandon();
+            endMerge(!isFirst);
             return;
         }
-        var tooMuch = context.state.merge(context.delivered(), view, evictor.limitOfMerge());
+        var budget =
+                isFirst && !context.isReadable()
+                        ? Long.MAX_VALUE
+                        : MESSAGES_IN_SLICE * context.settings.limits().messageBytes();
+        var objects = new ArrayList<Objects.Entry<?, ?, ?>>();
+        var isComplete =
+                current.merge.slice(
+                        context.delivered(), budget, current.drafts ? objects::add : _ -> {});
+        if (!isFirst || !isComplete) {
+            context.outbox.emit(new Action.Draft(slices, objects));
+        }
+        if (isComplete) {
+            adopt(current, !isFirst);
+        }
+    }
+
+    private void endMerge(boolean dropsDraft) {
+        merging = null;
+        context.stateFetcher.done();
+        if (dropsDraft) {
+            context.outbox.emit(new Action.DropDraft());
+        }
+    }
+
+    /// Continues with the merged state. It counts as one append, so that nothing which could have
+    /// seen it leaves before it is on disk.
+    private void adopt(Merging current, boolean hasDraft) {
+        var donor = current.donor;
+        var theirs = current.theirs;
+        var view = theirs.view();
+        var before = context.membership();
+        var tooMuch = current.merge.finish(evictor.limitOfMerge());
+        endMerge(hasDraft && (tooMuch.isPresent() || !mayDraft()));
         refusedState = tooMuch.isPresent() ? view.clock() : VectorClock.EMPTY;
         if (tooMuch.isPresent()) {
             context.note(

@@ -285,6 +285,7 @@ public final class Replica {
             case Input.Fetched(var fetch, var frames, var wholeFrom) ->
                     context.antiEntropy().fetched(fetch, frames, wholeFrom);
             case Input.StateRead read -> context.donor.read(read);
+            case Input.Drafted(var slice) -> remoteApplier.drafted(slice);
             case Input.Capture() -> captureWanted = true;
             case Input.FoundCluster() -> context.joinDecision.declareAlone();
             case Input.Forget forget -> removalHandler.forget(forget);

@@ -80,10 +80,4 @@ public final class ExpiryIndex {
         return Math.min(
                 keys.after(time.millis()).orElse(View.NEVER), maps.next().orElse(View.NEVER));
     }
-
-    void clear() {
-        keys.clear();
-        maps.clear();
-        leftovers.clear();
-    }
 }

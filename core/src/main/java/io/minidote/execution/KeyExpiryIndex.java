@@ -151,14 +151,6 @@ public final class KeyExpiryIndex {
                 });
     }
 
-    void clear() {
-        buckets.clear();
-        names.clear();
-        entries.clear();
-        deferred.clear();
-        deferredUntil.clear();
-    }
-
     /// Whether a key expires up to `millis`, or is deferred only until then.
     public boolean isAnyDue(long millis) {
         return entries.ceiling(LEFT_OVER) <= millis || deferredUntil.ceiling(0) <= millis;

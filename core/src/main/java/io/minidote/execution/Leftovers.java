@@ -37,10 +37,6 @@ public final class Leftovers {
         }
     }
 
-    void clear() {
-        since.clear();
-    }
-
     /// Begins a span.
     ///
     /// @param delivered the clock of this replica

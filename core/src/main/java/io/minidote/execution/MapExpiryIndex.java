@@ -57,12 +57,6 @@ public final class MapExpiryIndex {
         deferred.clear();
     }
 
-    void clear() {
-        deferred.clear();
-        first.clear();
-        next.clear();
-    }
-
     /// The time at which the next field must be hidden.
     public OptionalLong next() {
         return next.after(hidden);

@@ -147,6 +147,12 @@ public final class NewNames {
         }
     }
 
+    /// A merged state has created and removed these names.
+    void merged(LongSet created, LongSet removed) {
+        removed.forEach(this::went);
+        created.forEach(this::came);
+    }
+
     /// The current transaction is not applied.
     void abandonTransaction() {
         vanished.clear();

@@ -1,156 +1,260 @@
 package io.minidote.execution;
 
 import io.minidote.base.Bytes;
-import io.minidote.clock.CausalWriter;
+import io.minidote.base.LongSet;
+import io.minidote.base.PersistentMap;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.VectorClock;
-import io.minidote.crdt.Crdt;
-import io.minidote.crdt.DataType;
-import io.minidote.crdt.Deletions;
-import io.minidote.crdt.DotFun;
-import io.minidote.crdt.RecursiveResetMap;
 import io.minidote.state.Location;
-import io.minidote.state.LostWrites;
+import io.minidote.state.MemoryLimit;
 import io.minidote.state.Objects;
 import io.minidote.state.Slot;
 import io.minidote.state.View;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.stream.LongStream;
 
-/// The merge of the working state with the state of another replica.
+/// The merge of the working state with the state of another replica, in slices between which
+/// updates continue.
 ///
-/// If one side has deleted a key by a deletion that wins, content of the other side that has not
-/// seen the deletion is dropped.
-///
-/// If the other side has all events of this one, its objects are used as they are. A merge of the
-/// objects would not always give the same: a deletion also removes the removed elements of a
-/// `set_2p`, which have no dots, and the deletion is forgotten when every member has it. A replica
-/// may join with an older copy.
-///
-/// Such a copy, without a forgotten deletion, has no update that the other side lacks. The deletion
-/// was forgotten after a report of each origin. An update from before the report is known to the
-/// other side. A later update has seen the deletion, so a copy with it has the deletion, too.
-final class StateMerge {
+/// The result is built in the memory of the other state, where no client sees it. The first round
+/// merges all keys. Each further round merges the keys again that have changed here during the
+/// round before. When few are left, [#finish] merges them and replaces the objects of the working
+/// state at once.
+public final class StateMerge {
+
+    /// The work for a key beside the weight of its objects.
+    private static final int KEY_WORK = 256;
+
+    /// Number of keys that a walk takes at a time.
+    private static final int SOME = 4;
+
+    /// Maximum number of names that count as [new][NewNames]. Others count as old, which is safe.
+    private static final int MOST_NEW = 100_000;
+
+    /// A part of a round.
+    private interface Task {
+        /// Merges a few keys, and returns whether more are left.
+        boolean advance();
+    }
 
     private final WorkingState state;
-    private final Set<Location> deleted;
-    private final Optional<LostWrites> lostWrites;
-    private final VectorClock mine;
     private final View theirs;
+    private final WorkingState result;
+    private final KeyMerge keyMerge;
 
-    /// @param deleted the keys with a remembered deletion that wins
-    /// @param lostWrites receives each write that loses
-    /// @param mine the clock of the working state
-    StateMerge(
-            WorkingState state,
-            Set<Location> deleted,
-            Optional<LostWrites> lostWrites,
-            VectorClock mine,
-            View theirs) {
+    /// The time at which the keys of the other state were counted.
+    private final HybridTime counted;
+
+    private final Deque<Task> round = new ArrayDeque<>();
+    private final LongSet appeared = new LongSet();
+    private final LongSet vanished = new LongSet();
+
+    /// The places of the keys that have changed here since this round began, by bucket.
+    private final Map<Bytes, LongSet> changed = new TreeMap<>();
+
+    private long changedCount;
+
+    /// The number of places in this round.
+    private long roundCount = Long.MAX_VALUE;
+
+    /// The keys that the next slice merges at least: two for each change, so that rounds get
+    /// shorter.
+    private long owed;
+
+    // Of the current slice.
+    private VectorClock mine = VectorClock.EMPTY;
+    private Objects here = Objects.NONE;
+    private Consumer<Objects.Entry<?, ?, ?>> out = _ -> {};
+    private long work;
+
+    /// Begins a merge, which must end by [#finish] or [#abandon].
+    public StateMerge(WorkingState state, View theirs) {
         this.state = state;
-        this.deleted = deleted;
-        this.lostWrites = lostWrites;
-        this.mine = mine;
         this.theirs = theirs;
+        result = new WorkingState(state, theirs.objects());
+        counted = result.builder().counted();
+        result.builder().countAt(counted.max(state.builder().counted()), _ -> {});
+        keyMerge = new KeyMerge(state.lostWrites(), theirs.clock());
+        theirs.objects().buckets().forEach(bucket -> round.add(walkTheirs(bucket)));
+        state.objects().buckets().forEach(bucket -> round.add(walkMine(bucket)));
+        state.observe(this::changed);
     }
 
-    /// Merges the other state into the working state.
-    void run() {
-        var gone = goneThere();
-        deletedThere()
-                .forEach((location, deletion) ->
-                        state.empty(
-                                location, theirs.clock(), deletion.replica(), deletion.value()));
-        var here = state.objects();
-        for (var bucket : theirs.objects().buckets()) {
-            for (var object : theirs.objects().entries(bucket)) {
-                merge(object, gone);
+    private void changed(Location location) {
+        var places = changed.computeIfAbsent(location.bucket(), _ -> new LongSet());
+        var before = places.size();
+        places.add(PersistentMap.place(location.key()));
+        changedCount += places.size() - before;
+        owed += 2L * (places.size() - before);
+    }
+
+    /// Merges the next keys.
+    ///
+    /// @param mine the clock of the working state
+    /// @param budget the weight of objects after which the slice ends
+    /// @param out receives the objects of the result. A later one replaces an earlier one, and an
+    ///   empty one removes it
+    /// @return whether the result is complete; then [#finish] must come before the next update
+    public boolean slice(VectorClock mine, long budget, Consumer<Objects.Entry<?, ?, ?>> out) {
+        this.mine = mine;
+        this.out = out;
+        here = state.objects();
+        work = 0;
+        advance(budget);
+        if (round.isEmpty()) {
+            var isLast = changedCount <= budget / KEY_WORK / 4 || changedCount > roundCount / 4 * 3;
+            beginRound();
+            if (isLast) {
+                advance(Long.MAX_VALUE);
             }
         }
-        for (var bucket : here.buckets()) {
-            for (var object : here.entries(bucket)) {
-                mergeWithNothing(object);
+        owed = 0;
+        here = Objects.NONE;
+
+        var _ = result.objects(); // a growing bucket becomes a table while that is cheap
+        return round.isEmpty();
+    }
+
+    private void advance(long budget) {
+        while (!round.isEmpty() && (work < budget || owed > 0)) {
+            if (!round.element().advance()) {
+                round.remove();
             }
         }
     }
 
-    private <S extends Crdt<S, O, E>, O, E> void merge(
-            Objects.Entry<S, O, E> other, Set<Location> gone) {
-        var type = other.key().type();
-        var isGone =
-                !gone.isEmpty() && Slot.expires(type) && gone.contains(Location.of(other.key()));
-        var there = isGone ? type.empty() : other.state();
-        var here = state.get(other.key());
-        if (here != there && !areEqualAndPacked(type, here, there)) {
-            var merged =
-                    theirs.clock().covers(mine) ? there : here.merge(mine, there, theirs.clock());
-            state.put(other.key(), merged);
-            lostWrites.ifPresent(noted -> noted.merged(other.key(), here, merged));
-            if (here instanceof RecursiveResetMap map && there instanceof RecursiveResetMap their) {
-                their.deletedBeyond(mine)
-                        .forEach((name, deletion) ->
-                                state.noteDeleted(
-                                        other.key(), name, map, deletion, theirs.clock()));
+    private void beginRound() {
+        changed.forEach((bucket, places) -> round.add(revisit(bucket, places)));
+        changed.clear();
+        roundCount = changedCount;
+        changedCount = 0;
+    }
+
+    private Task walkTheirs(Bytes bucket) {
+        var place = new long[] {PersistentMap.START};
+        return () -> {
+            place[0] =
+                    theirs.objects()
+                            .keys(bucket)
+                            .walk(
+                                    place[0],
+                                    SOME,
+                                    (key, there) -> {
+                                        var location = new Location(bucket, key);
+                                        result.enter(location, there, counted);
+                                        merge(location, state.slot(location), there, there);
+                                    });
+            return place[0] != PersistentMap.START;
+        };
+    }
+
+    private Task walkMine(Bytes bucket) {
+        var place = new long[] {PersistentMap.START};
+        return () -> {
+            place[0] =
+                    here.keys(bucket)
+                            .walk(
+                                    place[0],
+                                    SOME,
+                                    (key, slot) -> {
+                                        work += KEY_WORK;
+                                        if (theirs.objects().slot(bucket, key).isEmpty()) {
+                                            merge(
+                                                    new Location(bucket, key),
+                                                    slot,
+                                                    Slot.EMPTY,
+                                                    Slot.EMPTY);
+                                        } else {
+                                            owed--;
+                                        }
+                                    });
+            return place[0] != PersistentMap.START;
+        };
+    }
+
+    private Task revisit(Bytes bucket, LongSet places) {
+        var all = LongStream.builder();
+        places.forEach(all);
+        var left = all.build().iterator();
+        return () -> {
+            var place = left.nextLong();
+            var keys = new TreeSet<Bytes>();
+            state.forEachAt(bucket, (int) place, (key, _) -> keys.add(key));
+            result.forEachAt(bucket, (int) place, (key, _) -> keys.add(key));
+            var _ =
+                    theirs.objects()
+                            .keys(bucket)
+                            .walk(
+                                    place,
+                                    1,
+                                    (key, _) -> {
+                                        if (PersistentMap.place(key) == place) {
+                                            keys.add(key);
+                                        }
+                                    });
+            for (var key : keys) {
+                var location = new Location(bucket, key);
+                merge(
+                        location,
+                        state.slot(location),
+                        theirs.objects().slot(bucket, key),
+                        result.slot(location));
             }
+            if (keys.isEmpty()) {
+                work += KEY_WORK;
+                owed--;
+            }
+            return left.hasNext();
+        };
+    }
+
+    /// @param before the objects in the result so far
+    private void merge(Location location, Slot own, Slot there, Slot before) {
+        var merged = mine.isEmpty() ? there : keyMerge.merge(location, own, mine, there);
+        if (merged != before) {
+            result.replace(location, before, merged);
+        }
+        merged.forEachSince(before, location, out);
+        noteName(location, own, merged);
+        work += KEY_WORK + own.weight() + there.weight();
+        owed--;
+    }
+
+    private void noteName(Location location, Slot own, Slot merged) {
+        if (mine.isEmpty() || state.isAlone()) {
+            return;
+        }
+        var name = NewNames.name(location);
+        appeared.remove(name);
+        vanished.remove(name);
+        if (merged.isEmpty() && !own.isEmpty()) {
+            vanished.add(name);
+        } else if (own.isEmpty() && !merged.isEmpty() && appeared.size() < MOST_NEW) {
+            appeared.add(name);
         }
     }
 
-    /// Most objects are equal on both sides. Comparing the bytes of packed ones is much faster than
-    /// decoding, merging and packing them, and updates wait for a merge.
-    private static <S extends Crdt<S, O, E>, O, E> boolean areEqualAndPacked(
-            DataType<S, O, E> type, S one, S other) {
-        return type.isPacked(one)
-                && type.isPacked(other)
-                && bytes(type, one).equals(bytes(type, other));
-    }
-
-    private static <S extends Crdt<S, O, E>, O, E> Bytes bytes(DataType<S, O, E> type, S state) {
-        var out = new CausalWriter();
-        type.writeState(state, out);
-        return out.toBytes();
-    }
-
-    /// The keys with a deletion that the other side does not know.
-    private Set<Location> goneThere() {
-        var gone = new HashSet<Location>(); // never iterated
-        for (var location : deleted) {
-            if (!state.get(location.deletions()).allSeen(theirs.clock()::contains)) {
-                gone.add(location);
-            }
+    /// Gives the complete result to the working state, unless the data would exceed its limit.
+    ///
+    /// @return the weight that the data would have had, if that was too much
+    public OptionalLong finish(MemoryLimit memory) {
+        abandon();
+        var tooMuch = state.continueWith(result, theirs, memory);
+        if (tooMuch.isEmpty()) {
+            state.newNames().merged(appeared, vanished);
+            keyMerge.recordLost();
         }
-        return gone;
+        return tooMuch;
     }
 
-    /// The keys with a deletion that is not known here.
-    private Map<Location, DotFun.Entry<HybridTime>> deletedThere() {
-        var locations = new LinkedHashMap<Location, DotFun.Entry<HybridTime>>();
-        for (var bucket : theirs.objects().buckets()) {
-            for (var object : theirs.objects().entries(bucket)) {
-                if (object.state() instanceof Deletions deletions) {
-                    deletions
-                            .unseen(mine::contains)
-                            .ifPresent(
-                                    deletion -> locations.put(Location.of(object.key()), deletion));
-                }
-            }
-        }
-        return locations;
-    }
-
-    /// Merges an object that exists only here, and may have been removed there.
-    private <S extends Crdt<S, O, E>, O, E> void mergeWithNothing(Objects.Entry<S, O, E> here) {
-        var nothing = here.key().type().empty();
-        if (theirs.objects().get(here.key()).equals(nothing)) {
-            var merged =
-                    theirs.clock().covers(mine)
-                            ? nothing
-                            : here.state().merge(mine, nothing, theirs.clock());
-            if (!merged.equals(here.state())) {
-                state.put(here.key(), merged);
-            }
-        }
+    /// Ends the merge without a change of the working state.
+    public void abandon() {
+        state.observe(null);
     }
 }

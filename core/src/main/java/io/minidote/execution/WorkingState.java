@@ -32,13 +32,14 @@ import io.minidote.transaction.Effect;
 import io.minidote.transaction.RequestRecord;
 import io.minidote.transaction.Transaction;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// The working state: everything that this replica has applied, persisted or not. Only the thread
 /// that steps the replica uses it; clients read a [View] of it once that is on disk.
@@ -49,11 +50,11 @@ public final class WorkingState implements BaseState {
     private static final int TOGETHER = 64;
 
     private ObjectsBuilder objects;
-    private final UnstableObjects unstable = new UnstableObjects();
-    private final ExpiryIndex expiryIndex = new ExpiryIndex(this::builder);
+    private UnstableObjects unstable = new UnstableObjects();
+    private ExpiryIndex expiryIndex = new ExpiryIndex(this::builder);
 
-    /// The keys with a remembered deletion that wins over concurrent updates.
-    private final Set<Location> deleted = new LinkedHashSet<>();
+    /// Receives each changed key while a [StateMerge] is in progress.
+    private @Nullable Consumer<Location> observer;
 
     /// Empty if this is a replay for a read of an earlier moment.
     private final Optional<LostWrites> lostWrites;
@@ -86,6 +87,17 @@ public final class WorkingState implements BaseState {
         objects = view.objects().resume();
         newNames = new NewNames(view.clock());
         index(view.objects());
+    }
+
+    /// The start of the result of a [StateMerge]. Its indexes are empty until keys [#enter] them.
+    WorkingState(WorkingState like, Objects theirs) {
+        window = like.window;
+        release = like.release;
+        lostWrites = Optional.empty();
+        membership = like.membership;
+        answers = RememberedReplies.NONE;
+        objects = like.objects.from(theirs);
+        newNames = new NewNames(VectorClock.EMPTY);
     }
 
     @Override
@@ -202,13 +214,22 @@ public final class WorkingState implements BaseState {
 
     /// Replaces the objects at a key, which are `before`. Every change of objects ends here.
     void put(Location location, Slot before, Slot after) {
-        noteName(location, objects.put(location.bucket(), location.key(), before, after));
-        if (before.isIndexed() || after.isIndexed()) {
-            index(location, before, after);
+        noteName(location, replace(location, before, after));
+        if (observer != null) {
+            observer.accept(location);
         }
         if (location.bucket().equals(Upgrade.BUCKET)) {
             announced = Optional.empty();
         }
+    }
+
+    /// @return change of the number of keys: 1, 0 or -1
+    int replace(Location location, Slot before, Slot after) {
+        var more = objects.put(location.bucket(), location.key(), before, after);
+        if (before.isIndexed() || after.isIndexed()) {
+            index(location, before, after);
+        }
+        return more;
     }
 
     ObjectsBuilder builder() {
@@ -247,11 +268,6 @@ public final class WorkingState implements BaseState {
             unstable.changed(location, before, after);
         }
         expiryIndex.changed(location, before, after);
-        if (after.hasDeletions() && after.get(Deletions.TYPE).value()) {
-            deleted.add(location);
-        } else if (before.hasDeletions()) {
-            deleted.remove(location);
-        }
     }
 
     /// Applies a delivered transaction.
@@ -368,7 +384,7 @@ public final class WorkingState implements BaseState {
     ///
     /// @param before the map with the string
     /// @param seen the events that the deletion had seen
-    void noteDeleted(
+    private void noteDeleted(
             Key<?, ?, ?> key,
             Bytes field,
             RecursiveResetMap before,
@@ -412,11 +428,6 @@ public final class WorkingState implements BaseState {
     /// Resets all objects at a key that can be reset.
     ///
     /// @param seen the events that the deletion, which `by` made at `time`, has seen
-    void empty(Location location, VectorClock seen, ReplicaId by, HybridTime time) {
-        var before = slot(location);
-        put(location, before, emptied(before, location, seen, by, time));
-    }
-
     private Slot emptied(
             Slot slot, Location location, VectorClock seen, ReplicaId by, HybridTime time) {
         var rest = slot;
@@ -432,36 +443,32 @@ public final class WorkingState implements BaseState {
         return slot.with(key.type(), key.type().empty());
     }
 
-    /// Merges the state of another replica, unless the data would exceed its limit.
-    ///
-    /// @param mine the clock of the events applied here
-    /// @param theirs the objects of another replica; one that equals the object here may be the
-    ///   same instance, which saves comparing it
-    /// @return the weight that the data would have had, if that was too much
-    public OptionalLong merge(VectorClock mine, View theirs, MemoryLimit memory) {
-        var here = objects;
-        var before = weight();
-        here.mark();
-        if (mine.isEmpty()) {
-            objects = here.from(theirs.objects());
-            index(theirs.objects());
-        } else {
-            new StateMerge(this, deleted, lostWrites, mine, theirs).run();
+    void observe(@Nullable Consumer<Location> observer) {
+        this.observer = observer;
+    }
+
+    Optional<LostWrites> lostWrites() {
+        return lostWrites;
+    }
+
+    /// Adds a key to the indexes, which was last counted at the time `counted`.
+    void enter(Location location, Slot slot, HybridTime counted) {
+        if (slot.isIndexed()) {
+            objects.recount(location.bucket(), slot, counted);
+            index(location, Slot.EMPTY, slot);
         }
+    }
+
+    /// See [StateMerge#finish].
+    OptionalLong continueWith(WorkingState result, View theirs, MemoryLimit memory) {
         var together = answers.merge(theirs.answers()).atMost(window.count());
-        var weight = objects.weight() + together.weight();
-        if (weight > before && !memory.fits(weight)) {
-            here.undo();
-            objects = here;
-            newNames.abandonTransaction();
-            expiryIndex.clear();
-            deleted.clear();
-            index(objects.build());
-            announced = Optional.empty();
+        var weight = result.objects.weight() + together.weight();
+        if (weight > weight() && !memory.fits(weight)) {
             return OptionalLong.of(weight);
         }
-        here.settle();
-        newNames.endTransaction();
+        objects = result.objects;
+        unstable = result.unstable;
+        expiryIndex = result.expiryIndex;
         answers = together;
         membership = membership.merge(theirs.membership());
         announced = Optional.empty();

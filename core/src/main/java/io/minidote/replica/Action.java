@@ -3,6 +3,7 @@ package io.minidote.replica;
 import io.minidote.broadcast.AntiEntropy;
 import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.Frame;
+import io.minidote.state.Objects;
 import io.minidote.state.SavedState;
 import io.minidote.state.View;
 import io.minidote.transaction.Announcement;
@@ -57,6 +58,14 @@ public sealed interface Action {
     /// counts as one append. It comes after the appends listed before it and before everything
     /// listed after it, so that a restart finds all of it or nothing.
     record Adopt(SavedState saved) implements Action {}
+
+    /// Writes objects of the next [Adopt] ahead of it, each in place of an earlier one with its
+    /// key. The drafts since the last [Adopt] or [DropDraft] have all its objects, or none.
+    /// [Input.Drafted] reports the end of the writing, and the merge continues then.
+    record Draft(long slice, List<Objects.Entry<?, ?, ?>> objects) implements Action {}
+
+    /// Discards the objects of all [Draft]s so far.
+    record DropDraft() implements Action {}
 
     /// Logs a message for the operator.
     record Note(String text) implements Action {}

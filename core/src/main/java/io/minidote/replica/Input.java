@@ -193,6 +193,9 @@ public sealed interface Input {
     /// Requests a snapshot of everything appended so far.
     record Capture() implements Input {}
 
+    /// An [Action.Draft] has been carried out.
+    record Drafted(long slice) implements Input {}
+
     /// An operator states that all nodes for which this replica waits have no data or never return.
     /// It founds the cluster, or continues with its own data.
     record FoundCluster() implements Input {}

@@ -66,6 +66,21 @@ public final class LostWrites {
         return latest.stream().map(Noted::write).toList();
     }
 
+    /// An empty list, for writes that lose only if a merge is completed.
+    public LostWrites tentative() {
+        return new LostWrites(self, delivered);
+    }
+
+    public void addAll(LostWrites others) {
+        count += others.count - others.latest.size();
+        others.latest.forEach(noted -> note(noted.dot(), noted.write()));
+    }
+
+    /// Counts writes without listing them.
+    public void addUnlisted(long writes) {
+        count += writes;
+    }
+
     public boolean isOwn(Dot dot) {
         return dot.replica().equals(self);
     }

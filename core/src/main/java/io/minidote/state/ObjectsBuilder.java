@@ -71,11 +71,6 @@ public final class ObjectsBuilder implements Weighed {
     /// Whether a later builder continues with the objects of this one.
     private boolean isResumed;
 
-    /// The objects at [#mark], and the buckets touched since then.
-    private Optional<Objects> marked = Optional.empty();
-
-    private final Map<Bytes, KeyMap.Editor<Slot>> changing = new TreeMap<>();
-
     ObjectsBuilder(Objects objects, Layout layout) {
         this.layout = layout;
         buckets = objects.all().builder();
@@ -299,6 +294,12 @@ public final class ObjectsBuilder implements Weighed {
         counted = time;
     }
 
+    /// Updates the numbers of keys for one key that was last counted at an earlier time.
+    public void recount(Bytes bucket, Slot slot, HybridTime earlier) {
+        touch(bucket);
+        count(slot.count(earlier), slot.count(counted));
+    }
+
     public HybridTime counted() {
         return counted;
     }
@@ -310,9 +311,7 @@ public final class ObjectsBuilder implements Weighed {
             var keys =
                     touched.computeIfAbsent(
                             name, _ -> buckets.getOrDefault(name, KeyMap.empty()).edit(this));
-            if (marked.isPresent() && changing.putIfAbsent(name, keys) == null) {
-                keys.mark();
-            }
+
             latest = Optional.of(new Touched(name, keys));
         }
         return latest.get().keys();
@@ -365,32 +364,5 @@ public final class ObjectsBuilder implements Weighed {
             oldBytes += keys.moreOldBytes(false);
             weight += weight(name, after.size(), after) - weight(name, before.size(), before);
         }
-    }
-
-    /// Begins a part that [#undo] can revert, until [#settle].
-    public void mark() {
-        marked = Optional.of(build());
-    }
-
-    /// Reverts all changes since [#mark].
-    public void undo() {
-        countLatest();
-        built = marked.orElseThrow();
-        changing.values().forEach(KeyMap.Editor::undo);
-        touched.clear();
-        latest = Optional.empty();
-        absent = Optional.empty();
-        buckets = built.all().builder();
-        weight = built.weight();
-        counts = built.counts;
-        counted = built.counted;
-        settle();
-    }
-
-    /// Ends the part that can be reverted.
-    public void settle() {
-        changing.values().forEach(KeyMap.Editor::settle);
-        changing.clear();
-        marked = Optional.empty();
     }
 }

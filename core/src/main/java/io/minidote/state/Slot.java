@@ -140,6 +140,26 @@ public final class Slot implements Weighed {
         return changed.length == 0 ? EMPTY : new Slot(changed);
     }
 
+    public boolean has(DataType<?, ?, ?> type) {
+        return find(type) != null;
+    }
+
+    public <S extends Crdt<S, O, E>, O, E> Slot without(DataType<S, O, E> type) {
+        return with(type, type.empty());
+    }
+
+    /// Passes each object to `action`, and an empty one for each type that only `before` has.
+    public void forEachSince(Slot before, Location at, Consumer<Objects.Entry<?, ?, ?>> action) {
+        for (var i = 0; i < size(); i++) {
+            action.accept(entry(at.bucket(), at.key(), type(i)));
+        }
+        for (var i = 0; i < before.size(); i++) {
+            if (!has(before.type(i))) {
+                action.accept(entry(at.bucket(), at.key(), before.type(i)));
+            }
+        }
+    }
+
     // --- expiry
 
     /// Whether objects of this type expire. Those that cannot be reset do not.

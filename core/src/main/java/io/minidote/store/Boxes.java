@@ -108,16 +108,4 @@ final class Boxes {
         }
         free[freeCount++] = number;
     }
-
-    /// Continues from a version that was built earlier.
-    void returnTo(Version earlier) {
-        newest = earlier;
-        count = (int) Math.min(count, (long) WIDTH << earlier.shift);
-        freeCount = 0;
-        for (var number = 0; number < count; number++) {
-            if (earlier.find(number) == null) {
-                release(number);
-            }
-        }
-    }
 }

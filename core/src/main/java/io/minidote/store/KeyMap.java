@@ -216,15 +216,6 @@ public interface KeyMap<V extends Weighed> extends Weighed {
         default long moreOldBytes(boolean isOver) {
             return 0;
         }
-
-        /// Begins a part that [#undo] can revert, until [#settle].
-        void mark();
-
-        /// Reverts all changes since [#mark].
-        void undo();
-
-        /// Ends the part that can be reverted.
-        void settle();
     }
 
     /// Iterates over a map by walking through it in steps.

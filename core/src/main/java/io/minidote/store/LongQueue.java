@@ -81,11 +81,6 @@ final class LongQueue {
         }
     }
 
-    /// Drops the last items, so that `size` are left.
-    void truncate(int size) {
-        end = first + size;
-    }
-
     /// The number of items for which it holds memory.
     int capacity() {
         return capacity;

@@ -116,15 +116,6 @@ final class Retired {
         return true;
     }
 
-    int added() {
-        return replaced.size();
-    }
-
-    /// Drops the records added since [#added] returned `added`.
-    void truncate(int added) {
-        replaced.truncate(added);
-    }
-
     /// The number of times that memory was reused which a reader may have been reading.
     long reuses() {
         return reuses;

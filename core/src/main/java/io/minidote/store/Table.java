@@ -80,14 +80,6 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
     @SuppressWarnings("UnusedVariable")
     private long fetched;
 
-    /// Places and their records before each change since [#mark].
-    private final LongQueue undone = new LongQueue();
-
-    /// The content at [#mark], until [#settle]. It keeps the records that it contains.
-    private Optional<TableView<V>> marked = Optional.empty();
-
-    private int markedRetired;
-
     private Table(Object owner, Form<V> form, Layout layout) {
         this.layout = layout;
         this.owner = owner;
@@ -322,9 +314,6 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
     /// Makes a record the newest one of the located place.
     private void link(int record) {
         places.set(place, record);
-        if (marked.isPresent()) {
-            undone.add((long) place << 32 | Integer.toUnsignedLong(newest));
-        }
         isLocated = false;
     }
 
@@ -355,11 +344,9 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
             built = new TableView<>(this, version, boxes.build(), size, weight);
             views.add(built, version);
             version++;
-            if (marked.isEmpty()) {
-                retired.reclaim(2 * changes + 64, version);
-                if (retired.keptBytes() > MUCH + weight / 4 || retired.suspectsPins()) {
-                    layout.wantsCollection().run();
-                }
+            retired.reclaim(2 * changes + 64, version);
+            if (retired.keptBytes() > MUCH + weight / 4 || retired.suspectsPins()) {
+                layout.wantsCollection().run();
             }
             changes = 0;
             isLocated = false; // places may have been removed
@@ -372,41 +359,6 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
         var before = toldOldBytes;
         toldOldBytes = isOver ? 0 : retired.keptBytes();
         return toldOldBytes - before;
-    }
-
-    @Override
-    public void mark() {
-        marked = Optional.of(build());
-        markedRetired = retired.added();
-    }
-
-    @Override
-    public void undo() {
-        retired.truncate(markedRetired);
-        for (var i = undone.size() - 1; i >= 0; i--) {
-            var place = (int) (undone.get(i) >>> 32);
-            var before = (int) undone.get(i);
-            var record = places.locate(place);
-            if (before == 0) {
-                places.remove(place);
-            } else {
-                places.set(place, before);
-            }
-            retired.add(record, 0, version);
-        }
-        built = marked.orElseThrow();
-        boxes.returnTo(built.boxes());
-        size = built.size();
-        weight = built.weight();
-        changes = 0;
-        isLocated = false;
-        settle();
-    }
-
-    @Override
-    public void settle() {
-        undone.drop(undone.size());
-        marked = Optional.empty();
     }
 
     // --- for tests

@@ -65,8 +65,7 @@ record ValueMap<V extends Weighed>(PersistentMap<Bytes, V> all) implements KeyMa
     private static final class ValueEditor<V extends Weighed> implements Editor<V> {
 
         private ValueMap<V> built;
-        private ValueMap<V> marked = empty();
-        private PersistentMap.Builder<Bytes, V> entries;
+        private final PersistentMap.Builder<Bytes, V> entries;
 
         ValueEditor(ValueMap<V> map) {
             built = map;
@@ -105,22 +104,6 @@ record ValueMap<V extends Weighed>(PersistentMap<Bytes, V> all) implements KeyMa
                 built = ValueMap.of(newest);
             }
             return built;
-        }
-
-        @Override
-        public void mark() {
-            marked = build();
-        }
-
-        @Override
-        public void undo() {
-            built = marked;
-            entries = marked.all.builder();
-        }
-
-        @Override
-        public void settle() {
-            marked = empty();
         }
     }
 }

@@ -72,6 +72,9 @@ public final class StateFetcher {
     /// The reason why the last state did not fit.
     private Optional<String> refusal = Optional.empty();
 
+    /// The donor of the complete state that is being merged. No other is fetched meanwhile.
+    private Optional<ReplicaId> merging = Optional.empty();
+
     private long bytes;
     private long whole;
 
@@ -99,7 +102,13 @@ public final class StateFetcher {
 
     /// The transfer in progress.
     public Optional<Status.Transfer> transfer() {
-        return current.map(transfer -> new Status.Transfer(transfer.donor, transfer.percent));
+        return current.map(transfer -> new Status.Transfer(transfer.donor, transfer.percent))
+                .or(() -> merging.map(donor -> new Status.Transfer(donor, 100)));
+    }
+
+    /// The state that [#received] has returned is merged or discarded.
+    public void done() {
+        merging = Optional.empty();
     }
 
     /// Bytes of states that were received.
@@ -117,9 +126,9 @@ public final class StateFetcher {
         return refusal.isPresent();
     }
 
-    /// Whether a state is being fetched.
+    /// Whether a state is being fetched or merged.
     public boolean isBusy() {
-        return current.isPresent();
+        return current.isPresent() || merging.isPresent();
     }
 
     /// The peer that was asked for a state and has not sent any of it.
@@ -141,7 +150,7 @@ public final class StateFetcher {
 
     /// Begins to fetch the state of `donor`, unless another transfer is in progress.
     public void begin(ReplicaId donor, Instant now) {
-        if (current.isEmpty() && !now.isBefore(notBefore)) {
+        if (!isBusy() && !now.isBefore(notBefore)) {
             refusal = Optional.empty();
             var transfer = new Transfer(donor, new StateChunks.Reader(known, layout), now);
             current = Optional.of(transfer);
@@ -197,6 +206,7 @@ public final class StateFetcher {
             transfer.attempts = 0;
             if (chunk.last()) {
                 whole++;
+                merging = Optional.of(transfer.donor);
                 current = Optional.empty();
                 ask(transfer); // acknowledges the last chunk, so that the donor ends the transfer
                 return Optional.of(transfer.reader.finish());

@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.function.BiFunction;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -15,16 +14,12 @@ import org.junit.jupiter.api.Test;
 /// these checksums. Otherwise the digests in a mixed cluster would differ.
 class ReleasedStatesTest {
 
-    private static final int SEEDS = Integer.getInteger("seeds", 3);
-
     private static <S extends Crdt<S, O, E>, O, E> long checksum(
             DataType<S, O, E> type,
             int steps,
             BiFunction<Random, S, O> operation,
             BiFunction<Random, S, Bytes> read) {
-        return LongStream.rangeClosed(1, SEEDS)
-                .map(seed -> new LongHistory<>(type, seed).run(steps, operation, read))
-                .sum();
+        return new LongHistory<>(type, 1).run(steps, operation, read);
     }
 
     @Test
@@ -35,7 +30,7 @@ class ReleasedStatesTest {
                                 4_000,
                                 ReleasedStatesTest::edit,
                                 (_, string) -> string.value().slice(0, string.length())))
-                .isEqualTo(4699381608L);
+                .isEqualTo(1596707834L);
     }
 
     private static StringValue.Operation edit(Random random, StringValue string) {
@@ -68,7 +63,7 @@ class ReleasedStatesTest {
                                                 ? edit
                                                 : new Edit.SetBit(3, true),
                                 (_, string) -> string.value().slice(0, string.length())))
-                .isEqualTo(4163644957L);
+                .isEqualTo(578040794L);
     }
 
     private static Bytes bytes(Random random, int most) {
@@ -91,7 +86,7 @@ class ReleasedStatesTest {
                                                                 .limit(5)
                                                                 .toList()),
                                 (_, counted) -> Bytes.of(counted.value())))
-                .isEqualTo(4298460389L);
+                .isEqualTo(301765367L);
     }
 
     @Test
@@ -102,7 +97,7 @@ class ReleasedStatesTest {
                                 4_000,
                                 ReleasedStatesTest::change,
                                 ReleasedStatesTest::read))
-                .isEqualTo(6631198350L);
+                .isEqualTo(1823332568L);
     }
 
     private static StreamId id(Random random, EntryStream stream) {

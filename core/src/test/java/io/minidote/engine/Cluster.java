@@ -222,6 +222,12 @@ final class Cluster {
                                                     read(fetch),
                                                     wholeFrom.getOrDefault(fetch.origin(), 1L))));
                     case Action.ReadState read -> fetched.add(() -> read(read));
+                    case Action.Draft(var slice, _) ->
+                            fetched.add(() -> {
+                                betweenSlices.run();
+                                step(new Input.Drafted(slice));
+                            });
+                    case Action.DropDraft() -> {}
                     case Action.EndState(var transfer) -> transfers.remove(transfer);
                     case Action.Adopt(var adopted) -> adopt(adopted);
                     case Action.Save(var save) -> saved = save;
@@ -350,6 +356,9 @@ final class Cluster {
 
     /// No chunk of a state transfer is longer.
     int chunkBytes = StateChunks.USUAL_BYTES;
+
+    /// Runs before a merge continues.
+    Runnable betweenSlices = () -> {};
 
     Cluster(String... names) {
         this(Seeds.NONE, List.of(names), names);

@@ -27,7 +27,6 @@ import io.minidote.replica.Input;
 import io.minidote.replica.Response;
 import io.minidote.state.DedupWindow;
 import io.minidote.state.Digest;
-import io.minidote.state.MemoryLimit;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -202,7 +201,7 @@ class DeletionWinsTest {
         assertThat(a.view.read(key(Deletions.TYPE)).value()).isFalse();
 
         var joining = new WorkingState(copy, DedupWindow.USUAL, Release.ANNOUNCED);
-        joining.merge(copy.clock(), a.view, MemoryLimit.NONE);
+        TransferScenario.merge(joining, copy.clock(), a.view);
 
         assertThat(copy.read(key).removed().size()).isOne();
         assertThat(joining.get(key)).isEqualTo(a.view.read(key)).isEqualTo(TwoPhaseSet.EMPTY);

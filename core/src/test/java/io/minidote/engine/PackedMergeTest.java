@@ -10,7 +10,6 @@ import io.minidote.execution.WorkingState;
 import io.minidote.membership.Release;
 import io.minidote.replica.Change;
 import io.minidote.state.DedupWindow;
-import io.minidote.state.MemoryLimit;
 import io.minidote.store.Layout;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -50,7 +49,7 @@ class PackedMergeTest {
                     .allMatch(set -> AddWinsSet.TYPE.longestKept(set) > 0);
         }
 
-        merging.merge(here.clock(), there, MemoryLimit.NONE);
+        TransferScenario.merge(merging, here.clock(), there);
 
         cluster.heal("b");
         cluster.settle();

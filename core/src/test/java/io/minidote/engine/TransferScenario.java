@@ -11,12 +11,15 @@ import io.minidote.crdt.ResettableCounter;
 import io.minidote.engine.Cluster.Asked;
 import io.minidote.engine.Cluster.Machine;
 import io.minidote.engine.Cluster.Message;
+import io.minidote.execution.StateMerge;
+import io.minidote.execution.WorkingState;
 import io.minidote.replica.Action;
 import io.minidote.replica.Change;
 import io.minidote.replica.Input;
 import io.minidote.replica.Response;
 import io.minidote.replica.Status;
 import io.minidote.state.Digest;
+import io.minidote.state.MemoryLimit;
 import io.minidote.state.View;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -121,5 +124,11 @@ abstract class TransferScenario {
                     }
                     return List.of(message);
                 };
+    }
+
+    static void merge(WorkingState state, VectorClock mine, View theirs) {
+        var merge = new StateMerge(state, theirs);
+        assertThat(merge.slice(mine, Long.MAX_VALUE, _ -> {})).isTrue();
+        assertThat(merge.finish(MemoryLimit.NONE)).isEmpty();
     }
 }

@@ -136,44 +136,6 @@ abstract class KeyMapContract {
         assertThat(editor.weight()).isEqualTo(again.weight());
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {1, 2})
-    void undoneChangesLeaveNoTrace(int seed) {
-        var random = new Random(seed);
-        var editor = empty().edit(OWNER);
-        var plain = new HashMap<Bytes, Bytes>();
-        for (var part = 0; part < 60; part++) {
-            var isUndone = part % 2 == 1;
-            if (isUndone) {
-                editor.mark();
-            }
-            var before = editor.build();
-            var weight = editor.weight();
-            for (var i = 0; i < 200; i++) {
-                var key = key(random);
-                var value = value(random);
-                if (random.nextInt(3) == 0) {
-                    editor.remove(key);
-                } else {
-                    editor.put(key, value);
-                }
-                if (!isUndone) {
-                    editor.find(key)
-                            .ifPresentOrElse(now -> plain.put(key, now), () -> plain.remove(key));
-                } else if (i % 50 == 0) {
-                    editor.build();
-                }
-            }
-            if (isUndone) {
-                editor.undo();
-                assertThat(editor.weight()).isEqualTo(weight);
-                new Version(before, plain, 0).checkAll(random);
-            }
-            new Version(editor.build(), plain, 0).checkAll(random);
-        }
-        ended(editor);
-    }
-
     @Test
     void othersEditACopy() {
         var mine = empty().edit(OWNER);

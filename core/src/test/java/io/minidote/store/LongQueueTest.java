@@ -21,14 +21,10 @@ class LongQueueTest {
     void keepsItsItemsInOrder(int most) {
         var random = new SplittableRandom(most);
         for (var step = 0; step < 200; step++) {
-            switch (random.nextInt(5)) {
+            switch (random.nextInt(4)) {
                 case 0, 1 -> add(random.nextInt(most));
                 case 2 -> drop(random.nextInt(queue.size() + 1));
-                case 3 -> drop(Math.min(queue.size(), random.nextInt(most)));
-                default -> {
-                    end = first + random.nextInt(queue.size() + 1);
-                    queue.truncate((int) (end - first));
-                }
+                default -> drop(Math.min(queue.size(), random.nextInt(most)));
             }
             assertItems();
         }

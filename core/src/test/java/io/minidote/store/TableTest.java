@@ -99,8 +99,6 @@ class TableTest extends KeyMapContract {
         var table = table(Layout.TINY);
         var first = new WeakReference<>(table.build());
         table.put(Bytes.of("a"), Bytes.of("1"));
-        table.mark();
-        table.settle();
         var settled = new WeakReference<>(table.build());
         table.put(Bytes.of("a"), Bytes.of("2"));
         var newest = table.build();

@@ -4,14 +4,17 @@ import io.minidote.base.Bytes;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.VectorClock;
 import io.minidote.codec.SavedCodec;
+import io.minidote.state.Objects;
 import io.minidote.state.SavedState;
 import io.minidote.storage.DiskFull;
 import io.minidote.storage.OperationLog;
 import io.minidote.storage.Retention;
+import io.minidote.storage.SnapshotDraft;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CancellationException;
@@ -24,6 +27,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,6 +56,9 @@ public final class Archive {
 
     /// Size of the log at which the next snapshot is due, in sizes of the newest one.
     private static final long LOG_TO_SNAPSHOT = 2;
+
+    /// The room for clocks and members in the snapshot of a merge.
+    private static final int DRAFT_HEADER = 64 << 10;
 
     private volatile boolean capturing;
 
@@ -87,6 +94,9 @@ public final class Archive {
 
     private CompletableFuture<Void> saver = CompletableFuture.completedFuture(null);
     private Instant nextAt;
+
+    /// The snapshot of the merge in progress. No other snapshot is due meanwhile.
+    private @Nullable SnapshotDraft draft;
 
     /// @param failed receives errors that stop the node, with the incarnation in which they
     ///   occurred
@@ -175,7 +185,7 @@ public final class Archive {
         var much = appended - bytesAtSnapshot >= enough;
         var late = lacks(appended) && !now.isBefore(nextAt);
         var early = lacks(appended) && pressed;
-        if (capturing || now.isBefore(nextTry) || !(much || late || early)) {
+        if (capturing || draft != null || now.isBefore(nextTry) || !(much || late || early)) {
             return false;
         }
         capturing = true;
@@ -239,6 +249,10 @@ public final class Archive {
 
     private void write(Incarnation incarnation, SavedState saved) throws IOException {
         incarnation.snapshots().write(saved.appends(), abortable(SavedCodec.write(saved)));
+        wrote(incarnation, saved);
+    }
+
+    private void wrote(Incarnation incarnation, SavedState saved) throws IOException {
         countSnapshots(incarnation);
         savedAt = Optional.of(Instant.now());
         savedTransactions = saved.appends();
@@ -268,25 +282,81 @@ public final class Archive {
         };
     }
 
+    /// Writes objects of a merged state in the background, and then runs `done`.
+    void draft(Incarnation incarnation, List<Objects.Entry<?, ?, ?>> objects, Runnable done) {
+        if (draft == null) {
+            pace.hurry();
+            draft = new SnapshotDraft(incarnation.snapshots(), DRAFT_HEADER);
+        }
+        var open = draft;
+        later(
+                incarnation,
+                () -> {
+                    open.add(objects);
+                    done.run();
+                });
+    }
+
+    private interface DiskWork {
+        void run() throws IOException;
+    }
+
+    private void later(Incarnation incarnation, DiskWork work) {
+        saver =
+                CompletableFuture.runAsync(
+                        () -> {
+                            try {
+                                work.run();
+                            } catch (Throwable broken) { // the node must hear of anything
+                                failed.accept(incarnation, broken);
+                            }
+                        },
+                        saving);
+    }
+
+    void dropDraft() {
+        var open = draft;
+        draft = null;
+        if (open != null) {
+            saver =
+                    CompletableFuture.runAsync(
+                            () -> {
+                                try {
+                                    open.drop();
+                                } catch (IOException left) {
+                                    LOG.warn(
+                                            "the next start deletes the file of an abandoned merge: {}",
+                                            left.getMessage());
+                                }
+                            },
+                            saving);
+        }
+    }
+
     /// Writes a state that was merged with another replica's, and drops a snapshot in progress: the
     /// log continues from the merged state only.
     ///
     /// @return whether there was room; if not, the log and the snapshots are as they were
     boolean adopt(Incarnation incarnation, SavedState saved, long appended) throws IOException {
-        giveUp();
+        stopSaving();
         incarnation.log().sync();
         try {
             if (!incarnation.log().prepareSpare()) {
                 LOG.warn("no room for the log behind the state of another node");
                 return false;
             }
-            write(incarnation, saved);
+            if (draft != null && draft.complete(saved)) {
+                wrote(incarnation, saved);
+            } else {
+                write(incarnation, saved);
+            }
+            draft = null;
         } catch (DiskFull full) {
             LOG.warn("no room for the state of another node: {}", full.getMessage());
             return false;
         }
         incarnation.log().adopt(saved.appends(), saved.view().clock());
-        incarnation.snapshots().deleteBefore(saved.appends());
+        later(incarnation, () -> incarnation.snapshots().deleteBefore(saved.appends()));
         bytesAtSnapshot = appended;
         LOG.info("put the state of another node on disk, merged with what was here");
         return true;
@@ -409,6 +479,11 @@ public final class Archive {
 
     /// Abandons the snapshot in progress.
     void giveUp() {
+        dropDraft();
+        stopSaving();
+    }
+
+    private void stopSaving() {
         givesUp = true;
         pace.hurry();
         saver.join();
@@ -419,6 +494,7 @@ public final class Archive {
     /// Waits until the snapshot in progress is finished, at most for this time. The node stops.
     void await(Duration atMost) throws InterruptedException {
         isEnding = true;
+        dropDraft();
         pace.hurry();
         try {
             saver.get(Math.max(0, atMost.toMillis()), TimeUnit.MILLISECONDS);
@@ -431,6 +507,7 @@ public final class Archive {
 
     /// Abandons the snapshot in progress, and writes no more.
     void close() {
+        dropDraft();
         givesUp = true;
         pace.hurry();
         saving.shutdown();

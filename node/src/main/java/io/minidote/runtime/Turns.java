@@ -227,6 +227,10 @@ final class Turns {
             case Action.EndState(var transfer) -> node.reader.endState(transfer);
             case Action.Save(var saved) ->
                     node.archive.save(node.incarnation(), saved, node.writer.appendedBytes());
+            case Action.Draft(var slice, var objects) ->
+                    node.archive.draft(
+                            node.incarnation(), objects, () -> node.tell(new Input.Drafted(slice)));
+            case Action.DropDraft() -> node.archive.dropDraft();
             case Action.Note(var text) -> LOG.info(text);
             case Action.Renew(var why) -> renewing = Optional.of(why);
             case Action.Adopt adopt ->

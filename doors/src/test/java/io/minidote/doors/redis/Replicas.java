@@ -525,7 +525,10 @@ public final class Replicas {
                         appended = saved.appends();
                         deliveries.add(new Delivery(this, new Input.Persisted(appended)));
                     }
+                    case Action.Draft(var slice, _) ->
+                            deliveries.add(new Delivery(this, new Input.Drafted(slice)));
                     case Action.EndState _,
+                            Action.DropDraft _,
                             Action.Reply _,
                             Action.Save _,
                             Action.Note _,

@@ -150,7 +150,8 @@ public final class Measurement {
                     appended = saved.appends();
                     take(new Input.Persisted(appended));
                 }
-                case Action.EndState _, Action.Reply _, Action.Note _ -> {}
+                case Action.Draft(var slice, _) -> take(new Input.Drafted(slice));
+                case Action.EndState _, Action.DropDraft _, Action.Reply _, Action.Note _ -> {}
                 case Action.Save _,
                         Action.Tell _,
                         Action.Announce _,

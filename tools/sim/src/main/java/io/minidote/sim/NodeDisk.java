@@ -9,6 +9,7 @@ import io.minidote.broadcast.Tagged;
 import io.minidote.clock.Dot;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
+import io.minidote.codec.DraftCodec;
 import io.minidote.codec.FrameCodec;
 import io.minidote.codec.SavedCodec;
 import io.minidote.crdt.BoundedCounter;
@@ -17,11 +18,14 @@ import io.minidote.replica.Input;
 import io.minidote.sim.checker.Event;
 import io.minidote.sim.checker.PromiseBroken;
 import io.minidote.sim.checker.Stock;
+import io.minidote.state.Digest;
+import io.minidote.state.Objects;
 import io.minidote.state.SavedState;
 import io.minidote.storage.CorruptFile;
 import io.minidote.storage.DiskFull;
 import io.minidote.storage.OperationLog;
 import io.minidote.storage.Progress;
+import io.minidote.storage.SnapshotDraft;
 import io.minidote.storage.Snapshots;
 import io.minidote.storage.StoredSnapshot;
 import io.minidote.store.Layout;
@@ -41,6 +45,8 @@ import java.util.function.Consumer;
 /// take.
 final class NodeDisk {
 
+    private static final int DRAFT_HEADER = 512;
+
     static final int SEGMENT_BYTES = 6 << 10;
 
     private final SimulatedNode node;
@@ -49,6 +55,8 @@ final class NodeDisk {
     private final Release release;
     private final OperationLog log;
     private final Snapshots snapshots;
+    private SnapshotDraft draft;
+    private final List<Bytes> drafted = new ArrayList<>();
     private final Map<ReplicaId, Head> heads;
 
     /// Receives inputs for the replica.
@@ -85,6 +93,7 @@ final class NodeDisk {
         this.release = release;
         this.log = log;
         this.snapshots = snapshots;
+        draft = new SnapshotDraft(snapshots, DRAFT_HEADER);
         this.heads = heads;
         this.tell = tell;
         self = node.self();
@@ -233,6 +242,41 @@ final class NodeDisk {
         }
     }
 
+    void draft(List<Objects.Entry<?, ?, ?>> objects) throws IOException {
+        run.tally.add(Count.SLICE_MERGED);
+        if (!objects.isEmpty()) {
+            check(DraftCodec.LEVEL, "a draft");
+            drafted.add(DraftCodec.objects(objects));
+        }
+        draft.add(objects);
+    }
+
+    void dropDraft() throws IOException {
+        draft.drop();
+        drafted.clear();
+        draft = new SnapshotDraft(snapshots, DRAFT_HEADER);
+    }
+
+    private boolean completeDraft(SavedState saved) throws IOException {
+        var header = DraftCodec.header(saved, DRAFT_HEADER);
+        if (header.isPresent() && !drafted.isEmpty()) {
+            drafted.addFirst(header.get());
+            drafted.addAll(DraftCodec.end(saved));
+            var reader = new SavedCodec.Reader();
+            drafted.forEach(reader::accept);
+            var read = reader.finish().view();
+            var view = saved.view();
+            if (!Digest.of(read, view.stable()).equals(Digest.of(view, view.stable()))
+                    || !read.answers().equals(view.answers())) {
+                throw new PromiseBroken(
+                        "merged states", "the draft of %s differs from its state".formatted(self));
+            }
+            run.tell(new Event.Saved(self, fingerprint(drafted)));
+            run.tally.add(Count.DRAFT_COMPLETED);
+        }
+        return draft.complete(saved);
+    }
+
     /// Writes a merged state. The log continues from it alone.
     void adopt(SavedState saved) throws IOException {
         var objects = saved.view().objects();
@@ -244,7 +288,10 @@ final class NodeDisk {
             if (!log.prepareSpare()) {
                 throw new DiskFull("the log of " + self, SEGMENT_BYTES);
             }
-            write(saved);
+            if (!completeDraft(saved)) {
+                write(saved);
+            }
+            dropDraft();
         } catch (DiskFull full) {
             run.tally.add(Count.NO_ROOM_FOR_STATE);
             throw full;

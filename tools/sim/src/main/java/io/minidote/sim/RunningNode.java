@@ -413,6 +413,11 @@ final class RunningNode {
                 later(chance.between(50, 5_000), () -> readState(read, chunks));
             }
             case Action.EndState(var transfer) -> transfers.remove(transfer);
+            case Action.Draft(var slice, var objects) -> {
+                disk.draft(objects);
+                later(chance.between(50, 10_000), () -> take(new Input.Drafted(slice)));
+            }
+            case Action.DropDraft() -> disk.dropDraft();
             case Action.Adopt(var saved) -> disk.adopt(saved);
             case Action.Save(var saved) -> later(chance.between(50, 20_000), () -> save(saved));
             case Action.Note(var text) -> trace("notes", text, 0);

@@ -109,7 +109,7 @@ public final class ReadWork {
                 : size;
     }
 
-    /// XPENDING visits entries only for a range, and stops at its count unless it filters them.
+    /// XPENDING visits entries only for a range, and stops at its count unless it has IDLE.
     private static long pending(ReadContext context, Request request) {
         if (request.size() < 6) {
             return 0;
@@ -119,7 +119,7 @@ public final class ReadWork {
                         .group(request.word(2))
                         .map(group -> group.pending().size())
                         .orElse(0);
-        return request.size() == 6 ? Math.min(all, request.word(5).integer().orElse(0)) : all;
+        return request.size() <= 7 ? Math.min(all, request.word(5).integer().orElse(0)) : all;
     }
 
     private static Estimate near(GeoSearch.Form form) {

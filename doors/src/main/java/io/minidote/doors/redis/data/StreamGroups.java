@@ -368,11 +368,7 @@ public final class StreamGroups {
             var delivery = pending.delivery();
             var idle = Math.max(0, now - delivery.millis());
             if (idle >= wanted.idle()
-                    && wanted.consumer()
-                            .filter(name ->
-                                    !name.equals(delivery.consumer())
-                                            || StreamReleases.isReleased(delivery))
-                            .isEmpty()) {
+                    && (wanted.consumer().isEmpty() || !StreamReleases.isReleased(delivery))) {
                 answers.add(
                         new Answer.Many(
                                 List.of(

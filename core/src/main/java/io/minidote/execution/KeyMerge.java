@@ -1,0 +1,148 @@
+package io.minidote.execution;
+
+import io.minidote.base.LongSet;
+import io.minidote.clock.HybridTime;
+import io.minidote.clock.VectorClock;
+import io.minidote.crdt.Crdt;
+import io.minidote.crdt.Deletions;
+import io.minidote.crdt.DotFun;
+import io.minidote.crdt.Field;
+import io.minidote.crdt.Key;
+import io.minidote.crdt.RecursiveResetMap;
+import io.minidote.crdt.StringValue;
+import io.minidote.state.Location;
+import io.minidote.state.LostWrites;
+import io.minidote.state.Slot;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/// The rules for merging the objects at a key with those of another replica.
+///
+/// If one side has deleted a key by a deletion that wins, content of the other side that has not
+/// seen the deletion is dropped.
+///
+/// If the other side has all events of this one, its objects are used as they are. A merge of the
+/// objects would not always give the same: a deletion also removes the removed elements of a
+/// `set_2p`, which have no dots, and the deletion is forgotten when every member has it. A replica
+/// may join with an older copy.
+///
+/// Such a copy, without a forgotten deletion, has no update that the other side lacks. The deletion
+/// was forgotten after a report of each origin. An update from before the report is known to the
+/// other side. A later update has seen the deletion, so a copy with it has the deletion, too.
+final class KeyMerge {
+
+    private final Optional<LostWrites> lostWrites;
+    private final VectorClock theirs;
+
+    /// The writes that lose at the current key.
+    private Optional<LostWrites> losing;
+
+    /// The writes that lost at the latest merge of each key, for as many keys as can be listed.
+    private final Map<Location, LostWrites> lost = new LinkedHashMap<>();
+
+    /// The names of further keys with lost writes, and the number of these writes.
+    private final LongSet unlisted = new LongSet();
+
+    private long unlistedWrites;
+
+    KeyMerge(Optional<LostWrites> lostWrites, VectorClock theirs) {
+        this.lostWrites = lostWrites;
+        this.theirs = theirs;
+        losing = lostWrites.map(LostWrites::tentative);
+    }
+
+    /// Returns `there` itself if the merge changes nothing in it.
+    Slot merge(Location location, Slot here, VectorClock mine, Slot there) {
+        var left = without(here, there, mine);
+        var right = without(there, here, theirs);
+        losing.ifPresent(writes -> noteDeletions(writes, location, here, mine, right));
+        var merged = right;
+        for (var i = 0; i < right.size(); i++) {
+            merged = merge(location.object(right.type(i)), left, mine, right, merged);
+        }
+        for (var i = 0; i < left.size(); i++) {
+            if (!right.has(left.type(i))) {
+                merged = merge(location.object(left.type(i)), left, mine, right, merged);
+            }
+        }
+        losing.ifPresent(writes -> keep(location, writes));
+        return merged;
+    }
+
+    /// The objects of one side after the deletions of the other side that it has not seen.
+    private static Slot without(Slot slot, Slot other, VectorClock seen) {
+        var rest = slot;
+        if (!other.get(Deletions.TYPE).allSeen(seen::contains)) {
+            for (var type : slot.expiring()) {
+                rest = rest.without(type);
+            }
+        }
+        return rest;
+    }
+
+    private <S extends Crdt<S, O, E>, O, E> Slot merge(
+            Key<S, O, E> key, Slot left, VectorClock mine, Slot right, Slot merged) {
+        var here = left.get(key.type());
+        var there = right.get(key.type());
+        if (here.equals(there)) {
+            return merged;
+        }
+        var after = theirs.covers(mine) ? there : here.merge(mine, there, theirs);
+        losing.ifPresent(writes -> writes.merged(key, here, after));
+        return after.equals(there) ? merged : merged.with(key.type(), after);
+    }
+
+    private void noteDeletions(
+            LostWrites writes, Location location, Slot here, VectorClock mine, Slot there) {
+        var whole = there.get(Deletions.TYPE).unseen(mine::contains);
+        if (whole.isPresent()) {
+            here.expiring()
+                    .forEach(
+                            type -> noteDeletion(writes, location.object(type), here, whole.get()));
+        } else if (here.has(RecursiveResetMap.TYPE)) {
+            var map = here.get(RecursiveResetMap.TYPE);
+            there.get(RecursiveResetMap.TYPE)
+                    .deletedBeyond(mine)
+                    .forEach((name, by) ->
+                            writes.deleted(
+                                    location.map(),
+                                    name,
+                                    map.get(new Field<>(name, StringValue.TYPE)),
+                                    theirs,
+                                    by.replica(),
+                                    by.value()));
+        }
+    }
+
+    private <S extends Crdt<S, O, E>, O, E> void noteDeletion(
+            LostWrites writes, Key<S, O, E> key, Slot here, DotFun.Entry<HybridTime> by) {
+        writes.deleted(key, here.get(key.type()), theirs, by.replica(), by.value());
+    }
+
+    private void keep(Location location, LostWrites writes) {
+        lost.remove(location);
+        if (writes.count() == 0) {
+            return;
+        }
+        losing = Optional.of(writes.tentative());
+        var name = NewNames.name(location);
+        if (unlisted.contains(name)) {
+            return;
+        }
+        if (lost.size() < LostWrites.MOST) {
+            lost.put(location, writes);
+        } else {
+            unlisted.add(name);
+            unlistedWrites += writes.count();
+        }
+    }
+
+    /// Records the lost writes, when the merge has taken effect.
+    void recordLost() {
+        lostWrites.ifPresent(all -> {
+            lost.values().forEach(all::addAll);
+            all.addUnlisted(unlistedWrites);
+        });
+    }
+}

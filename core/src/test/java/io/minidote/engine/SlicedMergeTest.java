@@ -1,0 +1,65 @@
+package io.minidote.engine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.minidote.base.Bytes;
+import io.minidote.crdt.Key;
+import io.minidote.crdt.StringValue;
+import io.minidote.engine.Cluster.Machine;
+import io.minidote.replica.Action;
+import io.minidote.replica.Change;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+
+/// A large state is merged in slices, between which clients write.
+class SlicedMergeTest extends TransferScenario {
+
+    private static final int KEYS = 1_000;
+    private static final Bytes LONG = Bytes.of("v".repeat(10_000));
+
+    private static Key<StringValue, StringValue.Operation, StringValue.Effect> key(int number) {
+        return new Key<>(BUCKET, Bytes.of(number), StringValue.TYPE);
+    }
+
+    private static void assign(Machine machine, int number) {
+        machine.update(new Change<>(key(number), new StringValue.Operation.Assign(LONG)));
+    }
+
+    @Test
+    void updatesContinueAndReadersSeeAllOrNothing() {
+        var cluster = Cluster.running("a", "b");
+        var a = cluster.machine("a");
+        var b = cluster.machine("b");
+        cluster.cut("a", "b");
+        for (var i = 0; i < KEYS; i++) {
+            assign(a, i);
+        }
+        a.update(increment(1_000));
+        a.prune();
+        b.wanted.clear();
+        var slices = new AtomicInteger();
+        cluster.betweenSlices =
+                () -> {
+                    if (!adopted(b)) {
+                        b.update(increment(1));
+                        assertThat(b.view.read(COUNTER).value())
+                                .hasToString(Integer.toString(slices.incrementAndGet()));
+                    }
+                };
+
+        heal(cluster);
+
+        assertThat(adopted(b)).isTrue();
+
+        assertThat(slices.get()).isGreaterThan(3);
+        assertThat(b.wanted)
+                .noneMatch(action ->
+                        action instanceof Action.Draft draft && draft.objects().size() > KEYS / 4);
+        assertThat(b.published)
+                .extracting(view -> view.objects().count(BUCKET).keys())
+                .containsOnly(0, 1, KEYS + 1);
+        assertThat(b.view.read(COUNTER).value())
+                .hasToString(Integer.toString(1_000 + slices.get()));
+        assertConverged(cluster);
+    }
+}

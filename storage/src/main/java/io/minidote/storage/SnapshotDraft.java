@@ -1,0 +1,90 @@
+package io.minidote.storage;
+
+import io.minidote.base.Bytes;
+import io.minidote.codec.DraftCodec;
+import io.minidote.state.Objects;
+import io.minidote.state.SavedState;
+import java.io.IOException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The snapshot of a merged state, written while the merge proceeds. It is a temporary file until
+/// it is complete. One thread uses it at a time.
+public final class SnapshotDraft {
+
+    private static final String NAME = "snapshot-merged" + Snapshots.TEMPORARY;
+
+    private final Disk disk;
+    private final int headerBytes;
+    private @Nullable DiskFile file;
+    private SnapshotFormat.@Nullable Writer writer;
+    private boolean isDropped;
+
+    /// @param headerBytes the room for clocks and members
+    public SnapshotDraft(Snapshots snapshots, int headerBytes) {
+        disk = snapshots.disk();
+        this.headerBytes = headerBytes;
+    }
+
+    /// Writes objects, which replace earlier ones. Drops the draft if the disk is full.
+    public void add(List<Objects.Entry<?, ?, ?>> objects) throws IOException {
+        if (isDropped || objects.isEmpty()) {
+            return;
+        }
+        isDropped = true; // after any failure the file may lack objects
+        try {
+            if (writer == null) {
+                file = disk.create(NAME, 0);
+                writer = new SnapshotFormat.Writer(file, 0);
+                writer.write(Bytes.owning(new byte[headerBytes]));
+            }
+            writer.write(DraftCodec.objects(objects));
+            isDropped = false;
+        } catch (DiskFull _) {
+            drop();
+        }
+    }
+
+    /// Makes it the snapshot of `saved`, whose objects it has received. [OperationLog#sync] must
+    /// come first.
+    ///
+    /// @return false if it has no objects, or there was no room; then it is dropped
+    public boolean complete(SavedState saved) throws IOException {
+        var header = DraftCodec.header(saved, headerBytes);
+        if (isDropped || file == null || writer == null || header.isEmpty()) {
+            drop();
+            return false;
+        }
+        try {
+            for (var chunk : DraftCodec.end(saved)) {
+                writer.write(chunk);
+            }
+            writer.finish();
+            new SnapshotFormat.Writer(file, saved.appends()).write(header.get());
+            file.sync();
+        } catch (DiskFull _) {
+            drop();
+            return false;
+        }
+        close();
+        disk.rename(NAME, SnapshotFormat.fileName(saved.appends()));
+        disk.sync();
+        return true;
+    }
+
+    /// Deletes the file, and ignores further objects.
+    public void drop() throws IOException {
+        close();
+        if (disk.list().contains(NAME)) {
+            disk.delete(NAME);
+        }
+    }
+
+    private void close() throws IOException {
+        isDropped = true;
+        if (file != null) {
+            file.close();
+            file = null;
+        }
+    }
+}
