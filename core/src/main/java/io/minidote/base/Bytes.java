@@ -236,7 +236,7 @@ public final class Bytes implements Comparable<Bytes>, Weighed {
     }
 
     /// Compares the bytes from `from` to `to` with others.
-    int compare(int from, int to, Bytes other) {
+    public int compare(int from, int to, Bytes other) {
         return Arrays.compareUnsigned(bytes, from, to, other.bytes, 0, other.bytes.length);
     }
 

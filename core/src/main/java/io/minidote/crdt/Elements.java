@@ -1,5 +1,6 @@
 package io.minidote.crdt;
 
+import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
 import io.minidote.base.Fingerprint;
 import io.minidote.base.Weighed;
@@ -8,6 +9,7 @@ import io.minidote.clock.CausalWriter;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -37,7 +39,10 @@ public final class Elements implements Weighed {
             throw new IllegalArgumentException("one or more elements, not none");
         }
         if (elements.size() == 1) {
-            var only = elements.iterator().next();
+            var only =
+                    elements instanceof List<Bytes> list
+                            ? list.getFirst()
+                            : elements.iterator().next();
             return of(only, new int[] {only.length()});
         }
         var ends = new int[elements.size()];
@@ -123,7 +128,7 @@ public final class Elements implements Weighed {
     }
 
     public Bytes get(int index) {
-        return bytes.slice(end(index - 1), end(index));
+        return size() == 1 ? bytes : bytes.slice(end(index - 1), end(index));
     }
 
     /// The length of the longest element.
@@ -140,58 +145,25 @@ public final class Elements implements Weighed {
         Arrays.stream(ends).forEach(print::add);
     }
 
-    /// All elements joined.
-    Bytes joined() {
-        return bytes;
-    }
-
     public List<Bytes> list() {
-        var list = new ArrayList<Bytes>(size());
-        for (var i = 0; i < size(); i++) {
-            list.add(get(i));
-        }
-        return list;
+        return new ArrayList<>(view());
     }
 
-    Elements slice(int from, int to) {
-        if (from == 0 && to == size()) {
-            return this;
-        }
-        var start = end(from - 1);
-        var slice = bytes.slice(start, end(to - 1));
-        if (ends.length == 0) {
-            return new Elements(slice, ends);
-        }
-        var moved = Arrays.copyOfRange(ends, from, to);
-        for (var i = 0; i < moved.length; i++) {
-            moved[i] -= start;
-        }
-        return of(slice, moved);
-    }
+    /// The elements, each of which is made when it is read.
+    List<Bytes> view() {
+        return size() == 1
+                ? List.of(bytes)
+                : new AbstractList<>() {
+                    @Override
+                    public Bytes get(int index) {
+                        return Elements.this.get(index);
+                    }
 
-    /// The elements of all parts, in their order.
-    static Elements joined(List<Elements> parts) {
-        if (parts.size() == 1) {
-            return parts.getFirst();
-        }
-        var size = 0;
-        var length = 0;
-        for (var part : parts) {
-            size += part.size();
-            length += part.bytes.length();
-        }
-        var joined = new byte[length];
-        var ends = new int[size];
-        size = 0;
-        length = 0;
-        for (var part : parts) {
-            part.bytes.copyTo(joined, length);
-            for (var i = 0; i < part.size(); i++) {
-                ends[size++] = length + part.end(i);
-            }
-            length += part.bytes.length();
-        }
-        return of(Bytes.owning(joined), ends);
+                    @Override
+                    public int size() {
+                        return Elements.this.size();
+                    }
+                };
     }
 
     @Override
@@ -226,29 +198,16 @@ public final class Elements implements Weighed {
         }
     }
 
-    /// Writes a single element as [#write] does.
-    static void writeOnly(Bytes element, CausalWriter out) {
-        if (element.length() > 0 && element.length() == lengthOfCharacter(element.at(0))) {
-            of(List.of(element)).write(out);
-        } else {
-            out.writeVarint(2);
-            out.writeBytes(element);
+    /// Writes elements as [#write] does. They are joined first only if they may be a text.
+    static void write(List<Bytes> elements, CausalWriter out) {
+        for (var element : elements) {
+            if (element.length() == 0 || element.length() != lengthOfCharacter(element.at(0))) {
+                out.writeVarint(2L * elements.size());
+                elements.forEach(out::writeBytes);
+                return;
+            }
         }
-    }
-
-    /// Skips what [#read] would read.
-    ///
-    /// @return number of elements
-    static int skip(CausalReader in) {
-        var length = in.readVarint();
-        var count = (int) (length / 2);
-        if (length % 2 == 1) {
-            return in.skipCharacters(count);
-        }
-        for (var left = count; left > 0; left--) {
-            in.skipBytes();
-        }
-        return count;
+        of(elements).write(out);
     }
 
     static Elements read(CausalReader in) {
@@ -263,15 +222,21 @@ public final class Elements implements Weighed {
             return characters(in.readRaw(count))
                     .orElseThrow(() -> in.malformed(start, "UTF-8 text", "other bytes"));
         }
-        var list = new ArrayList<Bytes>(Math.min(count, 64));
-        for (var i = 0; i < count; i++) {
-            list.add(in.readBytes());
-        }
-        var elements = of(list);
+        var elements = count == 1 ? of(List.of(in.readBytes())) : readSeveral(in, count);
         if (elements.areCharacters()) {
             throw in.malformed(start, "characters as a text", "as a list");
         }
         return elements;
+    }
+
+    private static Elements readSeveral(CausalReader in, int count) {
+        var ends = new int[count];
+        var joined = new ByteWriter();
+        for (var i = 0; i < count; i++) {
+            joined.writeRaw(in.readBytes());
+            ends[i] = joined.length();
+        }
+        return of(joined.toBytes(), ends);
     }
 
     @Override

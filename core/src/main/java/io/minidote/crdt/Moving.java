@@ -63,28 +63,21 @@ final class Moving {
                     if (isNewer(place, time, stamp)) {
                         by = by.with(place.first().dot());
                     } else {
-                        left = left.with(place, place.without(stamp.dot()));
+                        left = left.with(place, List.of(place.without(stamp.dot())));
                     }
                 }
                 var at = before + names.indexOf(group.names().first());
-                brought.addAll(
+                brought.add(
                         new Run(
-                                        Position.of(stamp.dot(), at),
-                                        false,
-                                        Optional.of(hook(move.hook(), stamp.dot(), at)),
-                                        Optional.of(
-                                                new Moved(
-                                                        group.names().first(),
-                                                        names.typed(),
-                                                        time)),
-                                        content(places, by, stamp.dot()))
-                                .split());
+                                Position.of(stamp.dot(), at),
+                                false,
+                                Optional.of(hook(move.hook(), stamp.dot(), at)),
+                                Optional.of(new Moved(group.names().first(), names.typed(), time)),
+                                content(places, by, stamp.dot())));
             }
             before += names.count();
         }
-        return brought.isEmpty()
-                ? runs
-                : SequenceTree.insert(left, move.hook(), brought, stamp::saw);
+        return brought.isEmpty() ? runs : SequenceTree.insert(left, move.hook(), brought, stamp);
     }
 
     /// Of several elements that are moved together, each hangs on the one before it.
@@ -123,7 +116,7 @@ final class Moving {
     private static DotSet removes(List<Run> places) {
         var by = DotSet.EMPTY;
         for (var place : places) {
-            by = by.with(by(place));
+            by = by.with(place.removedBy());
         }
         return by.isEmpty()
                 ? by
@@ -134,16 +127,11 @@ final class Moving {
                                                 && place.first().dot().equals(dot)));
     }
 
-    private static DotSet by(Run place) {
-        return place.content() instanceof Content.Gone(_, var by) ? by : DotSet.EMPTY;
-    }
-
     /// Completes a merge of places. An element that one side moved, while the other side moved it
     /// elsewhere, removed it or set it, is at the place of the newest move of both sides, unless it
     /// was removed.
     ///
     /// @param merge combines the different contents that both sides have for an element
-    /// @param merge what an element is that was one thing here and another there
     static Runs settle(Runs merged, Runs mine, Runs theirs, BinaryOperator<Content> merge) {
         var moved = new ArrayList<>(mine.moving());
         moved.addAll(theirs.moving());
@@ -167,7 +155,7 @@ final class Moving {
         var removes = removes(places);
         var left = runs;
         for (var place : places) {
-            var by = by(place).with(removes);
+            var by = place.removedBy().with(removes);
             for (var other : places) {
                 if (supersedes(other, place)) {
                     by = by.with(other.first().dot());
@@ -176,10 +164,11 @@ final class Moving {
             left =
                     left.with(
                             place,
-                            place.with(
-                                    by.isEmpty()
-                                            ? content.orElse(place.content())
-                                            : new Content.Gone(place.size(), by)));
+                            List.of(
+                                    place.with(
+                                            by.isEmpty()
+                                                    ? content.orElse(place.content())
+                                                    : new Content.Gone(place.size(), by))));
         }
         return left;
     }
@@ -188,8 +177,8 @@ final class Moving {
     /// recorded which one is newer.
     private static boolean supersedes(Run place, Run other) {
         return place.moved().isPresent()
-                && !by(place).contains(other.first().dot())
-                && (by(other).contains(place.first().dot())
+                && !place.removedBy().contains(other.first().dot())
+                && (other.removedBy().contains(place.first().dot())
                         || other.moved().isEmpty()
                         || isNewer(
                                 place.moved().get().time(),
@@ -214,7 +203,7 @@ final class Moving {
         var cuts = new TreeSet<Integer>();
         for (var i = 0; i < sequences.size(); i++) {
             for (var placed : sequences.get(i).holding(names)) {
-                var run = placed.run().part(names);
+                var run = sequences.get(i).filled(placed).part(names);
                 var from = names.indexOf(run.names().first());
                 parts.add(new Part(i, run, from, from + run.size()));
                 cuts.add(from);

@@ -19,6 +19,9 @@ public record Names(Position first, boolean typed, int count) {
             Comparator.comparing(Names::typed).thenComparing(BY_FIRST);
 
     Position at(int index) {
+        if (index == 0) {
+            return first;
+        }
         return typed
                 ? new Position(first.replica(), first.counter() + index, first.offset())
                 : new Position(first.replica(), first.counter(), first.offset() + index);
@@ -59,6 +62,11 @@ public record Names(Position first, boolean typed, int count) {
                 && other.stepsTo(first) < other.count;
     }
 
+    int countCommon(Names other) {
+        var steps = stepsTo(other.first);
+        return meets(other) ? (int) (Math.min(count, steps + other.count) - Math.max(0, steps)) : 0;
+    }
+
     /// Whether the names of one can continue those of the other.
     private boolean isInLineWith(Names other) {
         return typed == other.typed
@@ -92,15 +100,18 @@ public record Names(Position first, boolean typed, int count) {
     /// The same names in the same order, with consecutive ones joined.
     static List<Names> joined(List<Names> names) {
         var joined = new ArrayList<Names>();
-        for (var each : names) {
-            if (!joined.isEmpty() && joined.getLast().continuedBy(each)) {
-                var before = joined.removeLast();
-                joined.add(new Names(before.first, before.typed, before.count + each.count));
-            } else {
-                joined.add(each);
-            }
-        }
+        names.forEach(each -> append(joined, each));
         return joined;
+    }
+
+    /// Adds names to a list, joined with the last ones if they continue them.
+    static void append(List<Names> names, Names next) {
+        if (!names.isEmpty() && names.getLast().continuedBy(next)) {
+            var before = names.removeLast();
+            names.add(new Names(before.first, before.typed, before.count + next.count));
+        } else {
+            names.add(next);
+        }
     }
 
     /// In the order of names, not of their elements: elements inserted at the front one by one have

@@ -8,7 +8,6 @@ import io.minidote.clock.HybridTime;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Sequence.Hook;
 import io.minidote.crdt.Sequence.Side;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -19,7 +18,7 @@ import java.util.function.Predicate;
 /// pasted makes one insert of many characters, told apart by their offsets. In both cases each
 /// element hangs on the one before it, so only the first needs a hook.
 ///
-/// The elements alone determine the runs: two neighbours share a run if [#continuedBy] joins them.
+/// The elements alone determine the runs: two neighbours share a run if [#followedBy] joins them.
 ///
 /// An element is named after the place where it was inserted, even after a move. So a run has the
 /// names of its places, and also those of its elements if a move brought them.
@@ -29,17 +28,16 @@ import java.util.function.Predicate;
 /// @param hook where the first element hangs, until it is stable
 /// @param moved the names of the elements, if a move brought them here
 record Run(
-        Position first, boolean typed, Optional<Hook> hook, Optional<Moved> moved, Content content)
-        implements Weighed {
-
-    /// A run ends before an element whose counter or offset is a multiple of this, unless all its
-    /// elements are removed. So changing one element copies no more than this many.
-    private static final int LENGTH = 64;
+        Position first,
+        boolean typed,
+        Optional<Hook> hook,
+        Optional<Moved> moved,
+        Content content) {
 
     /// @param first the name of the first element
     /// @param typed whether each element had an insert of its own
     /// @param time of the move; dropped once the move is stable
-    record Moved(Position first, boolean typed, HybridTime time) implements Weighed {
+    record Moved(Position first, boolean typed, HybridTime time) {
 
         private Names names(int count) {
             return new Names(first, typed, count);
@@ -53,21 +51,21 @@ record Run(
         private Moved stable() {
             return new Moved(first, typed, HybridTime.ZERO);
         }
-
-        @Override
-        public long weight() {
-            return Weighed.object(12)
-                    + first.weight()
-                    + (time.equals(HybridTime.ZERO) ? 0 : time.weight());
-        }
     }
 
-    sealed interface Content extends Weighed {
+    sealed interface Content {
 
-        record Plain(Elements elements) implements Content {
-            @Override
-            public long weight() {
-                return Weighed.object(4) + elements.weight();
+        /// @param elements none until the run is [filled][Runs#filled]
+        record Plain(int count, List<Bytes> elements) implements Content {
+
+            private static final Plain ONE = new Plain(1, List.of());
+
+            static Plain of(List<Bytes> elements) {
+                return new Plain(elements.size(), elements);
+            }
+
+            static Plain unfilled(int count) {
+                return count == 1 ? ONE : new Plain(count, List.of());
             }
         }
 
@@ -75,23 +73,24 @@ record Run(
         /// state restored from an old disk may have an earlier one, and a merge has to tell them
         /// apart.
         ///
-        /// @param values the assignments, at least one
+        /// @param values the assignments, at least one; the newest lacks its bytes until the run is
+        ///   [filled][Runs#filled]
         record Assigned(DotFun<Value> values) implements Content {
-            @Override
-            public long weight() {
-                return Weighed.object(4) + values.weight();
+
+            /// The same assignments with other bytes for the newest.
+            Assigned showing(Bytes bytes) {
+                var newest = DotFun.newest(values).orElseThrow();
+                var dot = newest.dot();
+                return new Assigned(
+                        values.without(dot::equals)
+                                .with(dot, new Value(bytes, newest.value().time())));
             }
         }
 
         /// Removed or moved away. Kept while later inserts may hang on these elements.
         ///
         /// @param by the removes, and the moves to other places; none of them is stable
-        record Gone(int count, DotSet by) implements Content {
-            @Override
-            public long weight() {
-                return Weighed.object(8) + by.weight();
-            }
-        }
+        record Gone(int count, DotSet by) implements Content {}
     }
 
     record Value(Bytes bytes, HybridTime time) implements DotFun.Timed {
@@ -101,38 +100,10 @@ record Run(
         }
     }
 
-    /// The runs that an insert creates.
-    static List<Run> of(Dot dot, Hook hook, Elements elements) {
-        return new Run(
-                        Position.of(dot, 0),
-                        elements.size() == 1,
-                        Optional.of(hook),
-                        Optional.empty(),
-                        new Content.Plain(elements))
-                .split();
-    }
-
-    /// These elements in runs of the permitted length.
-    List<Run> split() {
-        if (content instanceof Content.Gone) {
-            return List.of(this);
-        }
-        var runs = new ArrayList<Run>();
-        for (var from = 0; from < size(); ) {
-            var name = typed ? first.counter() + from : first.offset() + from;
-            var to = (int) Math.min(size(), from + LENGTH - name % LENGTH);
-            runs.add(slice(from, to));
-            from = to;
-        }
-        return runs;
-    }
-
     int size() {
-        return switch (content) {
-            case Content.Plain(var elements) -> elements.size();
-            case Content.Assigned _ -> 1;
-            case Content.Gone(var count, _) -> count;
-        };
+        return content instanceof Content.Plain plain
+                ? plain.count
+                : content instanceof Content.Gone gone ? gone.count : 1;
     }
 
     /// Number of elements that clients see.
@@ -140,13 +111,27 @@ record Run(
         return content instanceof Content.Gone ? 0 : size();
     }
 
-    Bytes shown(int index) {
+    /// The visible elements of a filled run.
+    List<Bytes> elements() {
         return switch (content) {
-            case Content.Plain(var elements) -> elements.get(index);
+            case Content.Plain(_, var elements) -> elements;
             case Content.Assigned(var values) ->
-                    DotFun.newest(values).orElseThrow().value().bytes();
-            case Content.Gone _ -> throw new IndexOutOfBoundsException(first + " is removed");
+                    List.of(DotFun.newest(values).orElseThrow().value().bytes());
+            case Content.Gone _ -> List.of();
         };
+    }
+
+    Run filled(List<Bytes> elements) {
+        return switch (content) {
+            case Content.Plain _ -> with(Content.Plain.of(elements));
+            case Content.Assigned assigned -> with(assigned.showing(elements.getFirst()));
+            case Content.Gone _ -> this;
+        };
+    }
+
+    /// The removes and moves that took its elements away.
+    DotSet removedBy() {
+        return content instanceof Content.Gone(_, var by) ? by : DotSet.EMPTY;
     }
 
     /// The names of its places.
@@ -174,7 +159,7 @@ record Run(
 
     /// The level of an element's hook; 0 once the hook is dropped.
     long level(int index) {
-        return hook.map(known -> known.level() + index).orElse(0L);
+        return hook.isPresent() ? hook.get().level() + index : 0;
     }
 
     /// Number of places at the beginning whose dots `known` accepts. Of each replica's dots it
@@ -205,7 +190,10 @@ record Run(
                                         known.level() + from)),
                 from == 0 ? moved : moved.map(known -> known.from(from)),
                 switch (content) {
-                    case Content.Plain(var elements) -> new Content.Plain(elements.slice(from, to));
+                    case Content.Plain(_, var elements) ->
+                            elements.isEmpty()
+                                    ? Content.Plain.unfilled(to - from)
+                                    : Content.Plain.of(elements.subList(from, to));
                     case Content.Assigned _ ->
                             throw new IndexOutOfBoundsException(first + " is one element");
                     case Content.Gone(_, var by) -> new Content.Gone(to - from, by);
@@ -217,20 +205,15 @@ record Run(
     }
 
     Run without(Dot remove) {
-        return with(
-                new Content.Gone(
-                        size(),
-                        content instanceof Content.Gone(_, var by) ? by.with(remove) : remove));
+        return with(new Content.Gone(size(), removedBy().with(remove)));
     }
 
-    /// Whether `next`, which stands after this run, belongs to the same run.
-    boolean continuedBy(Run next) {
-        return (content instanceof Content.Gone
-                        || (typed ? next.first.counter() : next.first.offset()) % LENGTH != 0)
-                && followedBy(next);
+    /// The counter of a run that continues this one.
+    long nextCounter() {
+        return typed ? first.counter() + size() : first.counter();
     }
 
-    /// Whether `next`, which stands after this run, continues it, regardless of their lengths.
+    /// Whether `next`, which stands after this run, continues it.
     boolean followedBy(Run next) {
         return typed == next.typed
                 && next.first.equals(at(size()))
@@ -253,43 +236,37 @@ record Run(
                 };
     }
 
-    /// Joins runs, each of which continues the one before it.
-    static Run joined(List<Run> runs) {
-        var first = runs.getFirst();
-        return runs.size() == 1
-                ? first
-                : first.with(
-                        switch (first.content) {
-                            case Content.Plain _ ->
-                                    new Content.Plain(
-                                            Elements.joined(
-                                                    runs.stream().map(Run::elements).toList()));
-                            case Content.Assigned _ -> first.content;
-                            case Content.Gone(_, var by) ->
-                                    new Content.Gone(runs.stream().mapToInt(Run::size).sum(), by);
-                        });
+    /// This run and one that continues it, unfilled.
+    Run joined(Run next) {
+        var count = size() + next.size();
+        return with(
+                shown() > 0 ? Content.Plain.unfilled(count) : new Content.Gone(count, removedBy()));
     }
 
-    private Elements elements() {
-        return ((Content.Plain) content).elements();
+    /// Adds a run to a list, joined with the last one if it continues that.
+    static void append(List<Run> runs, Run next) {
+        runs.add(
+                !runs.isEmpty() && runs.getLast().followedBy(next)
+                        ? runs.removeLast().joined(next)
+                        : next);
     }
 
-    /// The run without the metadata that is no longer needed once `stable` is; empty if the run
-    /// itself is not.
-    List<Run> stabilize(VectorClock stable) {
+    /// Adds to `runs` the parts that are still needed once `stable` is, without stable metadata.
+    void stabilize(VectorClock stable, List<Run> runs) {
         if (content instanceof Content.Gone(_, var by) && by.anyMatch(stable::contains)) {
-            return List.of();
+            return;
         }
         var left =
                 content instanceof Content.Assigned(var values)
                         ? with(new Content.Assigned(DotFun.withoutBeaten(values, stable)))
                         : this;
         var known = hook.isPresent() ? countKnown(stable::contains) : 0;
-        if (known == 0) {
-            return List.of(left);
+        if (known > 0) {
+            runs.add(left.slice(0, known).hanging());
         }
-        var head = left.slice(0, known).hanging();
-        return known == size() ? List.of(head) : List.of(head, slice(known, size()));
+        if (known < size()) {
+            runs.add(left.slice(known, size()));
+        }
     }
 
     /// The run without its hook and the time of its move.
@@ -297,25 +274,5 @@ record Run(
         return hook.isEmpty()
                 ? this
                 : new Run(first, typed, Optional.empty(), moved.map(Moved::stable), content);
-    }
-
-    /// The dots that must be stable before [#stabilize] can change something.
-    DotSet awaitsStability() {
-        var dots =
-                switch (content) {
-                    case Content.Plain _ -> DotSet.EMPTY;
-                    case Content.Assigned(var values) -> DotFun.beaten(values);
-                    case Content.Gone(_, var by) -> by;
-                };
-        return hook.isPresent() ? dots.with(first.dot()) : dots;
-    }
-
-    @Override
-    public long weight() {
-        return Weighed.object(20)
-                + first.weight()
-                + hook.map(known -> Weighed.object(4) + known.weight()).orElse(0L)
-                + moved.map(known -> Weighed.object(4) + known.weight()).orElse(0L)
-                + content.weight();
     }
 }

@@ -1,21 +1,25 @@
 package io.minidote.crdt;
 
+import java.util.function.LongConsumer;
+import java.util.stream.LongStream;
+import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
 import io.minidote.base.Weighed;
-import io.minidote.clock.CausalReader;
 import io.minidote.clock.Dot;
 import io.minidote.clock.DotSet;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
+import io.minidote.crdt.RangeRemoval.Kind;
 import io.minidote.crdt.Run.Content;
 import io.minidote.crdt.Run.Value;
 import io.minidote.crdt.Runs.Place;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 
 /// A list of byte strings, or a text of characters, for concurrent editing.
@@ -103,8 +107,25 @@ public final class Sequence implements Crdt<Sequence, Sequence.Operation, Sequen
             }
         }
 
+        /// Removes the elements whose inserts it has seen, and marks removed ones once more. So its
+        /// cost grows with the removals that are not yet stable.
         record Reset() implements Effect {}
+
+        /// A [Delete] of all elements that its issuer saw. Replaces [Reset] from format level 2 on.
+        record Clear() implements Effect {}
+
+        /// A [Delete] of the elements that its issuer saw in some ranges. Needs format level 2.
+        ///
+        /// @param ranges one or more
+        record DeleteRanges(List<Range> ranges) implements Effect {
+            public DeleteRanges {
+                ranges = List.copyOf(ranges);
+            }
+        }
     }
+
+    /// The places from `first` to `last`. The issuer saw an element at both.
+    public record Range(Position first, Position last) {}
 
     /// On which side of another an element hangs: before it or behind it.
     public enum Side {
@@ -125,138 +146,109 @@ public final class Sequence implements Crdt<Sequence, Sequence.Operation, Sequen
         }
     }
 
-    /// Present until the runs are decoded because an operation needs them.
-    private final Optional<PackedRuns> packed;
+    /// A delete is sent as ranges if its parts have more runs than this on average.
+    private static final int FEW_RUNS = 4;
 
-    private Optional<Runs> runs;
+    private final Runs runs;
 
-    Sequence(Runs runs) {
-        packed = Optional.empty();
-        this.runs = Optional.of(runs);
+    private Sequence(Runs runs) {
+        this.runs = runs;
     }
 
-    private Sequence(PackedRuns packed) {
-        this.packed = Optional.of(packed);
-        runs = Optional.empty();
-    }
-
-    /// See [DataType#readKept].
-    static Sequence readKept(CausalReader in) {
-        var start = in.position();
-        var packed = PackedRuns.read(in);
-        if (packed.isEmpty()) {
-            in.returnTo(start);
-            return TYPE.readState(in);
-        }
-        return new Sequence(packed.get());
-    }
-
-    private static Sequence of(Runs runs) {
+    static Sequence of(Runs runs) {
         return runs.size() == 0 ? EMPTY : new Sequence(runs);
     }
 
     Runs runs() {
-        var known = runs; // read once: other threads set it without ordering
-        if (known.isEmpty()) {
-            known = Optional.of(packed.orElseThrow().decode());
-            runs = known;
-        }
-        return known.get();
-    }
-
-    Optional<PackedRuns> packed() {
-        return packed;
+        return runs;
     }
 
     public long size() {
-        return packed.isPresent() ? packed.get().size() : runs().tree().shown();
+        return runs.elements().size;
     }
 
     /// The element at an index; empty if there is none.
     public Optional<Bytes> get(long index) {
         return index < 0 || index >= size()
                 ? Optional.empty()
-                : Optional.of(showing(index)).map(at -> at.run().shown(at.index()));
+                : Optional.of(runs.elements().get(index));
     }
 
     /// The elements from index `from` up to, not including, index `to`. Neither may exceed the
     /// size.
     public List<Bytes> slice(long from, long to) {
-        if (from >= to) {
-            return List.of();
+        if (to - from <= 1) {
+            return from >= to ? List.of() : List.of(runs.elements().get(from));
         }
-        var elements = new ArrayList<Bytes>((int) Math.min(to - from, Integer.MAX_VALUE - 8));
-        forEach(
-                from,
-                to,
-                (run, begin, end) -> {
-                    for (var i = begin; i < end; i++) {
-                        elements.add(run.shown(i));
-                    }
-                });
-        return Collections.unmodifiableList(elements);
+        var elements = new Bytes[Math.toIntExact(to - from)];
+        var view = runs.elements().view(from, elements.length);
+        for (var i = 0; i < elements.length; i++) {
+            elements[i] = view.get(i);
+        }
+        return Collections.unmodifiableList(Arrays.asList(elements));
+    }
+
+    /// The first index of an element in the same range as that of [#slice], or -1.
+    public long indexOf(Bytes element, long from, long to) {
+        return runs.elements().indexOf(element, from, to, false);
+    }
+
+    /// The last such index, or -1.
+    public long lastIndexOf(Bytes element, long from, long to) {
+        return runs.elements().indexOf(element, from, to, true);
     }
 
     /// Visits the indexes of the elements that an insert, a delete or a set names, as far as they
     /// exist.
     public void indexesOf(Effect effect, Dot dot, LongConsumer action) {
-        List<Names> names =
-                switch (effect) {
-                    case Effect.Insert(var hook, var elements) ->
-                            Run.of(dot, hook, elements).stream().map(Run::names).toList();
-                    case Effect.Delete delete -> delete.names();
-                    case Effect.Set set -> List.of(new Names(set.name(), true, 1));
-                    default -> List.of();
-                };
-        for (var each : names) {
-            for (var i = 0; i < each.count(); i++) {
-                runs().showing(each.at(i))
-                        .ifPresent(at ->
-                                action.accept(runs().tree().shownBefore(at.label()) + at.index()));
-            }
+        switch (effect) {
+            case Effect.Insert(_, var elements) -> indexesOf(new Names(Position.of(dot, 0), elements.size() == 1, elements.size()), action);
+            case Effect.Delete(var names) -> names.forEach(each -> indexesOf(each, action));
+            case Effect.Set(var name, _) -> Optional.ofNullable(runs.showing(name)).map(Place::shownBefore).ifPresent(action::accept);
+            default -> {}
         }
     }
 
-    private Place showing(long index) {
-        var placed = runs().tree().showing(index);
-        return new Place(placed, (int) (index - runs().tree().shownBefore(placed.label())));
-    }
-
-    private Optional<Place> shown(long index) {
-        return index < 0 || index >= size() ? Optional.empty() : Optional.of(showing(index));
+    private void indexesOf(Names names, LongConsumer action) {
+        for (var place : runs.holding(names)) {
+            var part = place.run().part(names);
+            var first = place.before() + place.run().indexOf(part.first());
+            LongStream.range(first, first + part.shown()).forEach(action);
+        }
     }
 
     /// All elements joined; for characters this is their text.
     public Bytes text() {
-        var parts = new ArrayList<Bytes>();
-        runs().forEach(run -> {
-            if (run.content() instanceof Content.Plain(var elements)) {
-                parts.add(elements.joined());
-            } else {
-                for (var i = 0; i < run.shown(); i++) {
-                    parts.add(run.shown(i));
-                }
-            }
-        });
-        return parts.isEmpty() ? Bytes.EMPTY : Elements.of(parts).joined();
+        var out = new ByteWriter();
+        runs.elements().writeJoined(out);
+        return out.toBytes();
     }
 
     @Override
     public Prepared<Effect> prepare(Operation operation, ReplicaId self) {
+        return prepare(operation, self, 0);
+    }
+
+    @Override
+    public Prepared<Effect> prepare(Operation operation, ReplicaId self, int level) {
+        var hasRanges = level >= SequenceType.RANGES_LEVEL;
         return switch (operation) {
             case Operation.Insert(var index, var elements) -> {
                 var at = index < 0 ? size() + 1 + index : index;
                 yield at < 0 || at > size()
                         ? refused("insert", index, size() + 1)
-                        : Prepared.as(new Effect.Insert(hook(at), elements));
+                        : Prepared.as(new Effect.Insert(SequenceTree.hook(runs, at), elements));
             }
-            case Operation.Delete delete -> without(List.of(delete));
-            case Operation.DeleteEach(var parts) -> without(parts);
-            case Operation.Set(var index, var element) ->
-                    shown(fromStart(index))
-                            .map(place -> place.run().names().at(place.index()))
-                            .map(name -> Prepared.<Effect>as(new Effect.Set(name, element)))
-                            .orElseGet(() -> refused("set", index, size()));
+            case Operation.Delete delete -> without(List.of(delete), hasRanges);
+            case Operation.DeleteEach(var parts) -> without(parts, hasRanges);
+            case Operation.Set(var index, var element) -> {
+                var at = fromStart(index);
+                if (at < 0 || at >= size()) {
+                    yield refused("set", index, size());
+                }
+                var place = runs.showing(at);
+                yield Prepared.as(new Effect.Set(place.run().names().at(place.index()), element));
+            }
             case Operation.Move(var index, var count, var to) -> {
                 var at = to < 0 ? size() + 1 + to : to;
                 yield at < 0 || at > size()
@@ -264,18 +256,10 @@ public final class Sequence implements Crdt<Sequence, Sequence.Operation, Sequen
                         : move(fromStart(index), count, at, self);
             }
             case Operation.Reset() ->
-                    exists() ? Prepared.as(new Effect.Reset()) : Prepared.nothing();
+                    exists()
+                            ? Prepared.as(hasRanges ? new Effect.Clear() : new Effect.Reset())
+                            : Prepared.nothing();
         };
-    }
-
-    /// The hook of an insert at an index.
-    private Hook hook(long at) {
-        if (packed.isPresent() && at == 0) {
-            return packed.get().front();
-        }
-        return packed.isPresent() && at == size()
-                ? packed.get().back()
-                : SequenceTree.between(runs(), shown(at - 1), shown(at));
     }
 
     private static Prepared<Effect> refused(String operation, long index, long size) {
@@ -295,16 +279,13 @@ public final class Sequence implements Crdt<Sequence, Sequence.Operation, Sequen
         }
         var names = new ArrayList<Names>();
         var moved = new ArrayList<Run>();
-        forEach(
-                from,
-                to,
-                (run, begin, end) -> {
-                    names.add(run.names().slice(begin, end));
-                    moved.add(run);
-                });
+        for (var next = from; next < to; next += names.getLast().count()) {
+            names.add(names(next, to));
+            moved.add(runs.showing(next).run());
+        }
         return Prepared.as(
                 new Effect.Move(
-                        SequenceTree.between(runs(), shown(at - 1), shown(at)),
+                        SequenceTree.hook(runs, at),
                         Names.joined(names),
                         Moving.latest(moved, self)));
     }
@@ -317,115 +298,111 @@ public final class Sequence implements Crdt<Sequence, Sequence.Operation, Sequen
         return count <= 0 ? 0 : from > size() - count ? size() : from + count;
     }
 
-    private Prepared<Effect> without(List<Operation.Delete> deletes) {
-        var names = new ArrayList<Names>();
-        for (var each : deletes) {
-            var from = fromStart(each.index());
-            forEach(
-                    Math.max(0, from),
-                    end(from, each.count()),
-                    (run, begin, end) -> names.add(run.names().slice(begin, end)));
-        }
-        return names.isEmpty()
-                ? Prepared.nothing()
-                : Prepared.as(new Effect.Delete(Names.joined(Names.sorted(Names.distinct(names)))));
+    /// The names of the elements from index `from` up to `to`, or to the end of the first run.
+    private Names names(long from, long to) {
+        var place = runs.showing(from);
+        var end = (int) Math.min(place.run().size(), place.index() + to - from);
+        return place.run().names().slice(place.index(), end);
     }
 
-    /// Receives the elements of a run from index `begin` up to, not including, `end`.
-    private interface Parts {
-        void accept(Run run, int begin, int end);
+    private Prepared<Effect> without(List<Operation.Delete> parts, boolean hasRanges) {
+        var names = new ArrayList<Names>(1);
+        for (var part : parts) {
+            var from = fromStart(part.index());
+            var to = end(from, part.count());
+            for (var next = Math.max(0, from); next < to; next += names.getLast().count()) {
+                if (hasRanges && names.size() / FEW_RUNS >= parts.size()) {
+                    return Prepared.as(new Effect.DeleteRanges(ranges(parts)));
+                }
+                names.add(names(next, to));
+            }
+        }
+        return switch (names.size()) {
+            case 0 -> Prepared.nothing();
+            case 1 -> Prepared.as(new Effect.Delete(List.of(names.getFirst())));
+            default ->
+                    Prepared.as(
+                            new Effect.Delete(Names.joined(Names.sorted(Names.distinct(names)))));
+        };
     }
 
-    /// Passes the elements from index `from` up to, not including, index `to` to `action`.
-    private void forEach(long from, long to, Parts action) {
-        if (from >= to) {
-            return;
+    /// Ranges that do not overlap, so that none removes an end of another.
+    private List<Range> ranges(List<Operation.Delete> parts) {
+        var sorted = new ArrayList<>(parts);
+        sorted.sort(Comparator.comparingLong(part -> fromStart(part.index())));
+        var ranges = new ArrayList<Range>();
+        var done = 0L;
+        for (var part : sorted) {
+            var from = Math.max(done, fromStart(part.index()));
+            var to = end(fromStart(part.index()), part.count());
+            if (from < to) {
+                ranges.add(
+                        new Range(runs.showing(from).position(), runs.showing(to - 1).position()));
+                done = to;
+            }
         }
-        var first = showing(from);
-        if (to - from <= first.run().size() - first.index()) {
-            action.accept(first.run(), first.index(), (int) (first.index() + to - from));
-            return;
-        }
-        var last = showing(to - 1);
-        runs().tree()
-                .forEach(
-                        first.label(),
-                        last.label(),
-                        placed -> {
-                            var begin = placed.label() == first.label() ? first.index() : 0;
-                            var end =
-                                    placed.label() == last.label()
-                                            ? last.index() + 1
-                                            : placed.run().shown();
-                            if (begin < end) {
-                                action.accept(placed.run(), begin, end);
-                            }
-                        });
+        return ranges;
     }
 
     @Override
     public Sequence apply(Effect effect, Stamp stamp) {
-        return switch (effect) {
-            case Effect.Insert(var hook, var elements) ->
-                    packed.flatMap(bytes -> bytes.insert(stamp.dot(), hook, elements, false))
-                            .map(Sequence::new)
-                            .orElseGet(() -> insert(hook, elements, stamp));
-            case Effect.Delete(var names) -> of(runs().without(names, stamp.dot()));
-            case Effect.Set(var name, var element) ->
-                    of(
-                            runs().showing(name)
-                                    .map(place ->
-                                            with(place, new Value(element, stamp.time()), stamp))
-                                    .orElse(runs()));
-            case Effect.Move move -> of(Moving.move(runs(), move, stamp));
-            case Effect.Reset() -> of(reset(stamp));
-        };
+        return of(apply(effect, stamp, false));
     }
 
     @Override
     public Sequence applySettled(Effect effect, Stamp stamp, VectorClock settled) {
-        if (packed.isPresent() && effect instanceof Effect.Insert(var hook, var elements)) {
-            var inserted = packed.get().insert(stamp.dot(), hook, elements, true);
-            if (inserted.isPresent()) {
-                return new Sequence(inserted.get());
+        return of(apply(effect, stamp, runs.isStable()).stabilize(settled));
+    }
+
+    /// @param isSettled whether hooks and removed elements may be left out, as they are stable at
+    ///   once
+    private Runs apply(Effect effect, Stamp stamp, boolean isSettled) {
+        var removal = isSettled ? Kind.SETTLED : Kind.VISIBLE;
+        return switch (effect) {
+            case Effect.Insert(var hook, var elements) -> {
+                var brought =
+                        new Run(
+                                Position.of(stamp.dot(), 0),
+                                elements.size() == 1,
+                                isSettled ? Optional.empty() : Optional.of(hook),
+                                Optional.empty(),
+                                Content.Plain.of(elements.view()));
+                yield SequenceTree.insert(runs, hook, List.of(brought), stamp).compacted();
             }
-        }
-        return Crdt.super.applySettled(effect, stamp, settled);
-    }
-
-    private Sequence insert(Hook hook, Elements elements, Stamp stamp) {
-        var brought = Run.of(stamp.dot(), hook, elements);
-        return of(SequenceTree.insert(runs(), hook, brought, stamp::saw));
-    }
-
-    private Runs with(Place place, Value value, Stamp stamp) {
-        var run = place.run();
-        return switch (run.content()) {
-            case Content.Gone _ -> runs();
-            case Content.Plain _ -> set(place, new DotFun.Entry<>(stamp.dot(), value));
-            case Content.Assigned(var values) ->
-                    set(place, values.without(stamp::saw).with(stamp.dot(), value));
+            case Effect.Delete(var names) -> runs.without(names, isSettled ? null : stamp.dot());
+            case Effect.Set(var name, var element) -> set(name, element, stamp);
+            case Effect.Move move -> Moving.move(runs, move, stamp);
+            case Effect.Reset() ->
+                    new RangeRemoval(runs, null, null, stamp, isSettled ? removal : Kind.RESET)
+                            .apply();
+            case Effect.Clear() -> new RangeRemoval(runs, null, null, stamp, removal).apply();
+            case Effect.DeleteRanges(var ranges) -> {
+                var left = runs;
+                for (var range : ranges) {
+                    var last = left.find(range.last());
+                    var first = left.find(range.first());
+                    if (first != null && last != null) {
+                        left = new RangeRemoval(left, first, last, stamp, removal).apply();
+                    }
+                }
+                yield left;
+            }
         };
     }
 
-    private Runs set(Place place, DotFun<Value> values) {
-        var part = place.run().slice(place.index(), place.index() + 1);
-        return runs().with(part, part.with(new Content.Assigned(values)));
-    }
-
-    /// Removes all elements whose inserts the reset has seen, wherever they are.
-    private Runs reset(Stamp stamp) {
-        var left = new ArrayList<Run>();
-        runs().forEach(run -> {
-            var seen = run.names().countKnown(stamp::saw);
-            if (seen > 0) {
-                left.add(run.slice(0, seen).without(stamp.dot()));
-            }
-            if (seen < run.size()) {
-                left.add(run.slice(seen, run.size()));
-            }
-        });
-        return Runs.of(left);
+    private Runs set(Position name, Bytes element, Stamp stamp) {
+        var place = runs.showing(name);
+        if (place == null) {
+            return runs;
+        }
+        var part = runs.filled(place).slice(place.index(), place.index() + 1);
+        var others =
+                part.content() instanceof Content.Assigned(var values)
+                        ? values.without(stamp::saw)
+                        : DotFun.<Value>empty();
+        var assigned =
+                new Content.Assigned(others.with(stamp.dot(), new Value(element, stamp.time())));
+        return runs.replace(place, 1, List.of(part.with(assigned)));
     }
 
     /// An insert is reissued beside its former neighbour or, if that is missing, beside the element
@@ -442,39 +419,35 @@ public final class Sequence implements Crdt<Sequence, Sequence.Operation, Sequen
             return Prepared.as(new Operation.Insert(0, elements));
         }
         var parent = hook.parent().get();
-        var place = runs().find(parent).or(() -> newest(parent.replica().name(), saw));
+        var place =
+                Optional.ofNullable(runs.find(parent))
+                        .or(() -> newest(parent.replica().name(), saw));
         if (place.isEmpty()) {
             return Prepared.refused("its neighbour is missing");
         }
         var at = place.get();
-        var before = runs().tree().shownBefore(at.label());
-        var run = at.run();
-        return Prepared.as(
-                new Operation.Insert(
-                        run.shown() == 0
-                                ? before
-                                : before + at.index() + (hook.side() == Side.RIGHT ? 1 : 0),
-                        elements));
+        var index = at.at(at.index() + (hook.side() == Side.RIGHT ? 1 : 0)).shownBefore();
+        return Prepared.as(new Operation.Insert(index, elements));
     }
 
     /// The element with the greatest counter, of those that `saw` accepts and that a replica of
     /// this name has inserted.
     private Optional<Place> newest(String name, Predicate<Dot> saw) {
         var newest = Optional.<Position>empty();
-        for (var run : runs().list()) {
-            var last = run.last();
+        for (var places = runs.places(); places.hasNext(); ) {
+            var last = places.next().run().last();
             if (last.replica().name().equals(name)
                     && saw.test(last.dot())
                     && (newest.isEmpty() || last.counter() > newest.get().counter())) {
                 newest = Optional.of(last);
             }
         }
-        return newest.flatMap(runs()::find);
+        return newest.map(runs::find);
     }
 
     @Override
     public Sequence merge(VectorClock mine, Sequence other, VectorClock theirs) {
-        return of(new SequenceMerge(runs(), mine, other.runs(), theirs).merged());
+        return of(new SequenceMerge(runs, mine, other.runs, theirs).merged());
     }
 
     @Override
@@ -489,47 +462,40 @@ public final class Sequence implements Crdt<Sequence, Sequence.Operation, Sequen
 
     @Override
     public Sequence stabilize(VectorClock stable) {
-        if (packed.isPresent() && packed.get().awaited().isEmpty()) {
-            return this;
-        }
-        var stabilized = packed.flatMap(bytes -> bytes.stabilize(stable));
-        if (stabilized.isPresent()) {
-            return new Sequence(stabilized.get());
-        }
-        var left = runs().stabilize(stable);
-        return left == runs() ? this : of(left);
+        var left = runs.stabilize(stable);
+        return left == runs ? this : of(left);
     }
 
     @Override
     public DotSet awaitsStability() {
-        return packed.isPresent() ? packed.get().awaited() : runs().awaitsStability();
+        return runs.awaitsStability();
     }
 
     @Override
     public Optional<List<Operation>> anew() {
-        return Optional.of(List.of(Operation.Insert.elements(0, value())));
+        return Optional.of(
+                List.of(
+                        Operation.Insert.elements(
+                                0, runs.elements().view(0, Math.toIntExact(size())))));
     }
 
     @Override
     public long weight() {
-        return Weighed.object(8) + (packed.isPresent() ? packed.get().weight() : runs().weight());
+        return Weighed.object(4) + runs.weight();
     }
 
     @Override
     public boolean equals(Object other) {
-        return this == other
-                || other instanceof Sequence that
-                        && size() == that.size() // the empty one differs without decoding
-                        && runs().equals(that.runs());
+        return other instanceof Sequence that && runs.equals(that.runs);
     }
 
     @Override
     public int hashCode() {
-        return runs().hashCode();
+        return runs.hashCode();
     }
 
     @Override
     public String toString() {
-        return runs().toString();
+        return runs.toString();
     }
 }

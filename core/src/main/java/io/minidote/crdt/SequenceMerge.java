@@ -3,12 +3,15 @@ package io.minidote.crdt;
 import io.minidote.clock.Dot;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Run.Content;
+import io.minidote.crdt.Runs.Place;
 import io.minidote.crdt.Sequence.Side;
 import io.minidote.crdt.SequenceTree.Branch;
-import java.util.ArrayList;
+import java.util.ArrayDeque;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// Merges the elements of two histories.
 ///
@@ -20,13 +23,65 @@ import java.util.function.Predicate;
 final class SequenceMerge {
 
     /// A part of a run that the other side has completely or not at all.
-    private record Piece(Run run, boolean news) {}
+    private record Piece(Place place, Run run, boolean news) {}
+
+    /// The pieces of one side, without the elements that were removed on the other side.
+    private static final class Pieces {
+        private final Runs all;
+        private final Runs other;
+        private final Predicate<Dot> knownThere;
+        private final Iterator<Place> places;
+        private final ArrayDeque<Piece> ready = new ArrayDeque<>();
+        private final SequenceTree tree;
+
+        Pieces(Runs all, Runs other, Predicate<Dot> knownThere) {
+            this.all = all;
+            this.other = other;
+            this.knownThere = knownThere;
+            places = all.places();
+            tree = new SequenceTree(all, knownThere);
+        }
+
+        boolean hasNext() {
+            while (ready.isEmpty() && places.hasNext()) {
+                divide(places.next());
+            }
+            return !ready.isEmpty();
+        }
+
+        Piece peek() {
+            return ready.element();
+        }
+
+        Run take() {
+            return ready.remove().run;
+        }
+
+        private void divide(Place place) {
+            var run = all.filled(place);
+            var seen = run.countKnown(knownThere);
+            for (var there :
+                    seen == 0 ? List.<Place>of() : other.named(run.places().slice(0, seen))) {
+                var steps = run.places().stepsTo(there.run().first());
+                var from = (int) Math.max(0, steps);
+                var to = (int) Math.min(seen, steps + there.run().size());
+                ready.add(new Piece(place.at(from), run.slice(from, to), false));
+            }
+            if (seen < run.size()) {
+                ready.add(new Piece(place.at(seen), run.slice(seen, run.size()), true));
+            }
+        }
+    }
+
+    private record Ancestry(Optional<Position> one, Optional<Position> other, boolean hangs) {}
 
     private final Runs mine;
     private final Runs theirs;
     private final Predicate<Dot> known;
     private final Predicate<Dot> knownThere;
-    private final List<Run> merged = new ArrayList<>();
+
+    /// The last result of [#hangsOn], which is asked again for each piece of a branch.
+    private @Nullable Ancestry ancestry;
 
     SequenceMerge(Runs mine, VectorClock clock, Runs theirs, VectorClock theirClock) {
         this.mine = mine;
@@ -42,56 +97,25 @@ final class SequenceMerge {
     /// All places in their order. An element that was moved on one side may still have other
     /// places, too.
     Runs places() {
-        var here = pieces(mine, theirs, knownThere);
-        var there = pieces(theirs, mine, known);
-        var i = 0;
-        var j = 0;
-        while (i < here.size() && j < there.size()) {
-            var one = here.get(i);
-            var other = there.get(j);
-            if (one.news && other.news) {
-                if (isBefore(one.run, other.run)) {
-                    merged.add(one.run);
-                    i++;
-                } else {
-                    merged.add(other.run);
-                    j++;
-                }
-            } else if (other.news) {
-                merged.add(other.run);
-                j++;
+        var here = new Pieces(mine, theirs, knownThere);
+        var there = new Pieces(theirs, mine, known);
+        var merged = new Runs.Builder();
+        while (here.hasNext() && there.hasNext()) {
+            if (there.peek().news) {
+                merged.add(here.peek().news && isBefore(here, there) ? here.take() : there.take());
             } else {
-                merged.add(one.news ? one.run : merge(one.run, other.run));
-                i++;
-                j += one.news ? 0 : 1;
+                merged.add(here.peek().news ? here.take() : merge(here.take(), there.take()));
             }
         }
-        here.subList(i, here.size()).forEach(piece -> merged.add(piece.run));
-        there.subList(j, there.size()).stream()
-                .filter(Piece::news)
-                .forEach(piece -> merged.add(piece.run));
-        return Runs.of(merged);
-    }
-
-    /// The runs of `all` without the elements that were removed on the other side.
-    private static List<Piece> pieces(Runs all, Runs other, Predicate<Dot> knownThere) {
-        var pieces = new ArrayList<Piece>();
-        for (var run : all.list()) {
-            var seen = run.countKnown(knownThere);
-            for (var placed : other.named(run.first(), run.at(Math.max(0, seen - 1)))) {
-                var there = placed.run();
-                var last = run.indexOf(there.last());
-                var from = Math.max(0, run.indexOf(there.first()));
-                var to = Math.min(seen, last < 0 ? run.size() : last + 1);
-                if (from < to && run.typed() == there.typed()) {
-                    pieces.add(new Piece(run.slice(from, to), false));
-                }
-            }
-            if (seen < run.size()) {
-                pieces.add(new Piece(run.slice(seen, run.size()), true));
+        while (here.hasNext()) {
+            merged.add(here.take());
+        }
+        for (; there.hasNext(); there.take()) {
+            if (there.peek().news) {
+                merged.add(there.peek().run);
             }
         }
-        return pieces;
+        return merged.build();
     }
 
     /// Merges a part of a run that both sides have.
@@ -106,16 +130,16 @@ final class SequenceMerge {
                     other instanceof Content.Gone(_, var alsoBy)
                             ? new Content.Gone(count, by.with(alsoBy))
                             : one;
-            case Content.Plain(var elements) ->
+            case Content.Plain _ ->
                     switch (other) {
                         case Content.Gone _ -> other;
                         case Content.Plain _ -> one;
-                        case Content.Assigned(var values) -> assigned(values, known, elements);
+                        case Content.Assigned(var values) -> assigned(values, known, one);
                     };
             case Content.Assigned(var values) ->
                     switch (other) {
                         case Content.Gone _ -> other;
-                        case Content.Plain(var elements) -> assigned(values, knownThere, elements);
+                        case Content.Plain _ -> assigned(values, knownThere, other);
                         case Content.Assigned(var others) -> assigned(values, others);
                     };
         };
@@ -124,9 +148,9 @@ final class SequenceMerge {
     /// The assignments that the other side does not know. If it knows all of them, the value to
     /// which they settled there.
     private static Content assigned(
-            DotFun<Run.Value> values, Predicate<Dot> known, Elements settled) {
+            DotFun<Run.Value> values, Predicate<Dot> known, Content settled) {
         var news = values.without(known);
-        return news.isEmpty() ? new Content.Plain(settled) : new Content.Assigned(news);
+        return news.isEmpty() ? settled : new Content.Assigned(news);
     }
 
     private Content assigned(DotFun<Run.Value> one, DotFun<Run.Value> other) {
@@ -139,22 +163,20 @@ final class SequenceMerge {
         return all.isEmpty() ? new Content.Assigned(one) : new Content.Assigned(all);
     }
 
-    /// Whether `one`, which is new to the other side, comes before `other`, which is new to this
+    /// Whether the next piece here comes before the next one there, if each is new to the other
     /// side.
-    private boolean isBefore(Run one, Run other) {
-        var branch = branch(mine, one, knownThere);
-        var otherBranch = branch(theirs, other, known);
-        if (branch.isEmpty() || otherBranch.isEmpty()) {
-            return one.first().compareTo(other.first()) < 0; // only damaged states get here
+    private boolean isBefore(Pieces here, Pieces there) {
+        var one = here.peek();
+        var other = there.peek();
+        var branch = here.tree.branch(one.place);
+        var otherBranch = there.tree.branch(other.place);
+        if (branch == null || otherBranch == null) { // only in damaged states
+            return one.run.first().compareTo(other.run.first()) < 0;
         }
-        return isBefore(one, branch.get(), other, otherBranch.get());
+        return isBefore(one.place, branch, other.place, otherBranch);
     }
 
-    private static Optional<Branch> branch(Runs runs, Run run, Predicate<Dot> known) {
-        return runs.find(run.first()).flatMap(place -> SequenceTree.branch(runs, place, known));
-    }
-
-    private boolean isBefore(Run one, Branch branch, Run other, Branch otherBranch) {
+    private boolean isBefore(Place one, Branch branch, Place other, Branch otherBranch) {
         if (branch.hangsBeside(otherBranch)) {
             return branch.isCloserThan(otherBranch) == (branch.side() == Side.RIGHT);
         }
@@ -162,26 +184,31 @@ final class SequenceMerge {
             return branch.side() == Side.LEFT;
         }
         // each side lacks one of the two elements, but has its parent, which takes its place
-        var byParent = precedes(theirs, branch.parent(), Optional.of(other.first()));
-        var byOtherParent = precedes(mine, Optional.of(one.first()), otherBranch.parent());
-        return hangsOn(otherBranch.parent(), branch.parent()) ? byOtherParent : byParent;
+        var parent = branch.parent();
+        var otherParent = otherBranch.parent();
+        if (ancestry == null
+                || !ancestry.one.equals(otherParent)
+                || !ancestry.other.equals(parent)) {
+            ancestry = new Ancestry(otherParent, parent, hangsOn(otherParent, parent));
+        }
+        return ancestry.hangs
+                ? precedes(Optional.of(one), otherParent.map(mine::find))
+                : precedes(parent.map(theirs::find), Optional.of(other));
     }
 
-    /// Whether one element comes before another. The beginning comes before all elements.
-    private static boolean precedes(Runs runs, Optional<Position> one, Optional<Position> other) {
-        var place = one.flatMap(runs::find);
-        var otherPlace = other.flatMap(runs::find);
-        if (place.isEmpty() || otherPlace.isEmpty()) {
-            return place.isEmpty();
+    /// Whether one place comes before another. The beginning, which is empty, comes before all.
+    private static boolean precedes(Optional<Place> one, Optional<Place> other) {
+        if (one.isEmpty() || other.isEmpty()) {
+            return one.isEmpty();
         }
-        return place.get().label() != otherPlace.get().label()
-                ? place.get().label() < otherPlace.get().label()
-                : place.get().index() < otherPlace.get().index();
+        return one.get().rank() != other.get().rank()
+                ? one.get().rank() < other.get().rank()
+                : one.get().index() < other.get().index();
     }
 
     /// Whether one element hangs on another, directly or not, as far as the other side knows.
     private boolean hangsOn(Optional<Position> one, Optional<Position> other) {
-        var at = one.flatMap(theirs::find);
+        var at = one.map(theirs::find);
         for (var steps = theirs.size(); steps >= 0 && at.isPresent(); steps--) {
             var run = at.get().run();
             if (other.isPresent()
@@ -195,7 +222,7 @@ final class SequenceMerge {
             if (run.hook().get().parent().equals(other)) {
                 return true;
             }
-            at = run.hook().get().parent().flatMap(theirs::find);
+            at = run.hook().get().parent().map(theirs::find);
         }
         return false;
     }

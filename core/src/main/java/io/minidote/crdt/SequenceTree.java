@@ -1,14 +1,14 @@
 package io.minidote.crdt;
 
 import io.minidote.clock.Dot;
-import io.minidote.crdt.RunTree.Placed;
 import io.minidote.crdt.Runs.Place;
 import io.minidote.crdt.Sequence.Hook;
 import io.minidote.crdt.Sequence.Side;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// The tree of a sequence's elements, as far as their hooks are still known.
 ///
@@ -43,159 +43,194 @@ final class SequenceTree {
         }
     }
 
-    private SequenceTree() {}
+    private static final Hook BEFORE_STABLE = new Hook(Optional.empty(), Side.RIGHT, 1);
 
-    /// The hook of an insert between two neighbours, as clients see them, or at an end.
-    static Hook between(Runs runs, Optional<Place> left, Optional<Place> right) {
-        var leftLevel = level(left);
-        var rightLevel = level(right);
-        var onRight = right.isPresent() && rightLevel > leftLevel;
-        var next = onRight ? beside(runs, right.get(), Side.LEFT) : behind(runs, left);
-        var level = 1 + Math.max(Math.max(leftLevel, rightLevel), level(next));
-        return onRight
-                ? new Hook(Optional.of(position(right.get())), Side.LEFT, level)
-                : new Hook(left.map(SequenceTree::position), Side.RIGHT, level);
+    private final Runs runs;
+    private final Predicate<Dot> known;
+
+    /// The last result of [#branch]. A branch has no gaps, so the result holds for all runs with
+    /// ranks from [#lowest] to [#highest].
+    private @Nullable Branch found;
+
+    private long lowest;
+    private long highest = -1;
+
+    /// The branches that hang on the elements in `known`, or on the beginning.
+    SequenceTree(Runs runs, Predicate<Dot> known) {
+        this.runs = runs;
+        this.known = known;
     }
 
-    private static long level(Optional<Place> place) {
-        return place.map(at -> at.run().level(at.index())).orElse(0L);
+    /// The hook of an insert before the visible element with an index, or behind the last one.
+    static Hook hook(Runs runs, long index) {
+        var left = index == 0 ? null : runs.showing(index - 1);
+        var parent = Optional.ofNullable(left).map(Place::position);
+        if (runs.isStable()) { // all levels are 0
+            return left == null ? BEFORE_STABLE : new Hook(parent, Side.RIGHT, 1);
+        }
+        var right = index == runs.elements().size ? null : runs.showing(index);
+        if (right != null && level(right) > level(left)) {
+            var level = Math.max(level(right), level(beside(runs, right, Side.LEFT)));
+            return new Hook(Optional.of(right.position()), Side.LEFT, level + 1);
+        }
+        var level =
+                Math.max(
+                        level(left),
+                        level(left == null ? runs.at(0) : beside(runs, left, Side.RIGHT)));
+        return new Hook(parent, Side.RIGHT, level + 1);
     }
 
-    static Position position(Place place) {
-        return place.run().at(place.index());
-    }
-
-    private static Optional<Place> behind(Runs runs, Optional<Place> left) {
-        return left.isPresent()
-                ? beside(runs, left.get(), Side.RIGHT)
-                : runs.behind(Long.MIN_VALUE).map(first -> new Place(first, 0));
+    private static long level(@Nullable Place place) {
+        return place == null ? 0 : place.run().level(place.index());
     }
 
     /// The next element on one side, removed or not.
-    private static Optional<Place> beside(Runs runs, Place place, Side side) {
-        return switch (side) {
-            case LEFT ->
-                    place.index() > 0
-                            ? Optional.of(new Place(place.placed(), place.index() - 1))
-                            : runs.before(place.label())
-                                    .map(placed -> new Place(placed, placed.run().size() - 1));
-            case RIGHT ->
-                    place.index() < place.run().size() - 1
-                            ? Optional.of(new Place(place.placed(), place.index() + 1))
-                            : runs.behind(place.label()).map(placed -> new Place(placed, 0));
-        };
+    private static @Nullable Place beside(Runs runs, Place place, Side side) {
+        var step = side == Side.LEFT ? -1 : 1;
+        var index = place.index() + step;
+        if (index >= 0 && index < place.run().size()) {
+            return place.at(index);
+        }
+        var rank = place.rank() + step;
+        if (rank < 0 || rank == runs.size()) {
+            return null;
+        }
+        return side == Side.LEFT ? last(runs, rank) : runs.at(rank);
     }
 
-    /// Adds the elements of an insert or a move at the place that the hook names.
-    ///
-    /// @param saw accepts the dots that its issuer had seen
-    static Runs insert(Runs runs, Hook hook, List<Run> brought, Predicate<Dot> saw) {
-        if (!runs.named(brought.getFirst().first(), brought.getLast().last()).isEmpty()) {
+    private static Place last(Runs runs, long rank) {
+        var first = runs.at(rank);
+        return first.at(first.run().size() - 1);
+    }
+
+    /// Adds the filled runs of an insert or a move at the place that the hook names.
+    static Runs insert(Runs runs, Hook hook, List<Run> brought, Stamp stamp) {
+        if (runs.has(stamp.dot())) {
             return runs;
         }
         var branch = Branch.of(hook, brought.getFirst().first());
-        var parent = hook.parent().flatMap(runs::find);
-        if (parent.isEmpty()) { // the beginning, because a parent is always here
-            return onRight(
-                    runs, Optional.empty(), runs.behind(Long.MIN_VALUE), branch, brought, saw);
+        var parent = hook.parent().isEmpty() ? null : runs.find(hook.parent().get());
+        if (parent == null) { // the beginning, because a parent is always here
+            return insert(runs, 0, 0, Side.RIGHT, branch, brought, stamp);
         }
-        var place = parent.get();
-        var run = place.run();
         if (hook.side() == Side.LEFT) {
-            return place.index() > 0
-                    ? split(runs, place.placed(), place.index(), brought)
-                    : onLeft(runs, place, branch, brought, saw);
+            return parent.index() > 0
+                    ? runs.replace(parent, 0, brought)
+                    : insert(
+                            runs,
+                            parent.rank(),
+                            parent.before(),
+                            Side.LEFT,
+                            branch,
+                            brought,
+                            stamp);
         }
-        var next = place.index() + 1;
-        if (next == run.size()) {
-            return onRight(
-                    runs,
-                    Optional.of(place.placed()),
-                    runs.behind(place.label()),
-                    branch,
-                    brought,
-                    saw);
+        var run = parent.run();
+        var next = parent.index() + 1;
+        if (next < run.size() && !isCloser(run.slice(next, run.size()), branch, stamp)) {
+            return runs.replace(parent.at(next), 0, brought);
         }
-        var following = run.slice(next, run.size());
-        return !saw.test(following.first().dot())
-                        && following.hook().isPresent()
-                        && Branch.of(following.hook().get(), following.first()).isCloserThan(branch)
-                ? onRight(
-                        runs,
-                        Optional.of(place.placed()),
-                        runs.behind(place.label()),
-                        branch,
-                        brought,
-                        saw)
-                : split(runs, place.placed(), next, brought);
+        return insert(
+                runs,
+                parent.rank() + 1,
+                parent.before() + run.shown(),
+                Side.RIGHT,
+                branch,
+                brought,
+                stamp);
     }
 
-    private static Runs split(Runs runs, Placed placed, int at, List<Run> brought) {
-        var run = placed.run();
-        var pieces = new ArrayList<Run>(brought.size() + 2);
-        pieces.add(run.slice(0, at));
-        pieces.addAll(brought);
-        pieces.add(run.slice(at, run.size()));
-        return runs.with(List.of(placed), pieces);
+    private static boolean isCloser(Run sibling, Branch branch, Stamp stamp) {
+        return sibling.hook().isPresent()
+                && !stamp.saw(sibling.first().dot())
+                && Branch.of(sibling.hook().get(), sibling.first()).isCloserThan(branch);
     }
 
-    private static Runs onRight(
+    /// Inserts beyond the sibling branches that are closer to the parent.
+    ///
+    /// @param rank number of runs before the gap beside the parent
+    /// @param before number of visible elements there
+    private static Runs insert(
             Runs runs,
-            Optional<Placed> before,
-            Optional<Placed> behind,
+            long rank,
+            long before,
+            Side side,
             Branch branch,
             List<Run> brought,
-            Predicate<Dot> saw) {
-        var left = before;
-        var right = behind;
-        while (right.isPresent() && isCloser(runs, right.get(), branch, saw)) {
-            left = right;
-            right = runs.behind(right.get().label());
+            Stamp stamp) {
+        var most = side == Side.LEFT ? rank : runs.size() - rank;
+        var step = side == Side.LEFT ? -1 : 1;
+        var nearest = side == Side.LEFT ? rank - 1 : rank;
+        if (most == 0 || runs.isStable() || stamp.saw(runs.at(nearest).run().last().dot())) {
+            return runs.insert(rank, before, brought);
         }
-        return runs.between(left, right, brought);
+        var tree = new SequenceTree(runs, stamp::saw);
+        var guess = Math.clamp(step * (runs.changed() - nearest), 0, most - 1);
+        var gap =
+                rank
+                        + step
+                                * countAccepted(
+                                        most,
+                                        guess,
+                                        n -> tree.isCloser(nearest + step * n, branch));
+        return runs.insert(
+                gap, gap == runs.size() ? runs.elements().size : runs.at(gap).before(), brought);
     }
 
-    private static Runs onLeft(
-            Runs runs, Place parent, Branch branch, List<Run> brought, Predicate<Dot> saw) {
-        var right = parent.placed();
-        var left = runs.before(right.label());
-        while (left.isPresent() && isCloser(runs, left.get(), branch, saw)) {
-            right = left.get();
-            left = runs.before(right.label());
+    /// The length of the prefix of the numbers below `most` that `accepts` accepts. The steps of
+    /// the search double from `guess` on, and then halve.
+    private static long countAccepted(long most, long guess, LongPredicate accepts) {
+        var low = 0L;
+        var high = most;
+        var next = guess;
+        for (var step = 1L; low < high; step = Math.min(most, 2 * step)) {
+            if (accepts.test(next)) {
+                low = next + 1;
+                next = Math.min(next + step, (low + high) / 2);
+            } else {
+                high = next;
+                next = Math.max(next - step, (low + high) / 2);
+            }
         }
-        return runs.between(left, Optional.of(right), brought);
+        return low;
     }
 
     /// Whether a run belongs to a sibling branch that is closer to the parent and that the issuer
-    /// of this branch has not seen.
-    private static boolean isCloser(Runs runs, Placed placed, Branch branch, Predicate<Dot> saw) {
-        return branch(runs, new Place(placed, placed.run().size() - 1), saw)
-                .filter(other -> other.hangsBeside(branch) && other.isCloserThan(branch))
-                .isPresent();
+    /// of `branch` has not seen.
+    private boolean isCloser(long rank, Branch branch) {
+        var other = branch(last(runs, rank));
+        return other != null && other.hangsBeside(branch) && other.isCloserThan(branch);
     }
 
-    /// The branch of an element, among the branches that hang on an element in `known`; empty if
-    /// the element itself is in `known`, or if the hook was dropped.
-    static Optional<Branch> branch(Runs runs, Place place, Predicate<Dot> known) {
+    /// The branch of an element; null if the element is known, or if its hook was dropped.
+    @Nullable Branch branch(Place place) {
         var at = place;
+        var low = at.rank();
+        var high = low;
         for (var steps = runs.size(); steps >= 0; steps--) {
             var run = at.run();
-            var seen = Math.min(run.countKnown(known), at.index() + 1);
-            if (seen > at.index()) {
-                return Optional.empty();
+            var seen = run.countKnown(known);
+            if (seen > at.index() || run.hook().isEmpty()) {
+                return null;
             }
-            var top = run.slice(seen, run.size());
-            if (top.hook().isEmpty()) {
-                return Optional.empty();
+            if (at.rank() >= lowest && at.rank() <= highest) {
+                lowest = Math.min(lowest, low);
+                highest = Math.max(highest, high);
+                return found;
             }
-            var branch = Branch.of(top.hook().get(), top.first());
-            var parent = branch.parent().filter(position -> !known.test(position.dot()));
-            var next = parent.flatMap(runs::find);
-            if (next.isEmpty()) {
-                return Optional.of(branch);
+            var hook = run.slice(seen, run.size()).hook().orElseThrow();
+            var parent = hook.parent().filter(position -> !known.test(position.dot()));
+            var next = parent.isEmpty() ? null : runs.find(parent.get());
+            if (next == null) {
+                lowest = low;
+                highest = high;
+                found = Branch.of(hook, run.at(seen));
+                return found;
             }
-            at = next.get();
+            at = next;
+            low = Math.min(low, at.rank());
+            high = Math.max(high, at.rank());
         }
-        return Optional.empty(); // only a damaged state has hooks in a circle
+        return null; // only a damaged state has hooks in a circle
     }
 }

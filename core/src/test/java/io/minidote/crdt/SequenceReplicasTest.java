@@ -276,24 +276,8 @@ class SequenceReplicasTest {
         assertThat(replica.state.runs().size()).isEqualTo(21);
     }
 
-    /// All runs are relabelled from 0 when a label reaches the limit at either end.
     @Test
-    void insertsAtTheEndsAlwaysFindALabel() {
-        for (var label : List.of(Runs.FARTHEST - 1, 1 - Runs.FARTHEST)) {
-            var replica = new Replica("a");
-            replica.does(Operation.Insert.elements(0, List.of(Bytes.of("1"), Bytes.of("2"))));
-            replica.state = new Sequence(Runs.of(replica.state.runs().list(), label));
-            for (var i = 0; i < 5; i++) {
-                replica.does(Operation.Insert.elements(0, List.of(Bytes.of("<"), Bytes.of(i))));
-                replica.does(Operation.Insert.elements(-1, List.of(Bytes.of(i), Bytes.of(">"))));
-            }
-            assertThat(replica.text()).isEqualTo("<4<3<2<1<0120>1>2>3>4>");
-        }
-    }
-
-    /// A label is free between any two runs, regardless of the number of earlier inserts there.
-    @Test
-    void manyRunsFindALabel() {
+    void manyInsertsInTheMiddleKeepTheirOrder() {
         var random = new Random(7);
         var replica = new Replica("a");
         var expected = new ArrayList<Bytes>();

@@ -179,7 +179,7 @@ class SequenceTest extends CrdtContract<Sequence, Operation, Effect> {
                     @Override
                     public Sequence merge(
                             Sequence state, VectorClock mine, Sequence other, VectorClock theirs) {
-                        return new Sequence(
+                        return Sequence.of(
                                 new SequenceMerge(state.runs(), mine, other.runs(), theirs)
                                         .places());
                     }
@@ -191,8 +191,8 @@ class SequenceTest extends CrdtContract<Sequence, Operation, Effect> {
         var elements =
                 names.stream()
                         .flatMap(each -> IntStream.range(0, each.count()).mapToObj(each::at))
-                        .flatMap(name -> state.runs().showing(name).stream())
-                        .map(place -> place.run().shown(place.index()))
+                        .flatMap(name -> Stream.ofNullable(state.runs().showing(name)))
+                        .map(place -> state.get(place.shownBefore()).orElseThrow())
                         .toList();
         var copied =
                 elements.isEmpty()
@@ -203,13 +203,15 @@ class SequenceTest extends CrdtContract<Sequence, Operation, Effect> {
 
     private static Sequence withoutOldPlaces(Sequence state) {
         var runs = state.runs();
-        return new Sequence(
-                Runs.of(
-                        runs.list().stream()
-                                .filter(run ->
-                                        run.shown() > 0
-                                                || runs.holding(run.names()).stream()
-                                                        .noneMatch(at -> at.run().shown() > 0))
-                                .toList()));
+        var left = new Runs.Builder();
+        runs.joined()
+                .forEachRemaining(run -> {
+                    if (run.shown() > 0
+                            || runs.holding(run.names()).stream()
+                                    .noneMatch(at -> at.run().shown() > 0)) {
+                        left.add(run);
+                    }
+                });
+        return Sequence.of(left.build());
     }
 }

@@ -15,9 +15,6 @@ import java.util.OptionalLong;
 /// Searches elements of lists, for LPOS and other commands.
 final class ListSearch {
 
-    /// The number of elements that are read at a time.
-    private static final int STRIDE = 256;
-
     private ListSearch() {}
 
     /// The indexes of an element, beginning at one end.
@@ -26,18 +23,20 @@ final class ListSearch {
     /// @param most the maximum number of indexes
     static List<Long> indexes(Sequence list, Bytes element, End end, long within, long most) {
         var found = new ArrayList<Long>();
-        var size = list.size();
-        for (var done = 0L; done < within && found.size() < most; done += STRIDE) {
-            var next = Math.min(within, done + STRIDE);
-            var from = end == End.LEFT ? done : size - next;
-            var part = list.slice(from, end == End.LEFT ? next : size - done);
-            for (var i = 0; i < part.size() && found.size() < most; i++) {
-                var at = end == End.LEFT ? i : part.size() - 1 - i;
-                if (part.get(at).equals(element)) {
-                    found.add(from + at);
-                    FreeHeap.toGrow(found.size());
-                }
+        var from = end == End.LEFT ? 0 : list.size() - within;
+        var to = from + within;
+        while (from < to && found.size() < most) {
+            var index =
+                    end == End.LEFT
+                            ? list.indexOf(element, from, to)
+                            : list.lastIndexOf(element, from, to);
+            if (index < 0) {
+                break;
             }
+            found.add(index);
+            FreeHeap.toGrow(found.size());
+            from = end == End.LEFT ? index + 1 : from;
+            to = end == End.LEFT ? to : index;
         }
         return found;
     }
@@ -115,11 +114,10 @@ final class ListSearch {
                             wanted == 0 || skipped > Long.MAX_VALUE - wanted
                                     ? Long.MAX_VALUE
                                     : skipped + wanted);
-            var answers = found.stream().skip(skipped).map(Answer::number).toList();
             if (count.isPresent()) {
-                return new Answer.Many(answers);
+                return new Answer.Many(found.stream().skip(skipped).map(Answer::number).toList());
             }
-            return answers.isEmpty() ? Answer.NIL : answers.getFirst();
+            return found.size() > skipped ? Answer.number(found.getLast()) : Answer.NIL;
         }
     }
 }

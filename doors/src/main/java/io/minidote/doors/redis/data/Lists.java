@@ -211,21 +211,6 @@ public final class Lists {
                 () -> done);
     }
 
-    /// Deletes parts of a list of this size.
-    private static Answer delete(
-            Writing writing,
-            Key<Sequence, Operation, Effect> key,
-            long size,
-            List<Operation.Delete> parts,
-            Answer done) {
-        var count = parts.stream().mapToLong(Operation.Delete::count).sum();
-        return RedisType.update(
-                writing,
-                key,
-                count == size ? new Operation.Reset() : new Operation.DeleteEach(parts),
-                () -> done);
-    }
-
     static List<Bytes> slice(Sequence list, long from, long to) {
         FreeHeap.require(ObjectSize.ofElements(list, to - from));
         return list.slice(from, to);
@@ -334,20 +319,19 @@ public final class Lists {
                     var found = ListSearch.indexes(list, request.word(3), end, list.size(), most);
                     return found.isEmpty()
                             ? Answer.ZERO
-                            : delete(
+                            : RedisType.update(
                                     writing,
                                     key,
-                                    list.size(),
-                                    parts(found),
-                                    Answer.number(found.size()));
+                                    new Operation.DeleteEach(
+                                            parts(end == End.LEFT ? found : found.reversed())),
+                                    () -> Answer.number(found.size()));
                 });
     }
 
-    /// Joins neighbouring indexes into one part.
+    /// Joins ascending indexes into parts.
     private static List<Operation.Delete> parts(List<Long> indexes) {
         var parts = new ArrayList<Operation.Delete>();
-        for (var index : indexes.stream().sorted().toList()) {
-
+        for (var index : indexes) {
             if (!parts.isEmpty() && parts.getLast().index() + parts.getLast().count() == index) {
                 var before = parts.removeLast();
                 parts.add(new Operation.Delete(before.index(), before.count() + 1));
@@ -370,15 +354,15 @@ public final class Lists {
                 request,
                 (key, list) -> {
                     var size = list.size();
-                    var others =
-                            Range.of(start.getAsLong(), end.getAsLong(), size)
-                                    .map(range ->
+                    var kept = Range.of(start.getAsLong(), end.getAsLong(), size);
+                    var operation =
+                            kept.isEmpty()
+                                    ? new Operation.Reset()
+                                    : new Operation.DeleteEach(
                                             List.of(
-                                                    new Operation.Delete(0, range.from()),
-                                                    new Operation.Delete(
-                                                            range.to(), size - range.to())))
-                                    .orElse(List.of(new Operation.Delete(0, size)));
-                    return delete(writing, key, size, others, Answer.OK);
+                                                    new Operation.Delete(0, kept.get().from()),
+                                                    new Operation.Delete(kept.get().to(), size)));
+                    return RedisType.update(writing, key, operation, () -> Answer.OK);
                 });
     }
 }

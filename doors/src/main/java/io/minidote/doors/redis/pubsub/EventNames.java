@@ -94,7 +94,7 @@ final class EventNames {
             case StreamEffect.DeleteConsumer _ -> "xgroup-delconsumer";
             case StreamEffect.Deliver _, StreamEffect.Acknowledge _, StreamEffect.Claim _ -> GONE;
             case Sequence.Effect.Insert _ -> "linsert";
-            case Sequence.Effect.Delete _ -> "lrem";
+            case Sequence.Effect.Delete _, Sequence.Effect.DeleteRanges _ -> "lrem";
             case Sequence.Effect.Set _ -> "lset";
             case Expiry.Operation life -> of(life);
             default ->
