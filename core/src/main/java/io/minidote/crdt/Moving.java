@@ -175,16 +175,16 @@ final class Moving {
 
     /// Whether one place belongs to a newer move than the other. A side that had both places has
     /// recorded which one is newer.
-    private static boolean supersedes(Run place, Run other) {
-        return place.moved().isPresent()
-                && !place.removedBy().contains(other.first().dot())
-                && (other.removedBy().contains(place.first().dot())
-                        || other.moved().isEmpty()
+    private static boolean supersedes(Run newer, Run older) {
+        return newer.moved().isPresent()
+                && !newer.removedBy().contains(older.first().dot())
+                && (older.removedBy().contains(newer.first().dot())
+                        || older.moved().isEmpty()
                         || isNewer(
-                                place.moved().get().time(),
-                                place.first().dot(),
-                                other.moved().get().time(),
-                                other.first().dot()));
+                                newer.moved().get().time(),
+                                newer.first().dot(),
+                                older.moved().get().time(),
+                                older.first().dot()));
     }
 
     private static Optional<Content> together(

@@ -36,10 +36,10 @@ final class RunBranch extends RunNode {
             var made = cached == null ? null : cached.get();
             if (made == null) {
                 var nodes = new ArrayList<RunNode>();
-for (var child : before.children) {
-add(nodes, child.height, removed(child));
-}
-made = nodes.toArray(RunNode[]::new);
+                for (var child : before.children) {
+                    add(nodes, child.height, removed(child));
+                }
+                made = nodes.toArray(RunNode[]::new);
                 children = new WeakReference<>(made);
             }
             return made;
@@ -252,7 +252,9 @@ made = nodes.toArray(RunNode[]::new);
                 height == 1
                         && made != null
                         && (made.height > 0 || made.shown == 0 && all[i].shown > 0);
-        return movesOn ? compressIdle(changed, rank, all[i] instanceof Tombstones ? Tombstones.OPENED : 0) : changed;
+        return movesOn
+                ? compressIdle(changed, rank, all[i] instanceof Tombstones ? Tombstones.OPENED : 0)
+                : changed;
     }
 
     private static @Nullable RunNode compressIdle(@Nullable RunNode node, long busy, int margin) {

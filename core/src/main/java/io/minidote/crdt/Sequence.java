@@ -1,7 +1,5 @@
 package io.minidote.crdt;
 
-import java.util.function.LongConsumer;
-import java.util.stream.LongStream;
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
 import io.minidote.base.Weighed;
@@ -20,7 +18,9 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
+import java.util.stream.LongStream;
 
 /// A list of byte strings, or a text of characters, for concurrent editing.
 ///
@@ -202,9 +202,15 @@ public final class Sequence implements Crdt<Sequence, Sequence.Operation, Sequen
     /// exist.
     public void indexesOf(Effect effect, Dot dot, LongConsumer action) {
         switch (effect) {
-            case Effect.Insert(_, var elements) -> indexesOf(new Names(Position.of(dot, 0), elements.size() == 1, elements.size()), action);
+            case Effect.Insert(_, var elements) ->
+                    indexesOf(
+                            new Names(Position.of(dot, 0), elements.size() == 1, elements.size()),
+                            action);
             case Effect.Delete(var names) -> names.forEach(each -> indexesOf(each, action));
-            case Effect.Set(var name, _) -> Optional.ofNullable(runs.showing(name)).map(Place::shownBefore).ifPresent(action::accept);
+            case Effect.Set(var name, _) ->
+                    Optional.ofNullable(runs.showing(name))
+                            .map(Place::shownBefore)
+                            .ifPresent(action::accept);
             default -> {}
         }
     }
@@ -214,6 +220,26 @@ public final class Sequence implements Crdt<Sequence, Sequence.Operation, Sequen
             var part = place.run().part(names);
             var first = place.before() + place.run().indexOf(part.first());
             LongStream.range(first, first + part.shown()).forEach(action);
+        }
+    }
+
+    /// Visits indexes in a range whose elements a later state lacks. It omits runs that are partly
+    /// left, and the whole range if that is longer than the later state or not here.
+    public void indexesRemoved(Range range, Sequence later, LongConsumer action) {
+        var first = runs.find(range.first());
+        var last = runs.find(range.last());
+        if (first == null
+                || last == null
+                || last.shownBefore() - first.shownBefore() > later.size()) {
+            return;
+        }
+        var to = last.at(last.index() + 1).shownBefore();
+        for (var next = first.shownBefore(); next < to; ) {
+            var names = names(next, to);
+            if (later.runs.holding(names).stream().allMatch(place -> place.run().shown() == 0)) {
+                LongStream.range(next, next + names.count()).forEach(action);
+            }
+            next += names.count();
         }
     }
 

@@ -20,8 +20,9 @@ final class Tombstones extends RunNode {
 
     private static final int MOST_RUNS = 1_024;
 
-    /// This many runs on each side of a changed one stay uncompressed: they are likely to change next.
-    static final int OPENED = 96;
+    /// This many runs on each side of a changed one stay uncompressed: they are likely to change
+    /// next. The changed run lies in the middle of a leaf.
+    static final int OPENED = RunLeaf.MOST_RUNS * 3 / 2;
 
     /// Parts that were compressed on their own: each is a number of runs and their code.
     private final Bytes parts;
@@ -42,17 +43,23 @@ final class Tombstones extends RunNode {
         var out = new ByteWriter();
         out.writeVarint(runs.size());
         out.writeBytes(TombstoneCoder.encode(runs, numbers));
-        return new Tombstones(out.toBytes(), runs.size(), bounds, numbers);
+        var made = new Tombstones(out.toBytes(), runs.size(), bounds, numbers);
+        made.decoded = new WeakReference<>(new ArrayList<>(runs));
+        return made;
     }
 
     private @Nullable Tombstones with(List<Run> runs) {
         return runs.isEmpty() ? null : of(runs, numbers);
     }
 
+    private @Nullable List<Run> cached() {
+        var reference = decoded;
+        return reference == null ? null : reference.get();
+    }
+
     @Override
     List<Run> runs() {
-        var cached = decoded;
-        var runs = cached == null ? null : cached.get();
+        var runs = cached();
         if (runs == null) {
             runs = new ArrayList<>((int) size);
             for (var in = new ByteReader(parts); in.remaining() > 0; ) {
@@ -77,6 +84,13 @@ final class Tombstones extends RunNode {
                         size + other.size,
                         RunBounds.union(bounds, other.bounds),
                         later(numbers, other.numbers));
+        var head = cached();
+        var tail = other.cached();
+        if (head != null && tail != null) {
+            var runs = new ArrayList<>(head);
+            runs.addAll(tail);
+            both.decoded = new WeakReference<>(runs);
+        }
         return Long.highestOneBit(both.size) > Math.max(size, other.size)
                 ? both.with(both.runs())
                 : both;
@@ -111,8 +125,8 @@ final class Tombstones extends RunNode {
         }
         var runs = runs();
         var at = (int) rank;
-var from = Math.max(0, at - OPENED);
-var to = Math.min(runs.size(), at + OPENED);
+        var from = Math.max(0, at - OPENED);
+        var to = Math.min(runs.size(), at + OPENED);
         var changed = new ArrayList<>(runs.subList(from, at));
         changed.addAll(added);
         changed.addAll(runs.subList(at + count, to));

@@ -187,8 +187,8 @@ class SequenceGrowthTest {
             assertThat(effect.length()).isLessThan(40);
             assertThat(work).isLessThan(10_000_000);
             assertThat(a.list.size()).isEqualTo(kept);
-            assertThat(a.list.weight()).isLessThan(1_000);
-            assertThat(b.list.runs().elements().weight()).isLessThan(500);
+            assertThat(a.list.weight()).isLessThan(3_000);
+            assertThat(b.list.runs().elements().weight()).isLessThan(1_500);
         }
     }
 }

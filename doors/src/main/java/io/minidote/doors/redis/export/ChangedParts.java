@@ -118,6 +118,8 @@ final class ChangedParts {
                     part(new ListEffect(insert, dot), PART_WEIGHT + insert.elements().weight());
             case Sequence.Effect.Delete delete ->
                     part(new ListEffect(delete, dot), PART_WEIGHT * delete.names().size());
+            case Sequence.Effect.DeleteRanges delete ->
+                    part(new ListEffect(delete, dot), PART_WEIGHT * delete.ranges().size());
             case Sequence.Effect.Set set ->
                     part(new ListEffect(set, dot), PART_WEIGHT + set.element().weight());
             case StreamEffect.Add add -> part(new Entry(add.id()), 0);

@@ -14,8 +14,8 @@ record ListDifference(Output out, Bytes key, String marker) {
 
     /// @return false if the list must be replaced
     boolean write(Sequence old, Sequence list, ChangedParts parts) {
-        var removed = indexes(old, parts);
-        var added = indexes(list, parts);
+        var removed = indexes(old, list, parts);
+        var added = indexes(list, list, parts);
         var kept = old.size() - removed.length;
         if (kept == 0 || kept != list.size() - added.length) {
             return false;
@@ -31,10 +31,13 @@ record ListDifference(Output out, Bytes key, String marker) {
         return true;
     }
 
-    private static long[] indexes(Sequence list, ChangedParts parts) {
+    private static long[] indexes(Sequence list, Sequence newest, ChangedParts parts) {
         var indexes = LongStream.builder();
         for (var each : parts.all(ChangedParts.ListEffect.class)) {
             list.indexesOf(each.effect(), each.dot(), indexes);
+            if (each.effect() instanceof Sequence.Effect.DeleteRanges(var ranges)) {
+                ranges.forEach(range -> list.indexesRemoved(range, newest, indexes));
+            }
         }
         return indexes.build().sorted().distinct().toArray();
     }
