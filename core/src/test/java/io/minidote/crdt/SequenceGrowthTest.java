@@ -94,7 +94,6 @@ class SequenceGrowthTest {
         var weight = a.list.weight();
         var late = allocated(() -> repeat(STEPS, step));
         System.out.println(
-                "FLAT " + (a.list.weight() - weight) / (double) STEPS + " " + late / STEPS);
         assertThat(a.list.weight() - weight).isLessThanOrEqualTo(4L * STEPS);
         assertThat(late / 4).isLessThan(2 * early);
     }
@@ -155,7 +154,6 @@ class SequenceGrowthTest {
 
         var merging = allocated(() -> merged.add(a.list.merge(a.clock, b.list, b.clock)));
         var hearing = allocated(() -> a.hears(b));
-        System.out.println("FLAT part " + merging / STEPS + " " + hearing / STEPS);
 
         assertThat(merging / STEPS).isLessThan(10_000);
         assertThat(hearing / STEPS).isLessThan(30_000);
