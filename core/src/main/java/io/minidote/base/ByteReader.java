@@ -220,17 +220,6 @@ public class ByteReader {
         var _ = skipToEnd();
     }
 
-    /// Skips text in UTF-8.
-    ///
-    /// @return number of characters
-    public int skipCharacters(int length) {
-        var count = 0;
-        for (var end = position + length; position < end; position++) {
-            count += (array[position] & 0xC0) == 0x80 ? 0 : 1;
-        }
-        return count;
-    }
-
     /// Reads bytes and compares them with others.
     ///
     /// @return as [Bytes#compareTo]

@@ -62,18 +62,6 @@ public final class ReplicaNumbers {
         return 0;
     }
 
-    /// The same for any thread. It misses a replica that is being added, and those behind the first
-    /// few.
-    public int findAnywhere(ReplicaId replica) {
-        var known = replicas;
-        for (var i = 0; i < Math.min(FEW, known.length); i++) {
-            if (replica.equals(known[i])) {
-                return i + 1;
-            }
-        }
-        return 0;
-    }
-
     /// Whether bytes with the numbers of `other` mean the same with these. Another thread may be
     /// adding to `other`.
     public boolean includes(ReplicaNumbers other) {

@@ -114,12 +114,6 @@ public interface DataType<S extends Crdt<S, O, E>, O, E> {
         return false;
     }
 
-    /// Reads a state that [is packed][#isPacked] and ends with the input, without looking at its
-    /// entries.
-    default S readEntries(CausalReader in) {
-        return readKept(in);
-    }
-
     /// Turns the bytes of [#writeKept] into those of [#writeState]. The numbers of replicas may
     /// differ between input and output.
     default void copyState(CausalReader in, CausalWriter out) {

@@ -84,8 +84,7 @@ final class RunCodec {
         if (numbers.find(replica) > 0) {
             return numbers;
         }
-        var more = new ReplicaNumbers();
-        more.extendTo(numbers);
+        var more = numbers.fork();
         more.add(replica);
         return more;
     }

@@ -397,19 +397,13 @@ final class Runs implements Weighed {
     }
 
     void writeLeaves(CausalWriter out) {
-        out.writeVarint(numbers.size());
-        for (var number = 1; number <= numbers.size(); number++) {
-            out.writeReplica(numbers.replica(number));
-        }
+        numbers.write(out);
         ((RunLeaf) tree).write(out, numbers);
         elements.writeLeaf(out);
     }
 
     static Runs readLeaves(CausalReader in) {
-        var numbers = new ReplicaNumbers();
-        for (var left = in.readVarint(); left > 0; left--) {
-            numbers.add(in.readReplica());
-        }
+        var numbers = ReplicaNumbers.read(in);
         var leaf = RunLeaf.read(in, numbers);
         return new Runs(leaf, ElementRope.readLeaf(in, (int) leaf.shown), numbers, 0);
     }

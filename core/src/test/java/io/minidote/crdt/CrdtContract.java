@@ -45,6 +45,11 @@ abstract class CrdtContract<S extends Crdt<S, O, E>, O, E> implements Trial.Mean
         return List.of();
     }
 
+    /// Whether these effects lead to a state that the first release can't read.
+    boolean hasLaterStates() {
+        return !laterEffects().isEmpty();
+    }
+
     private List<E> allEffects() {
         return Stream.concat(effects().stream(), laterEffects().stream()).toList();
     }
@@ -119,7 +124,7 @@ abstract class CrdtContract<S extends Crdt<S, O, E>, O, E> implements Trial.Mean
         assertThat(effects()).allMatch(type()::isEarlierEffect);
         assertThat(laterEffects()).noneMatch(type()::isEarlierEffect);
         assertThat(type().isEarlierState(state(effects()))).isTrue();
-        assertThat(type().isEarlierState(state(allEffects()))).isEqualTo(laterEffects().isEmpty());
+        assertThat(type().isEarlierState(state(allEffects()))).isEqualTo(!hasLaterStates());
     }
 
     @Test

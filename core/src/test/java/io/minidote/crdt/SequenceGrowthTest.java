@@ -93,7 +93,6 @@ class SequenceGrowthTest {
         var early = allocated(() -> repeat(STEPS / 4, step));
         var weight = a.list.weight();
         var late = allocated(() -> repeat(STEPS, step));
-        System.out.println(
         assertThat(a.list.weight() - weight).isLessThanOrEqualTo(4L * STEPS);
         assertThat(late / 4).isLessThan(2 * early);
     }

@@ -114,6 +114,20 @@ class SequenceTest extends CrdtContract<Sequence, Operation, Effect> {
                         HybridTime.ZERO));
     }
 
+    @Override
+    List<Effect> laterEffects() {
+        var moved =
+                new Names(new Position(new ReplicaId("b", 0x0123456789ABCDEFL), 5, 0), false, 5);
+        return List.of(
+                new Effect.DeleteRanges(List.of(new Sequence.Range(moved.at(0), moved.at(1)))),
+                new Effect.Clear());
+    }
+
+    @Override
+    boolean hasLaterStates() {
+        return false;
+    }
+
     private static Effect insert(Hook hook, String text) {
         return new Effect.Insert(hook, Elements.characters(Bytes.of(text)).orElseThrow());
     }
