@@ -2,10 +2,12 @@ package io.minidote.cli;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
 import com.sun.management.ThreadMXBean;
+import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
+import java.util.List;
 
 /// Keeps as much room in the heap as the node has allocated in the last ten seconds, up to the
 /// young generation and a share of the old objects.
@@ -19,7 +21,15 @@ final class HeapRoom {
     /// Allocations count for this number of looks.
     static final int LOOKS = 40;
 
+    /// The heap shrinks this number of looks later, when the end of a load no longer counts.
+    static final int SETTLING = 6;
+
     private static final long LEAST_ROOM = 8 << 20;
+
+    /// G1 frees the garbage that a marking has found within this number of young collections.
+    private static final int COLLECTIONS_TO_FREE = 10;
+
+    private static final int MOST_COMPACTIONS = 6;
 
     /// Sizes are bytes.
     interface Heap {
@@ -27,6 +37,9 @@ final class HeapRoom {
 
         /// The objects that have survived a collection, garbage included.
         long content();
+
+        /// A number that changes with each marking, also with those that G1 begins.
+        long markings();
 
         /// Sets the bounds of the free share, in percent, for all later markings.
         void keepFree(int least, int most);
@@ -45,7 +58,18 @@ final class HeapRoom {
     private final long[] totals = new long[LOOKS];
 
     private int oldest;
-    private long looksSinceShrinking;
+
+    private long markings = -1;
+    private long totalAtMarking;
+
+    /// The least content since the latest marking.
+    private long lowest;
+
+    /// The content after the garbage of a marking was freed. The content at a marking is no
+    /// measure: a larger heap holds more garbage by then, and would grow again.
+    private long live = Long.MAX_VALUE;
+
+    private int looksUntilShrinking = LOOKS;
 
     /// The size at which the heap last refused to grow, as it does at `-Xmx`.
     private long largest;
@@ -94,38 +118,59 @@ final class HeapRoom {
         var recent = total - totals[oldest];
         totals[oldest] = total;
         oldest = (oldest + 1) % LOOKS;
-        var room = aim(recent);
-        looksSinceShrinking++;
+        var room = aim(total, recent);
+        looksUntilShrinking = Math.max(looksUntilShrinking - 1, recent < young ? 0 : SETTLING);
         var size = heap.size();
         var free = size - heap.content();
-        if (free < Math.min(recent, young) * 2 / 3 && size != largest) {
-            heap.mark();
-            largest = heap.size() == size ? size : 0;
-
-        } else if (recent < young
-                && looksSinceShrinking > LOOKS
-                && free > 2 * room
-                && size > smallest + room) {
-            heap.mark();
-            // G1 leaves a twentieth of the heap unfreed, so a second round frees more.
-            for (var round = 0; round < 2; round++) {
-                heap.compact();
-                aim(recent);
+        if (free < Math.min(recent, young) * 3 / 4) {
+            if (size != largest && isFreed(total)) {
                 heap.mark();
+                largest = heap.size() == size && size < live + room / 2 ? size : 0;
             }
-
-            largest = 0;
-            looksSinceShrinking = 0;
+        } else if (looksUntilShrinking == 0 && size > Math.max(live + 2 * room, smallest + room)) {
+            shrink(total, recent);
         }
     }
 
-    /// @return the room that the next marking leaves
-    private long aim(long recent) {
+    private boolean isFreed(long total) {
+        return total - totalAtMarking
+                > COLLECTIONS_TO_FREE * Math.min(young, heap.size() - heap.content());
+    }
+
+    /// G1 leaves a share of the heap unfreed, so a further round on the smaller heap frees more.
+    private void shrink(long total, long recent) {
+        var begin = heap.size();
+        heap.mark();
+        for (var round = 0; round < MOST_COMPACTIONS; round++) {
+            var before = heap.size();
+            heap.compact();
+            live = heap.content();
+            var room = aim(total, recent);
+            heap.mark();
+            if (before - heap.size() < room / 2) {
+                break;
+            }
+        }
+        largest = 0;
+        looksUntilShrinking = heap.size() < begin - 2 * LEAST_ROOM ? SETTLING : 6 * LOOKS;
+    }
+
+    /// @return the room that the next marking leaves above the live objects
+    private long aim(long total, long recent) {
         var content = heap.content();
-        var room = Math.max(LEAST_ROOM + content / 32, Math.min(recent, young + content / 2));
+
+        if (markings != heap.markings()) {
+            markings = heap.markings();
+            totalAtMarking = total;
+            lowest = content;
+        }
+        lowest = Math.min(lowest, content);
+        live = isFreed(total) ? lowest : Math.min(live, lowest);
+        var room = Math.max(LEAST_ROOM + live / 32, Math.min(recent, young + (young + live) / 2));
+        var least = Math.max(0, live + room - content);
         // The upper bound of a busy node is loose: memory that comes back costs page faults.
         var most = recent < young ? room : 2 * room;
-        heap.keepFree((int) (100 * room / (content + room)), (int) (100 * most / (content + most)));
+        heap.keepFree((int) (100 * least / (live + room)), (int) (100 * most / (live + most)));
         return room;
     }
 
@@ -139,6 +184,10 @@ final class HeapRoom {
                 ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
         private final MemoryPoolMXBean old = pool("G1 Old Gen");
         private final MemoryPoolMXBean survivors = pool("G1 Survivor Space");
+        private final List<GarbageCollectorMXBean> markers =
+                ManagementFactory.getGarbageCollectorMXBeans().stream()
+                        .filter(each -> !each.getName().contains("Young"))
+                        .toList();
 
         @SuppressWarnings("UnusedVariable") // the compiler must not remove the allocation
         private volatile byte[] garbage = {};
@@ -166,6 +215,11 @@ final class HeapRoom {
         @Override
         public long content() {
             return Math.max(LEAST_ROOM, old.getUsage().getUsed() + survivors.getUsage().getUsed());
+        }
+
+        @Override
+        public long markings() {
+            return markers.stream().mapToLong(GarbageCollectorMXBean::getCollectionCount).sum();
         }
 
         @Override

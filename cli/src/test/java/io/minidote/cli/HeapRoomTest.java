@@ -34,6 +34,11 @@ class HeapRoomTest {
         }
 
         @Override
+        public long markings() {
+            return markings;
+        }
+
+        @Override
         public void keepFree(int least, int most) {
             this.least = least;
             this.most = most;
@@ -83,12 +88,27 @@ class HeapRoomTest {
         heap.garbage = 100 * MIB;
         heap.size = 500 * MIB;
         look(100, BUSY);
-        look(HeapRoom.LOOKS, CALM);
+        look(HeapRoom.LOOKS + HeapRoom.SETTLING, CALM);
         var markings = heap.markings;
         look(1_000, CALM);
 
         assertThat(heap.size).isLessThan(220 * MIB);
         assertThat(heap.markings).isEqualTo(markings);
+    }
+
+    @Test
+    void garbageAmongOldObjectsDoesNotMakeTheHeapGrow() {
+        for (var i = 0; i < 2_000; i++) {
+            var markings = heap.markings;
+            heap.garbage += 2 * MIB;
+            look(1, BUSY);
+            if (heap.markings > markings) {
+                look(3, BUSY);
+                heap.compact();
+            }
+        }
+
+        assertThat(heap.size).isBetween(YOUNG, 2 * YOUNG);
     }
 
     @ParameterizedTest
