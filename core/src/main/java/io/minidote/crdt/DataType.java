@@ -108,12 +108,6 @@ public interface DataType<S extends Crdt<S, O, E>, O, E> {
         return readState(in);
     }
 
-    /// Whether the state is kept in memory as [PackedEntries] or [PackedRuns], and waits for no dot
-    /// to become stable.
-    default boolean isPacked(S state) {
-        return false;
-    }
-
     /// Turns the bytes of [#writeKept] into those of [#writeState]. The numbers of replicas may
     /// differ between input and output.
     default void copyState(CausalReader in, CausalWriter out) {
