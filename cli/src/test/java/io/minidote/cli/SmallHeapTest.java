@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -50,6 +51,7 @@ class SmallHeapTest {
         client = new Jedis("127.0.0.1", ports.get(0), 60_000);
         client.set("large", "x".repeat(2_000_000));
 
+        client.hset("hash", Map.of("a", "x".repeat(1_500), "b", "y".repeat(1_500)));
         client.rpush("list", Collections.nCopies(10_000, "x").toArray(String[]::new));
     }
 
@@ -91,6 +93,7 @@ class SmallHeapTest {
     @CsvSource({
         "SORT_RO list ALPHA, GET #, 10000",
         "SORT list ALPHA STORE written, GET #, 10000",
+        "HMGET hash, a b, 60000",
         "MSET written 1, k v, 350000",
         "BLPOP, 1, 250000"
     })

@@ -212,9 +212,15 @@ public final class Hashes {
         return KIND.look(
                 context,
                 request,
-                hash ->
-                        new Answer.Many(
-                                request.from(2).stream().map(name -> get(hash, name)).toList()));
+                hash -> {
+                    var values = new ArrayList<Answer>(request.size() - 2);
+                    var meter = new HeapMeter();
+                    for (var i = 2; i < request.size(); i++) {
+                        meter.step();
+                        values.add(get(hash, request.word(i)));
+                    }
+                    return new Answer.Many(values);
+                });
     }
 
     private static Answer pairs(RecursiveResetMap hash) {
