@@ -45,8 +45,8 @@ public final class LuaString implements Comparable<LuaString> {
         return bytes[index] & 0xff;
     }
 
-    /// The array itself, which no caller may change.
-    public byte[] array() {
+    /// The array itself, which no caller changes.
+    byte[] array() {
         return bytes;
     }
 

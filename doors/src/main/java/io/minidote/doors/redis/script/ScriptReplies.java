@@ -42,8 +42,9 @@ final class ScriptReplies {
     private ScriptReplies() {}
 
     static Bytes bytes(LuaString string) {
-        FreeHeap.require(string.length()); // commands and replies copy it
-        return Bytes.owning(string.array());
+        FreeHeap.require(string.length());
+        // A copy lets the heap meter see each use of a long string.
+        return Bytes.owning(string.toArray());
     }
 
     static LuaString string(Bytes bytes) {
