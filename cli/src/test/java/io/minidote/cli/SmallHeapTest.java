@@ -3,6 +3,7 @@ package io.minidote.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.minidote.doors.heap.HeapFull;
 import io.minidote.local.FreePorts;
 import io.minidote.local.LocalCluster;
 import io.minidote.local.NodeProcess;
@@ -108,9 +109,9 @@ class SmallHeapTest {
     }
 
     @Test
-    void aTransactionIsNotEncodedBeyondItsLimit() {
+    void theCopiesOfATransactionCountTogether() {
         assertThat(errors(transaction("SET written 1", "COPY large k%d", 20)))
-                .contains("the transaction takes more than ");
+                .contains(HeapFull.WHY);
     }
 
     @Test

@@ -32,6 +32,13 @@ public final class Attempt implements Writing, ReadContext {
     /// The number of reads and updates between two checks of the heap.
     private static final int STEPS = 16;
 
+    /// From this weight on, the copies of a transaction may be logged in parts.
+    private static final long LARGE_COPIES = 8 << 20;
+
+    /// The heap for each byte then: effects, the new objects, the encoded transaction and its
+    /// frames.
+    private static final int HEAP_OF_COPIES = 6;
+
     private final Writing writing;
 
     /// Made only for a command with many steps.
@@ -39,6 +46,9 @@ public final class Attempt implements Writing, ReadContext {
 
     private int steps;
     private int changes;
+
+    /// The weight of its copies so far.
+    private long copied;
 
     /// The reason why the transaction fails, or empty.
     private String failed = "";
@@ -163,6 +173,10 @@ public final class Attempt implements Writing, ReadContext {
 
     @Override
     public void copies(long weight) {
+        copied += weight;
+        if (copied > LARGE_COPIES) {
+            FreeHeap.require(HEAP_OF_COPIES * copied);
+        }
         writing.copies(weight);
     }
 

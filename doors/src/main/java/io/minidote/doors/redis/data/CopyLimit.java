@@ -2,7 +2,6 @@ package io.minidote.doors.redis.data;
 
 import io.minidote.base.Bytes;
 import io.minidote.crdt.Key;
-import io.minidote.doors.heap.FreeHeap;
 import io.minidote.doors.redis.data.SetAlgebra.Rule;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.replica.Writing;
@@ -16,13 +15,6 @@ final class CopyLimit {
     /// The maximum weight of a copy, as `MEMORY USAGE` counts it.
     static final long MOST = 1_536L << 20;
 
-    /// From this weight on, a copy may be logged in parts.
-    private static final long LARGE = 16 << 20;
-
-    /// The heap for each byte then: effects, the new object, the encoded transaction and its
-    /// frames.
-    private static final int HEAP = 6;
-
     private CopyLimit() {}
 
     /// Makes a copy of this weight, or refuses it before the work.
@@ -32,9 +24,7 @@ final class CopyLimit {
                     "the data to copy takes %d bytes, but a copy takes at most %d: copy it in pieces"
                             .formatted(weight, MOST));
         }
-        if (weight > LARGE) {
-            FreeHeap.require(HEAP * weight);
-        }
+
         writing.copies(weight);
         return work.get();
     }
