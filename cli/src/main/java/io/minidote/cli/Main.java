@@ -51,6 +51,7 @@ public final class Main implements Runnable {
                     BackupCommand.class,
                     RestoreCommand.class,
                     ExportCommand.class,
+                    ImportCommand.class,
                     InspectCommand.class,
                     SimulateCommand.class,
                     CheckCommand.class,
@@ -145,10 +146,10 @@ public final class Main implements Runnable {
     private int misused(ParameterException e, String[] args) {
         var line = e.getCommandLine();
         var err = line.getErr();
-        err.println("minidote: " + e.getMessage());
+        // The message may quote an address with a password, so there is no stack trace either.
+        err.println("minidote: " + String.valueOf(e.getMessage()).replaceAll("://.*@", "://"));
         UnmatchedArgumentException.printSuggestions(e, err);
         err.println("Try '" + line.getCommandSpec().qualifiedName() + " --help'.");
-        trace(e, err);
         return ExitCode.USAGE.number();
     }
 

@@ -13,6 +13,7 @@ import io.minidote.crdt.RecursiveResetMap;
 import io.minidote.execution.Expired;
 import io.minidote.execution.ExpiryIndex;
 import io.minidote.execution.NewNames;
+import io.minidote.state.ExpiryHold;
 import io.minidote.state.Location;
 import io.minidote.state.Slot;
 import io.minidote.state.View;
@@ -148,8 +149,8 @@ final class ExpiryCollector {
 
     /// Removes expired content in one transaction, and returns whether there was any.
     private boolean collect() {
-        var now =
-                context.expiryTime().millis(); // others may have told later times by a wrong clock
+        // Others may have told later times by a wrong clock.
+        var now = ExpiryHold.limit(context.state.get(ExpiryHold.KEY), context.expiryTime().millis());
         var expired =
                 expired(
                         Math.min(

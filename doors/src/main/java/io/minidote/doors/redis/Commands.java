@@ -50,10 +50,14 @@ import io.minidote.doors.redis.data.Streams;
 import io.minidote.doors.redis.data.Strings;
 import io.minidote.doors.redis.data.Substrings;
 import io.minidote.doors.redis.export.Replication;
+import io.minidote.doors.redis.ingest.Ingest;
+import io.minidote.doors.redis.ingest.Items;
+import io.minidote.doors.redis.rdb.Item;
 import io.minidote.doors.redis.script.Functions;
 import io.minidote.doors.redis.script.Scripts;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /// The list of all commands: each group has its rows where its commands are.
@@ -110,6 +114,7 @@ public final class Commands {
                             AnyTypeCommands.COMMANDS,
                             List.of(ControlCommands.EXPORT, WriteSwitch.COMMAND),
                             Replication.COMMANDS,
+                            Ingest.COMMANDS,
                             Imports.COMMANDS)
                     .flatMap(Collection::stream)
                     .toList();
@@ -117,4 +122,9 @@ public final class Commands {
     static final CommandTable TABLE = new CommandTable(ALL);
 
     private Commands() {}
+
+    /// The reason why a node with this number of databases would skip an item of an import.
+    public static Optional<String> obstacle(Item item, int databases) {
+        return Items.obstacle(item, TABLE, databases);
+    }
 }

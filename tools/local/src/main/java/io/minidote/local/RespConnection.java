@@ -124,6 +124,11 @@ public final class RespConnection implements AutoCloseable {
         out.flush();
     }
 
+    /// The unread bytes, for replies that are too long to hold in memory.
+    public InputStream input() {
+        return in;
+    }
+
     /// The next reply in the order of the requests.
     public Reply receive() throws IOException {
         var line = line();

@@ -97,8 +97,11 @@ public final class Login implements Permissions {
 
     /// Whether the client has logged in, or need not, as a user without any restrictions.
     public boolean mayEverything(View view) {
-        return hasEntered()
-                && identity.in(UserData.of(view)).filter(User::mayEverything).isPresent();
+        return mayEverything(UserData.of(view));
+    }
+
+    public boolean mayEverything(UserData data) {
+        return hasEntered() && identity.in(data).filter(User::mayEverything).isPresent();
     }
 
     /// The user as some data has it; nothing if it has been deleted.

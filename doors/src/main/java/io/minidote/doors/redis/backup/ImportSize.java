@@ -6,11 +6,15 @@ import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Crdt;
+import io.minidote.crdt.DataType;
 import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Field;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.Prepared;
 import io.minidote.crdt.Stamp;
+import io.minidote.doors.redis.data.Slices;
+import io.minidote.doors.redis.rdb.Item;
+import io.minidote.doors.redis.rdb.Slice;
 import io.minidote.state.Objects;
 import io.minidote.state.ObjectsBuilder;
 import io.minidote.store.Chunks;
@@ -19,7 +23,7 @@ import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/// Calculates the memory that a node needs for the data of MINIDOTE.IMPORT, without a node.
+/// Calculates the memory that a node needs for the data of a backup or an import, without a node.
 ///
 /// It gives the data the same memory layout as a node, one batch at a time, and drops each batch
 /// after measuring it.
@@ -63,6 +67,42 @@ public final class ImportSize {
                 || apply(bucket, key, new Field<>(Bytes.EMPTY, Expiry.TYPE).change(life));
     }
 
+    /// Adds an item of an import, unless it is a command or has expired by `now`. A large key is
+    /// measured in parts.
+    public void add(Item item, long now) {
+        if (!(item
+                        instanceof
+                        Item.Data(var database, var key, var expires, var continues, var slice))
+                || (expires != Item.NEVER && expires <= now)) {
+            return;
+        }
+        if (!continues) {
+            endKey();
+        } else if (slice.kind().compareTo(Slice.Kind.ENTRIES) <= 0) {
+            var weight = open.values().stream().mapToLong(Crdt::weight).sum();
+            if (weight >= BATCH_BYTES) {
+                endKey();
+                endBatch();
+            }
+        }
+        var sink =
+                new Slices.Sink() {
+                    @Override
+                    public <S extends Crdt<S, O, E>, O, E> void update(
+                            DataType<S, O, E> type, O operation) {
+                        apply(
+                                Bytes.of(database),
+                                key,
+                                new Field<>(Bytes.EMPTY, type).change(operation));
+                    }
+                };
+        Slices.operations(slice, now, sink);
+        if (expires != Item.NEVER && !continues) {
+            sink.update(
+                    Expiry.TYPE, new Expiry.Operation.ExpireAt(Math.min(expires, Expiry.LATEST)));
+        }
+    }
+
     private <S extends Crdt<S, O, E>, O, E> boolean apply(
             Bytes bucket, Bytes key, Field.Change<S, O, E> change) {
         var object = new Key<>(bucket, key, change.field().type());
@@ -90,9 +130,13 @@ public final class ImportSize {
         open.clear();
         next = UPDATE;
         if (batch.weight() >= BATCH_BYTES) {
-            measured += batch.build().weight();
-            batch = Objects.in(LAYOUT);
+            endBatch();
         }
+    }
+
+    private void endBatch() {
+        measured += batch.build().weight();
+        batch = Objects.in(LAYOUT);
     }
 
     /// The result, after the last part.

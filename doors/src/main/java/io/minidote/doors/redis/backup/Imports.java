@@ -82,7 +82,8 @@ public final class Imports {
                         Answer.error("the data of this key is damaged, or of an unknown version"));
     }
 
-    private static Bytes joined(List<Bytes> words) {
+    /// Joins data that was split to fit the limit of an argument.
+    public static Bytes joined(List<Bytes> words) {
         if (words.size() == 1) {
             return words.getFirst();
         }

@@ -60,6 +60,9 @@ public final class CommandCategories {
         except("dangerous fast keyspace write", "swapdb");
         except("admin dangerous read slow", "minidote.export");
         except("admin dangerous slow write", "minidote.import minidote.clear");
+        except(
+                "admin dangerous slow write",
+                "minidote.ingest|state minidote.ingest|apply minidote.ingest|clear minidote.ingest|end");
         except("dangerous list set slow sortedset write", "sort");
         except("dangerous list read set slow sortedset", "sort_ro");
     }

@@ -83,8 +83,8 @@ public final class RdbInput {
 
     private void fill() throws IOException {
         checksum();
-        var count = source.read(buffer);
-        if (count < 0) {
+        var count = source.read(buffer, 0, (int) Math.min(buffer.length, size - position()));
+        if (count <= 0) {
             throw new EOFException("the data ends early");
         }
         start += end;
@@ -195,7 +195,7 @@ public final class RdbInput {
         return switch (octet()) {
             case 0xc0 -> Bytes.of((byte) fixed(1));
             case 0xc1 -> Bytes.of((short) fixed(2));
-            case 0xc2 -> Bytes.of((int) fixed(4));
+            case 0xc2 -> Bytes.of(fixed(4) << 32 >> 32);
             case 0xc3 -> compressed(longest);
             default -> throw bad("a string has an unknown encoding");
         };

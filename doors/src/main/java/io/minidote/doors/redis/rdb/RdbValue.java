@@ -204,8 +204,7 @@ public final class RdbValue {
         return word;
     }
 
-    /// The reason for skipping data with a word of more than `longest` bytes.
-    public static String tooLong(int longest) {
+    private static String tooLong(int longest) {
         return String.format(
                 Locale.ROOT, "a value is longer than %,d bytes; raise limit.value", longest);
     }

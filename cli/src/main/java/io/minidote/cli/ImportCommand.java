@@ -1,0 +1,241 @@
+package io.minidote.cli;
+
+import io.minidote.cli.importing.Capacity;
+import io.minidote.cli.importing.Destination;
+import io.minidote.cli.importing.DryRun;
+import io.minidote.cli.importing.FileImport;
+import io.minidote.cli.importing.ImportFailed;
+import io.minidote.cli.importing.Loader;
+import io.minidote.cli.importing.Progress;
+import io.minidote.cli.importing.Replication;
+import io.minidote.cli.importing.ScanImport;
+import io.minidote.cli.importing.SourceServer;
+import io.minidote.cli.importing.Switchover;
+import io.minidote.cli.importing.TargetNode;
+import io.minidote.doors.heap.HeapFull;
+import io.minidote.local.RespConnection;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/// `minidote import`: copies the data of Redis or Valkey into a cluster.
+@Command(
+        name = "import",
+        description = {
+            "Copies the data of Redis or Valkey into the cluster of a running node.",
+            "",
+            "The same command resumes an interrupted import. Skipped keys are listed, and make the exit code 1.",
+            "",
+            "Examples:",
+            "  minidote import --dry-run dump.rdb         needs no node",
+            "  minidote import appendonlydir",
+            "  minidote import --follow redis://old:6379  runs until the switch",
+            "  minidote import --switch redis://old:6379"
+        })
+final class ImportCommand implements Callable<Integer> {
+
+    /// Options of which at most one may be given.
+    private static final List<List<String>> EXCLUSIVE =
+            List.of(
+                    List.of("--dry-run", "--follow", "--switch", "--abandon"),
+                    List.of("--flush", "--replace", "--switch", "--abandon"),
+                    List.of("--follow", "--replace"),
+                    List.of("--follow", "--scan", "--switch"));
+
+    @Spec private CommandSpec spec;
+    @Mixin private Target target = new Target();
+
+    @ArgGroup(exclusive = false, heading = "%nTo log in to the source:%n")
+    private SourceAccess access = new SourceAccess();
+
+    @Parameters(
+            paramLabel = "SOURCE",
+            arity = "0..1",
+            description = "An RDB file, an append-only file or folder, or redis[s]://HOST[:PORT].")
+    private String source = "";
+
+    @Option(
+            names = "--dry-run",
+            description =
+                    "Change nothing: report the memory needed and the keys that would be skipped. With --at, by the limits of that node.")
+    private boolean dryRun;
+
+    @Option(
+            names = "--flush",
+            description = "Delete all keys and functions first, and never resume.")
+    private boolean flush;
+
+    @Option(
+            names = "--replace",
+            description =
+                    "Import into a cluster that has data, and overwrite keys of the same name.")
+    private boolean replace;
+
+    @Option(
+            names = "--scan",
+            description = "Copy by SCAN and DUMP, also if the source allows PSYNC.")
+    private boolean scan;
+
+    @Option(
+            names = "--follow",
+            description = "After the copy, apply the writes of the source until the switch.")
+    private boolean follow;
+
+    @Option(
+            names = "--mirror",
+            description =
+                    "With --follow: if the source is flushed or can't continue, delete the keys here too instead of stopping.")
+    private boolean mirror;
+
+    @Option(
+            names = "--spool",
+            paramLabel = "FOLDER",
+            description =
+                    "The place for data that is received and not yet applied (default: the temporary folder).")
+    private Path spool = Path.of(System.getProperty("java.io.tmpdir"));
+
+    @Option(
+            names = "--switch",
+            description =
+                    "End the import that follows this source: wait for its last writes, and make it read-only.")
+    private boolean switches;
+
+    @Option(
+            names = "--publish",
+            paramLabel = "COMMAND",
+            description =
+                    "With --switch: a shell command that directs clients to the cluster. It runs while writes are held.")
+    private String publish = "";
+
+    @Option(
+            names = "--max-pause",
+            paramLabel = "DURATION",
+            converter = DurationConverter.class,
+            description = "With --switch: give up when writes were held this long (default: 1s).")
+    private Duration pause = Duration.ofSeconds(1);
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "DURATION",
+            converter = DurationConverter.class,
+            description =
+                    "With --switch: the wait for a small lag, before writes are held (default: 30s).")
+    private Duration timeout = Duration.ofSeconds(30);
+
+    @Option(
+            names = "--allow-skipped",
+            description = "With --switch: accept that keys or commands were skipped.")
+    private boolean allowSkipped;
+
+    @Option(
+            names = "--abandon",
+            description = "End an unfinished import, and keep its data. Takes no source.")
+    private boolean abandon;
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        var server = source.matches("(?s)\\w+:/.*") ? access.server(source) : null;
+        checkOptions(server != null);
+        var progress = new Progress(spec.commandLine().getOut(), spec.commandLine().getErr());
+        try {
+            var isComplete =
+                    dryRun && !has("--at")
+                            ? copy(server, new DryRun(Capacity.USUAL, progress))
+                            : runAtNode(server, progress);
+            return (isComplete ? ExitCode.OK : ExitCode.FAILED).number();
+        } catch (ImportFailed failed) {
+            var exitCode =
+                    switch (failed.reason()) {
+                        case BAD_DATA -> ExitCode.DATA_REFUSED;
+                        case UNREACHABLE -> ExitCode.UNREACHABLE;
+                        case REFUSED, ENDED -> ExitCode.FAILED;
+                    };
+            throw new CommandFailed(exitCode, String.valueOf(failed.getMessage()), failed);
+        } catch (HeapFull full) {
+            throw new CommandFailed(
+                    ExitCode.FAILED,
+                    "a value is too large for the importer's heap: raise -Xmx in MINIDOTE_JAVA_OPTS",
+                    full);
+        }
+    }
+
+    private boolean has(String option) {
+        return spec.commandLine().getParseResult().hasMatchedOption(option);
+    }
+
+    private void checkOptions(boolean isServer) {
+        require(source.isEmpty() == abandon, "Expected either SOURCE or --abandon");
+        for (var options : EXCLUSIVE) {
+            var given = options.stream().filter(this::has).toList();
+            require(given.size() < 2, String.join(" and ", given) + " exclude each other");
+        }
+        require(
+                isServer || !(follow || switches || scan),
+                "--follow, --switch and --scan need the address of a server");
+        require(follow || !mirror, "--mirror needs --follow");
+        for (var option : List.of("--publish", "--max-pause", "--timeout", "--allow-skipped")) {
+            require(switches || !has(option), option + " needs --switch");
+        }
+        require(
+                pause.toDays() < 1 && timeout.toDays() < 1,
+                "--max-pause and --timeout must be shorter than a day");
+    }
+
+    private void require(boolean condition, String otherwise) {
+        if (!condition) {
+            throw new ParameterException(spec.commandLine(), otherwise);
+        }
+    }
+
+    private boolean runAtNode(@Nullable SourceServer server, Progress progress)
+            throws IOException, InterruptedException {
+        var patience = switches ? timeout.plus(pause).plusSeconds(1) : RespConnection.FOR_EVER;
+        try (var connection = target.connect().inBytes().waiting(patience)) {
+            var node = new TargetNode(connection);
+            var existing =
+                    flush
+                            ? Loader.Existing.FLUSH
+                            : replace ? Loader.Existing.REPLACE : Loader.Existing.REFUSE;
+            if (abandon) {
+                node.endImport();
+                spec.commandLine().getOut().println("the cluster has no unfinished import now");
+            } else if (switches && server != null) {
+                Switchover.run(
+                        server,
+                        node,
+                        new Switchover.Options(timeout, pause, allowSkipped, publish),
+                        progress);
+            } else if (follow && server != null) {
+                Replication.follow(server, new Loader(node, existing, progress), spool, mirror);
+            } else {
+                return copy(
+                        server,
+                        dryRun
+                                ? new DryRun(node.capacity(), progress)
+                                : new Loader(node, existing, progress));
+            }
+            return true;
+        }
+    }
+
+    private boolean copy(@Nullable SourceServer server, Destination destination)
+            throws IOException {
+        if (server == null) {
+            return FileImport.run(Path.of(source), destination);
+        }
+        return scan
+                ? ScanImport.run(server, destination)
+                : new Replication(server, destination, spool).copy();
+    }
+}

@@ -1,0 +1,273 @@
+package io.minidote.doors.redis.ingest;
+
+import io.minidote.base.ByteReader;
+import io.minidote.base.Bytes;
+import io.minidote.base.MalformedBytes;
+import io.minidote.crdt.Key;
+import io.minidote.crdt.LastWriterWinsRegister;
+import io.minidote.crdt.LastWriterWinsRegister.Operation;
+import io.minidote.doors.redis.access.Login;
+import io.minidote.doors.redis.backup.Imports;
+import io.minidote.doors.redis.command.Attempt;
+import io.minidote.doors.redis.command.Command;
+import io.minidote.doors.redis.command.CommandGroup;
+import io.minidote.doors.redis.command.Databases;
+import io.minidote.doors.redis.command.Errors;
+import io.minidote.doors.redis.command.ReadContext;
+import io.minidote.doors.redis.command.Request;
+import io.minidote.doors.redis.data.Lifetimes;
+import io.minidote.doors.redis.data.Slices;
+import io.minidote.doors.redis.protocol.Answer;
+import io.minidote.doors.redis.rdb.Item;
+import io.minidote.replica.Writing;
+import io.minidote.state.Bucket;
+import io.minidote.state.ExpiryHold;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NoSuchElementException;
+
+/// MINIDOTE.INGEST applies the items of an import exactly once.
+///
+/// Each transaction stores the importer's position with the items, and runs only if the stored
+/// position is the expected one. So a refusal also stops the rest of a pipeline, and of two
+/// importers only one continues. The position has no meaning for the node.
+public final class Ingest {
+
+    /// Begins the error for a position that is not the stored one.
+    public static final String MOVED_ON = "POSITION";
+
+    /// The longest break after which an import that holds expiries can resume.
+    private static final Duration LONGEST_BREAK = Duration.ofDays(1);
+
+    private static final Key<LastWriterWinsRegister, Operation, Operation> POSITION =
+            key("position");
+    private static final Key<LastWriterWinsRegister, Operation, Operation> REPLICA = key("replica");
+    private static final Key<LastWriterWinsRegister, Operation, Operation> SKIPPED = key("skipped");
+
+    /// The number of keys that one CLEAR deletes, approximately.
+    private static final int CLEARED_KEYS = 256;
+
+    private static final CommandGroup MINIDOTE = new CommandGroup("minidote");
+
+    public static final List<Command> COMMANDS =
+            List.of(
+                    MINIDOTE.container(
+                            "minidote.ingest",
+                            "The requests of `minidote import`, for users with all rights."),
+                    MINIDOTE.help("minidote.ingest"),
+                    row(
+                            "state",
+                            "Returns the position of the unfinished import, its number of skipped items, and the reason if it can't resume here.",
+                            Ingest::state),
+                    row(
+                            "apply position next hold data …",
+                            "Applies items and stores the next position, in one transaction. Content that expires after the time *hold* is kept; -1 for no hold. Returns the skipped items.",
+                            (writing, request) -> atPosition(writing, request, Ingest::apply)),
+                    row(
+                            "clear position database cursor",
+                            "Deletes some keys, expired ones included, and returns the next cursor.",
+                            (writing, request) -> atPosition(writing, request, Ingest::clear)),
+                    row("end", "Removes the position and the hold.", Ingest::end));
+
+    private Ingest() {}
+
+    /// The manner is not that of a command that adds data, because an import must evict no keys.
+    private static Command row(String usage, String summary, Command.Changing changing) {
+        return MINIDOTE.write(
+                "minidote.ingest|" + usage,
+                Command.Manner.TAKES,
+                Command.Keys.NONE,
+                summary,
+                "an import runs at one replica",
+                (writing, request) ->
+                        request.login().orElse(null) instanceof Login login
+                                        && !login.mayEverything(ReadContext.of(writing))
+                                ? new Answer.Failure(
+                                        "NOPERM an import needs a user with all rights")
+                                : changing.answer(writing, request));
+    }
+
+    private static Key<LastWriterWinsRegister, Operation, Operation> key(String name) {
+        return new Key<>(ExpiryHold.KEY.bucket(), Bytes.of(name), LastWriterWinsRegister.TYPE);
+    }
+
+    private static Bytes get(
+            Writing writing, Key<LastWriterWinsRegister, Operation, Operation> key) {
+        var register = writing.read(key);
+        return register.exists() ? register.value() : Bytes.EMPTY;
+    }
+
+    private static void put(
+            Writing writing, Key<LastWriterWinsRegister, Operation, Operation> key, Bytes value) {
+        if (!get(writing, key).equals(value)) {
+            var _ =
+                    writing.update(
+                            key,
+                            value.length() == 0
+                                    ? new Operation.Reset()
+                                    : new Operation.Assign(value));
+        }
+    }
+
+    private static Answer state(Writing writing, Request request) {
+        return new Answer.Many(
+                List.of(
+                        new Answer.Bulk(get(writing, POSITION)),
+                        Answer.number(skipped(writing)),
+                        Answer.bulk(obstacle(writing))));
+    }
+
+    private static long skipped(Writing writing) {
+        return get(writing, SKIPPED).integer().orElse(0);
+    }
+
+    /// Another replica may not have the newest position, and would apply items again.
+    private static String obstacle(Writing writing) {
+        var replica = get(writing, REPLICA).text();
+        if (!replica.isEmpty() && !replica.equals(writing.next().replica().toString())) {
+            return "it runs at the replica " + replica;
+        }
+        return ExpiryHold.in(writing.read(ExpiryHold.KEY))
+                .filter(hold -> hold.until() <= writing.time().millis())
+                .map(_ -> "it was interrupted for more than a day")
+                .orElse("");
+    }
+
+    private static Answer atPosition(Writing writing, Request request, Command.Changing changing) {
+        if (!get(writing, POSITION).equals(request.word(2))) {
+            return new Answer.Failure(
+                    MOVED_ON + " the import has ended, or another importer continues it");
+        }
+        var obstacle = obstacle(writing);
+        return obstacle.isEmpty()
+                ? changing.answer(writing, request)
+                : Answer.error("the import can't continue: " + obstacle);
+    }
+
+    private static Answer end(Writing writing, Request request) {
+        List.of(POSITION, REPLICA, SKIPPED, ExpiryHold.KEY)
+                .forEach(key -> put(writing, key, Bytes.EMPTY));
+        return Answer.OK;
+    }
+
+    private static Answer clear(Writing writing, Request request) {
+        var cursor = request.word(4).integer().orElse(-1);
+        var wrong = Databases.wrongIndex(request, request.word(3));
+        if (wrong.isPresent() || cursor < 0 || cursor >= Bucket.PLACES) {
+            return wrong.orElse(Errors.NOT_AN_INTEGER);
+        }
+        // HOLD writing.holdExpiry(0);
+        var bucket = request.word(3);
+        var keys = new ArrayList<Bytes>();
+        var next = writing.bucket(bucket).walk(cursor, CLEARED_KEYS, (key, _) -> keys.add(key));
+        for (var key : keys) {
+            if (request.deleting().delete(writing, bucket, key) instanceof Answer.Failure failure) {
+                return failure;
+            }
+        }
+        return Answer.number(next);
+    }
+
+    private static Answer apply(Writing writing, Request request) {
+        var hold = request.word(4).integer();
+        if (hold.isEmpty()) {
+            return Errors.NOT_AN_INTEGER;
+        }
+        if (hold.getAsLong() >= 0) {
+            if (writing.level() < 2) {
+                return Answer.error(
+                        "commands can be imported once all members run this release: see minidote status");
+            }
+            // HOLD writing.holdExpiry(hold.getAsLong());
+            var until = writing.time().millis() + LONGEST_BREAK.toMillis();
+            put(writing, ExpiryHold.KEY, new ExpiryHold(hold.getAsLong(), until).bytes());
+        }
+        put(writing, POSITION, request.word(3));
+        put(writing, REPLICA, Bytes.of(writing.next().replica().toString()));
+        try {
+            return applyAll(writing, request, new ByteReader(Imports.joined(request.from(5))));
+        } catch (MalformedBytes
+                | NoSuchElementException
+                | IndexOutOfBoundsException
+                | IllegalArgumentException _) {
+            return Answer.error("the items are damaged, or of another release");
+        }
+    }
+
+    /// A failure undoes the whole transaction.
+    private static Answer applyAll(Writing writing, Request request, ByteReader in) {
+        var skipped = new ArrayList<String>();
+        var attempt = new Attempt(writing);
+        while (in.remaining() > 0) {
+            var item = Items.read(in);
+            var obstacle = Items.obstacle(item, request.door().commands(), request.databases());
+            if (obstacle.isPresent()) {
+                skip(writing, request, item, obstacle.get(), skipped);
+            } else if ((item instanceof Item.Data data
+                            ? write(writing, data)
+                            : call(attempt, request, item))
+                    instanceof Answer.Failure(var error)) {
+                if (item instanceof Item.Data || attempt.hasFailed()) {
+                    return Answer.error(Items.name(item) + ": " + error);
+                }
+                skip(writing, request, item, error, skipped);
+            }
+        }
+        put(writing, SKIPPED, Bytes.of(skipped(writing) + skipped.size()));
+        return Answer.bulks(skipped);
+    }
+
+    /// Reports a key once, and leaves no part of it.
+    private static void skip(
+            Writing writing, Request request, Item item, String why, List<String> skipped) {
+        if (item instanceof Item.Data data && data.continues()) {
+            if (data.database() < 0 || data.database() >= request.databases()) {
+                return;
+            }
+            var _ =
+                    request.deleting()
+                            .delete(writing, Databases.bucket(data.database()), data.key());
+        }
+        skipped.add(Items.name(item) + ": " + why);
+    }
+
+    /// Each slice sets the expiry, so a key that expires between two slices leaves no rest.
+    private static Answer write(Writing writing, Item.Data data) {
+        var expires = data.expires() != Item.NEVER;
+        if (expires && data.expires() <= writing.time().millis()) {
+            return Answer.OK;
+        }
+        var bucket = Databases.bucket(data.database());
+        var answer = Slices.write(writing, bucket, data.key(), data.slice(), data.continues());
+        return answer instanceof Answer.Failure
+                ? answer
+                : Lifetimes.give(
+                        writing,
+                        bucket,
+                        data.key(),
+                        expires
+                                ? new Lifetimes.Life.Until(data.expires())
+                                : Lifetimes.Life.DROPPED);
+    }
+
+    /// Redis also passes on reads that change its caches, such as PFCOUNT.
+    private static Answer call(Attempt attempt, Request request, Item item) {
+        var words = item.words().toArray(Bytes[]::new);
+        var call =
+                new Request(
+                        Databases.bucket(item.database()),
+                        words,
+                        request.seed(),
+                        request.door(),
+                        request.login());
+        var answer =
+                request.door()
+                        .commands()
+                        .asked(words)
+                        .flatMap(Command::changing)
+                        .map(changing -> attempt.answer(changing, call))
+                        .orElse(Answer.OK);
+        return answer instanceof Answer.ScriptFailure(var failure) ? failure : answer;
+    }
+}

@@ -1,0 +1,100 @@
+package io.minidote.doors.redis.ingest;
+
+import io.minidote.base.ByteReader;
+import io.minidote.base.ByteWriter;
+import io.minidote.base.Bytes;
+import io.minidote.doors.heap.FreeHeap;
+import io.minidote.doors.redis.command.Command;
+import io.minidote.doors.redis.command.CommandTable;
+import io.minidote.doors.redis.command.Errors;
+import io.minidote.doors.redis.rdb.Item;
+import io.minidote.doors.redis.rdb.Slice;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/// Items as the bytes of MINIDOTE.INGEST APPLY, and in messages.
+public final class Items {
+
+    /// Each item begins with this tag, or with the number of its slice's kind.
+    private static final int CALL = 255;
+
+    private static final List<Slice.Kind> KINDS = List.of(Slice.Kind.values());
+
+    private Items() {}
+
+    public static void write(Item item, ByteWriter out) {
+        out.writeByte(item instanceof Item.Data data ? KINDS.indexOf(data.slice().kind()) : CALL);
+        out.writeSigned(item.database());
+        out.writeVarint(item.words().size());
+        for (var word : item.words()) {
+            out.writeBytes(word);
+        }
+        if (item instanceof Item.Data data) {
+            out.writeBytes(data.key());
+            out.writeSigned(data.expires());
+            out.writeBoolean(data.continues());
+        }
+    }
+
+    static Item read(ByteReader in) {
+        var tag = in.readByte() & 0xff;
+        var database = in.readSigned();
+        var count = in.readCount("words");
+        if (count == 0 || (tag != CALL && tag >= KINDS.size())) {
+            throw in.malformed(in.position(), "an item", "no words or an unknown tag");
+        }
+        FreeHeap.toList(count);
+        var words = new Bytes[count];
+        for (var i = 0; i < count; i++) {
+            words[i] = in.readBytes();
+        }
+        return tag == CALL
+                ? new Item.Call(database, List.of(words))
+                : new Item.Data(
+                        database,
+                        in.readBytes(),
+                        in.readSigned(),
+                        in.readBoolean(),
+                        new Slice(KINDS.get(tag), List.of(words)));
+    }
+
+    /// The reason why no node with these commands and databases takes an item.
+    public static Optional<String> obstacle(Item item, CommandTable commands, int databases) {
+        if (item.database() < 0 || item.database() >= databases) {
+            return Optional.of(
+                    "the node has %d databases; raise the setting databases".formatted(databases));
+        }
+        if (item instanceof Item.Data data) {
+            return data.slice().kind() == Slice.Kind.SKIPPED
+                    ? Optional.of(item.words().getFirst().text())
+                    : Optional.empty();
+        }
+        var command = commands.asked(item.words().toArray(Bytes[]::new)).filter(Items::isAboutData);
+        if (command.isEmpty()) {
+            return Optional.of("Minidote has no such command on data");
+        }
+        return command.get().takes(item.words().size())
+                ? Optional.empty()
+                : Optional.of("wrong number of arguments");
+    }
+
+    /// A source must not reach the users of the cluster, or buckets that are no databases.
+    private static boolean isAboutData(Command command) {
+        return (command.changing().isPresent() || command.reading().isPresent())
+                && !command.name().startsWith("minidote.")
+                && !command.manner().flags().contains("admin");
+    }
+
+    /// Names an item without its values.
+    public static String name(Item item) {
+        if (item instanceof Item.Data data) {
+            return "'%s' in database %d".formatted(Errors.shortened(data.key()), item.database());
+        }
+        var command = Errors.shortened(item.words().getFirst()).toUpperCase(Locale.ROOT);
+        return item.words().size() == 1 || command.equals("AUTH")
+                ? command
+                : "%s '%s' in database %d"
+                        .formatted(command, Errors.shortened(item.words().get(1)), item.database());
+    }
+}
