@@ -25,6 +25,7 @@ import io.minidote.state.View;
 import io.minidote.transaction.Announcement;
 import io.minidote.transaction.Effect;
 import io.minidote.transaction.Transaction;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -216,7 +217,7 @@ public final class TransactionBuilder implements Writing {
             }
         }
         return new BucketDraft(
-                view == null ? base.bucket(bucket, time) : view.bucket(bucket),
+                view == null ? base.bucket(bucket, rules.time) : view.bucket(bucket),
                 drafted,
                 key -> types(bucket, key));
     }
@@ -263,6 +264,16 @@ public final class TransactionBuilder implements Writing {
     @Override
     public HybridTime time() {
         return time;
+    }
+
+    @Override
+    public long expiredUpTo() {
+        return rules.time.millis();
+    }
+
+    @Override
+    public void holdExpiry(long moment) {
+        rules.time = moment < time.millis() ? HybridTime.at(Instant.ofEpochMilli(moment)) : time;
     }
 
     // --- changing

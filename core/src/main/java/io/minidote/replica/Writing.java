@@ -28,6 +28,16 @@ public interface Writing {
     /// An interactive one goes by its view as well.
     HybridTime time();
 
+    /// Content that expires by this time in milliseconds does not exist for the transaction.
+    default long expiredUpTo() {
+        return time().millis();
+    }
+
+    /// Lets the transaction see content that has expired after a moment: see
+    /// [io.minidote.state.ExpiryHold]. It must precede all changes, and has no effect in an
+    /// interactive transaction.
+    default void holdExpiry(long moment) {}
+
     /// The name of its next change, if the transaction happens.
     Dot next();
 

@@ -156,6 +156,16 @@ public final class Attempt implements Writing, ReadContext {
     }
 
     @Override
+    public long expiredUpTo() {
+        return writing.expiredUpTo();
+    }
+
+    @Override
+    public void holdExpiry(long moment) {
+        writing.holdExpiry(moment);
+    }
+
+    @Override
     public void announce(Announcement announcement) {
         writing.announce(announcement);
         changes++;

@@ -130,7 +130,7 @@ public final class FieldLifetimes {
             case Life.Dropped _ -> say(writing, key, field, new Expiry.Operation.Reset());
             case Life.Endless _ -> say(writing, key, field, new Expiry.Operation.Persist());
             case Life.Until(var millis) ->
-                    millis <= writing.time().millis()
+                    millis <= writing.expiredUpTo()
                             ? RedisType.update(
                                     writing, key, Hashes.removal(List.of(field)), () -> Answer.OK)
                             : say(
@@ -229,7 +229,7 @@ public final class FieldLifetimes {
         if (!Lifetimes.allow(condition, due(hash, field), millis)) {
             return Answer.ZERO;
         }
-        var isOver = millis <= writing.time().millis();
+        var isOver = millis <= writing.expiredUpTo();
         var done =
                 isOver
                         ? remove(writing, request, key, field)

@@ -173,7 +173,7 @@ public final class Lifetimes {
             case Life.Dropped _ -> say(writing, bucket, key, DROP);
             case Life.Endless _ -> say(writing, bucket, key, new Expiry.Operation.Persist());
             case Life.Until(var millis) ->
-                    millis <= writing.time().millis()
+                    millis <= writing.expiredUpTo()
                             ? KeySpace.clear(writing, bucket, key)
                             : say(
                                     writing,
@@ -267,7 +267,7 @@ public final class Lifetimes {
             return Answer.ZERO;
         }
         var given =
-                millis <= writing.time().millis()
+                millis <= writing.expiredUpTo()
                         ? request.deleting().delete(writing, bucket, key)
                         : give(writing, bucket, key, new Life.Until(millis));
         return given instanceof Answer.Failure ? given : Answer.ONE;

@@ -61,7 +61,7 @@ public final class Slices {
                         }
                     }
                 };
-        operations(slice, writing.time().millis(), sink);
+        operations(slice, writing.expiredUpTo(), sink);
         return sink.answer;
     }
 

@@ -157,7 +157,7 @@ public final class Ingest {
         if (wrong.isPresent() || cursor < 0 || cursor >= Bucket.PLACES) {
             return wrong.orElse(Errors.NOT_AN_INTEGER);
         }
-        // HOLD writing.holdExpiry(0);
+        writing.holdExpiry(0);
         var bucket = request.word(3);
         var keys = new ArrayList<Bytes>();
         var next = writing.bucket(bucket).walk(cursor, CLEARED_KEYS, (key, _) -> keys.add(key));
@@ -179,7 +179,7 @@ public final class Ingest {
                 return Answer.error(
                         "commands can be imported once all members run this release: see minidote status");
             }
-            // HOLD writing.holdExpiry(hold.getAsLong());
+            writing.holdExpiry(hold.getAsLong());
             var until = writing.time().millis() + LONGEST_BREAK.toMillis();
             put(writing, ExpiryHold.KEY, new ExpiryHold(hold.getAsLong(), until).bytes());
         }
@@ -235,7 +235,7 @@ public final class Ingest {
     /// Each slice sets the expiry, so a key that expires between two slices leaves no rest.
     private static Answer write(Writing writing, Item.Data data) {
         var expires = data.expires() != Item.NEVER;
-        if (expires && data.expires() <= writing.time().millis()) {
+        if (expires && data.expires() <= writing.expiredUpTo()) {
             return Answer.OK;
         }
         var bucket = Databases.bucket(data.database());

@@ -1,0 +1,121 @@
+package io.minidote.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.minidote.programs.Program;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// One node with small limits for all tests of a class, and sources that end with their test.
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Timeout(120)
+abstract class ImportFixture {
+
+    private final Deque<AutoCloseable> opened = new ArrayDeque<>();
+    private NodeInTest server;
+    Peer node;
+    Path folder;
+
+    @BeforeAll
+    void startNode(@TempDir Path home) throws IOException {
+        server =
+                NodeInTest.serving(
+                        home.resolve("a"),
+                        Map.of("limit.value", "256 KiB", "expiry.delay", "10 ms"));
+        node = Peer.at(server.port());
+    }
+
+    @BeforeEach
+    void emptyNode(@TempDir Path own) throws IOException {
+        folder = own;
+        node.run("FLUSHALL; FUNCTION FLUSH");
+    }
+
+    @AfterEach
+    void stopSources() throws Exception {
+        node.run("MINIDOTE.INGEST END");
+        while (!opened.isEmpty()) {
+            opened.pop().close();
+        }
+    }
+
+    @AfterAll
+    void stopNode() {
+        node.close();
+        server.close();
+    }
+
+    <T extends AutoCloseable> T closing(T resource) {
+        opened.push(resource);
+        return resource;
+    }
+
+    Peer source(Program program, String... options) throws IOException {
+        return closing(Peer.at(closing(Peer.source(program, folder, options)).address().getPort()));
+    }
+
+    static void succeeds(Said said) {
+        assertThat(said.exitCode()).as("%s", said).isZero();
+    }
+
+    static void fails(Said said, ExitCode exitCode, String... messages) {
+        assertThat(said.err()).contains(messages);
+        assertThat(said.exitCode()).as("%s", said).isEqualTo(exitCode.number());
+    }
+
+    /// Writes each type in its small and its large encoding.
+    static void fill(Peer source, Program program) throws IOException {
+        source.run(
+                """
+                SET text hello; SET number -70000 EX 1000; SET "\\x00\\xff" ""; SETRANGE long 200000 x; SETBIT bits 77 1;
+                RPUSH list a 1 -5000 9999999999; SADD integers 1 -2 70000; SADD set a b; HSET hash a 1 b x; EXPIRE hash 2000;
+                ZADD scores 1.5 a -inf b inf c; PFADD hll a b c; XGROUP CREATE empty g $ MKSTREAM; GEOADD places 13.4 52.5 berlin;
+                FUNCTION LOAD "#!lua name=one\\nredis.register_function('one', function() return 1 end)";
+                SELECT 2; SET text other; SELECT 0\
+                """);
+        source.repeat(
+                600,
+                "RPUSH long-list #~; SADD large-set #~; ZADD many-scores #.25 #~; HSET large-hash f# #~; PFADD hll-dense a# b# c# d# e#; XADD stream #-1 f# ~"
+                        .replace("~", "x".repeat(130)));
+        source.run(
+                """
+                EXPIRE long-list 3000; XGROUP CREATE stream g 0; XGROUP CREATE stream late $; XREADGROUP GROUP g ann COUNT 5 STREAMS stream >;
+                XACK stream g 2-1; XCLAIM stream g bob 0 3-1; XDEL stream 4-1 600-1\
+                """);
+        if (program != Program.REDIS_SERVER) {
+            source.run(
+                    """
+                    HSET expiring a 1 b 2 c 3; HEXPIRE expiring 1000 FIELDS 2 a c; COPY large-hash expiring-large;
+                    HEXPIRE expiring-large 1000 FIELDS 1 f7; HEXPIRE expiring-large 2000 FIELDS 1 f599\
+                    """);
+        }
+    }
+
+    /// Changes the keys of [#fill], by commands that a source rewrites or that use several keys.
+    static void change(Peer source, Program program) throws IOException {
+        source.run(
+                """
+                INCR number; INCRBYFLOAT float 1.5; APPEND text !; GETEX text EX 500; SPOP large-set 3; BLMOVE list other LEFT RIGHT 1;
+                LTRIM long-list 5 -5; ZPOPMIN many-scores; ZRANGESTORE top many-scores 0 9; SORT integers STORE sorted; PFADD hll d; PFCOUNT hll;
+                PFMERGE hll-both hll hll-dense; RENAME set renamed; MOVE bits 1; SWAPDB 1 2; PUBLISH channel message;
+                MULTI; INCR number; SELECT 1; INCR number; SELECT 0; HINCRBYFLOAT hash a 0.5; EXEC;
+                EVAL "redis.call('INCR', 'number') return redis.call('SPOP', 'integers')" 0;
+                XREADGROUP GROUP g carl COUNT 2 STREAMS stream >; XREADGROUP GROUP g dora COUNT 1 NOACK STREAMS stream >;
+                XAUTOCLAIM stream g eve 0 0 COUNT 3; XADD stream MAXLEN ~ 400 * a b\
+                """);
+        if (program != Program.REDIS_SERVER) {
+            source.run(
+                    "HINCRBYFLOAT expiring a 0.5; HGETEX expiring EX 700 FIELDS 1 b; HPERSIST expiring FIELDS 1 c; HSETEX expiring EX 900 FIELDS 1 d 4");
+        }
+    }
+}

@@ -1,0 +1,292 @@
+package io.minidote.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.minidote.link.Certificates;
+import io.minidote.local.FreePorts;
+import io.minidote.programs.Program;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/// `minidote import` of files and of one moment of a server.
+class ImportTest extends ImportFixture {
+
+    private Path save(Peer source) throws IOException {
+        source.run("SAVE");
+        return folder.resolve("dump.rdb");
+    }
+
+    private Path commands(String... lines) throws IOException {
+        var text = new StringBuilder();
+        for (var line : lines) {
+            var words = List.of(line.split(" ", -1));
+            text.append("*").append(words.size()).append("\r\n");
+            words.forEach(word -> text.append("$" + word.length() + "\r\n" + word + "\r\n"));
+        }
+        return Files.writeString(folder.resolve("commands.aof"), text);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"REDIS_SERVER", "REDIS_8", "VALKEY"})
+    void everyWayBringsAllData(Program program) throws IOException {
+        var source =
+                source(
+                        program,
+                        "--aof-timestamp-enabled",
+                        "yes",
+                        "--appendfsync",
+                        "always",
+                        "--maxmemory-policy",
+                        "allkeys-lfu");
+        fill(source, program);
+        source.run("CONFIG SET appendonly yes");
+        Peer.until(
+                () -> source.run("INFO persistence").text().contains("aof_rewrite_in_progress:0"));
+        change(source, program);
+        source.run("ACL SETUSER managed on >secret ~* +@all -@admin");
+        var expected = source.contents();
+        var managed = source.url().replace("//", "//managed:secret@");
+        for (var from :
+                List.of(save(source), folder.resolve("appendonlydir"), source.url(), managed)) {
+            node.run("SET stale 1");
+            var said = node.imports("--flush", from);
+            succeeds(said);
+            assertThat(said.err().contains("can't follow")).isEqualTo(from.equals(managed));
+            assertThat(node.contents()).as("%s", from).containsExactlyEntriesOf(expected);
+            assertThat(node.run("FCALL one 0").number()).isOne();
+        }
+    }
+
+    @Test
+    void keysWithoutACounterpartAreListed() throws IOException {
+        var source = source(Program.REDIS_8, "--databases", "20");
+        source.repeat(900, "RPUSH list " + "x".repeat(100));
+        source.run("RPUSH list " + "x".repeat(300_000));
+        source.run(
+                "SET kept 1; ARINSERT array a 1 2.5 a-longer-string; VADD vectors VALUES 2 1 1 e; SETRANGE long 300000 x; SELECT 17; SET far 1");
+        String[] listed = {
+            "'array' in database 0: Minidote lacks the type array",
+            "'vectors' in database 0: Minidote lacks the module type vectorset",
+            "'long' in database 0: a value is longer than 262,144 bytes",
+            "'list' in database 0: a value is longer",
+            "'far' in database 17: the node has 16 databases"
+        };
+        fails(node.imports("--dry-run", save(source)), ExitCode.FAILED, listed);
+        assertThat(node.contents()).isEmpty();
+        fails(node.imports(save(source)), ExitCode.FAILED, listed);
+        assertThat(node.contents()).containsOnlyKeys("0/kept");
+        fails(node.imports("--flush", "--scan", source.url()), ExitCode.FAILED, listed);
+        assertThat(node.contents()).containsOnlyKeys("0/kept");
+    }
+
+    @Test
+    void badFilesChangeNothing() throws IOException {
+        var source = source(Program.VALKEY);
+        source.run("SET first 1; SET key value");
+        var whole = Files.readString(save(source), StandardCharsets.ISO_8859_1);
+        node.run("SET key mine");
+        var before = node.contents();
+        var files =
+                Map.of(
+                        whole.substring(0, whole.length() - 5),
+                        "cut off",
+                        "",
+                        "cut off",
+                        whole.replace("value", "vALue"),
+                        "checksum is wrong",
+                        whole.replace("\5value", "\200\177\377\377\377"),
+                        "2147483647 reaches beyond the end",
+                        whole.replace("\0\3key", "\77\3key"),
+                        "type 63 is unknown (key 'key' of database 0)",
+                        whole.replace("VALKEY080", "VALKEY081"),
+                        "version 81 is newer",
+                        "SQLite format 3",
+                        "no RDB file",
+                        whole + "rest",
+                        "neither a snapshot nor a command",
+                        whole + "*1\r\n$5\r\nMULTI\r\n",
+                        "redis-check-aof",
+                        "*2\r\n$3\r\nDEL\r\n$2000000000\r\n",
+                        "beyond the end");
+        for (var each : files.entrySet()) {
+            var file =
+                    Files.writeString(
+                            folder.resolve("bad"), each.getKey(), StandardCharsets.ISO_8859_1);
+            fails(
+                    node.imports("--flush", file),
+                    ExitCode.DATA_REFUSED,
+                    file + ": at byte ",
+                    each.getValue());
+        }
+        fails(node.imports("--flush", folder), ExitCode.DATA_REFUSED, "0 files *.manifest");
+        Files.writeString(
+                folder.resolve("a.manifest"),
+                "file dump.rdb seq 1 type b\nfile lost seq 1 type i\n");
+        fails(node.imports("--flush", folder), ExitCode.FAILED, "lost is not there");
+        assertThat(node.contents()).isEqualTo(before);
+    }
+
+    @Test
+    void existingKeysAreReplacedOnlyOnRequest() throws IOException {
+        var source = source(Program.VALKEY);
+        source.run("RPUSH both theirs");
+        node.run("SET both mine EX 100; SET own 1");
+        var before = node.contents();
+        for (var from : List.of(save(source), source.url())) {
+            fails(node.imports(from), ExitCode.FAILED, "already has 2 keys");
+        }
+        fails(
+                node.imports("--replace", commands("FLUSHALL")),
+                ExitCode.FAILED,
+                "can't import commands");
+        fails(node.imports("--flush", node.url()), ExitCode.FAILED, "is a Minidote node");
+        assertThat(node.contents()).isEqualTo(before);
+        succeeds(node.imports("--replace", source.url()));
+        before.putAll(source.contents());
+        assertThat(node.contents()).isEqualTo(before);
+    }
+
+    @Test
+    void oldCommandsSeeTheKeysOfTheirTime() throws IOException {
+        var said =
+                node.imports(
+                        commands(
+                                "SET flushed 7 PXAT 1000",
+                                "FLUSHALL",
+                                "INCR flushed",
+                                "HSET session a 1 b 2",
+                                "HPEXPIREAT session 1000 FIELDS 2 a b",
+                                "PEXPIREAT session 1000",
+                                "SET limit 1 PXAT 1000",
+                                "COPY flushed copy",
+                                "INCR limit",
+                                "PERSIST session",
+                                "HPERSIST session FIELDS 1 a",
+                                "ACL SETUSER intruder on nopass",
+                                "AUTH secret",
+                                "LPUSH copy x"));
+        fails(
+                said,
+                ExitCode.FAILED,
+                "skipped ACL",
+                "skipped AUTH:",
+                "LPUSH 'copy' in database 0: WRONGTYPE");
+        assertThat(node.run("HGETALL session").texts()).containsExactly("a", "1");
+        assertThat(node.run("GET flushed").text()).isEqualTo("1");
+        assertThat(node.contents()).containsOnlyKeys("0/session", "0/flushed", "0/copy");
+    }
+
+    @Test
+    void aFullNodeEvictsNothingAndTheImportResumes() throws IOException {
+        var source = source(Program.VALKEY);
+        source.repeat(300, "RPUSH list #~; SET key# ~".replace("~", "x".repeat(5_000)));
+        var file = save(source);
+        var estimate =
+                Long.parseLong(
+                        Said.by("import", "--dry-run", file.toString())
+                                .out()
+                                .replaceAll("(?s).*about | bytes.*|,", ""));
+        assertThat(estimate).isBetween(3_000_000L, 4_000_000L);
+        var small =
+                closing(
+                        Peer.at(
+                                closing(
+                                                NodeInTest.serving(
+                                                        folder.resolve("small"),
+                                                        Map.of(
+                                                                "memory.max",
+                                                                "5 MiB",
+                                                                "maxmemory-policy",
+                                                                "allkeys-lru")))
+                                        .port()));
+        var expected = source.contents();
+        for (var way :
+                List.of(
+                        List.of("--replace", file),
+                        List.of("--replace", "--scan", source.url()),
+                        List.of("--replace", source.url()))) {
+            small.run("FLUSHALL; SET ballast " + "x".repeat(3_500_000));
+            fails(small.imports(way.toArray()), ExitCode.FAILED, "OOM", "in database 0 on");
+            fails(small.imports(commands("DEL ballast")), ExitCode.FAILED, "unfinished import");
+            assertThat(small.run("DEL ballast").number()).isOne();
+            var resumed = small.imports(way.toArray());
+            succeeds(resumed);
+            assertThat(resumed.err()).containsAnyOf("resuming", "was interrupted");
+            assertThat(small.contents()).isEqualTo(expected);
+        }
+        source.run("SETRANGE more 3000000 x");
+        fails(small.imports("--flush", save(source)), ExitCode.FAILED, "nothing was deleted");
+        assertThat(small.contents()).isEqualTo(expected);
+    }
+
+    @Test
+    void tlsChecksTheNameAndNoMessageHasThePassword() throws Exception {
+        var files =
+                Certificates.in(folder, "authority")
+                        .issue("source", "EC", List.of("-ext", "san=dns:localhost"));
+        var port = FreePorts.find(1).getFirst();
+        var source =
+                source(
+                        Program.REDIS_SERVER,
+                        "--tls-port",
+                        "" + port,
+                        "--tls-cert-file",
+                        "" + files.certificate(),
+                        "--tls-key-file",
+                        "" + files.key(),
+                        "--tls-auth-clients",
+                        "no");
+        source.run("SET key 1; CONFIG SET requirepass hunter2@/");
+        var authority = "--source-tls-ca=" + files.ca();
+        var refused =
+                Map.of(
+                        "certification path", List.of("rediss://:hunter2%40%2F@localhost:" + port),
+                        "subject alternative",
+                                List.of("rediss://:hunter2%40%2F@127.0.0.1:" + port, authority),
+                        "wants a password", List.of(source.url()),
+                        "refused the user or the password",
+                                List.of(source.url().replace("//", "//hunter2@"), "--debug"),
+                        "is not redis://", List.of("redis://:hunter2@localhost:port", "--debug"),
+                        "Unmatched",
+                                List.of("file", "redis://:hunter2@localhost:" + port, "--debug"));
+        refused.forEach((cause, words) ->
+                assertThat(node.imports(words.toArray()).toString())
+                        .contains(cause)
+                        .doesNotContain("hunter2"));
+        succeeds(node.imports("rediss://:hunter2%40%2F@localhost:" + port, authority));
+        var password = Files.writeString(folder.resolve("password"), "hunter2@/\n");
+        succeeds(
+                node.imports(
+                        "rediss://default@127.0.0.1:" + port,
+                        authority,
+                        "--flush",
+                        "--source-tls-any-name",
+                        "--source-password-file",
+                        password));
+        assertThat(node.contents()).containsOnlyKeys("0/key");
+    }
+
+    @Test
+    void theNodeRefusesOtherPositionsDamagedItemsAndRestrictedUsers() throws IOException {
+        var other = closing(Peer.at(node.port())).connection();
+        assertThat(
+                        other.call("MINIDOTE.INGEST", "APPLY", "", "next", "-1", "junk")
+                                .failsWith("ERR the items"))
+                .isTrue();
+        assertThat(
+                        other.call("MINIDOTE.INGEST", "APPLY", "next", "last", "-1", "")
+                                .failsWith("POSITION"))
+                .isTrue();
+        node.run("ACL SETUSER limited on nopass ~own:* +@all");
+        other.call("AUTH", "limited", "any");
+        assertThat(other.call("MINIDOTE.INGEST", "CLEAR", "", "0", "0").failsWith("NOPERM"))
+                .isTrue();
+    }
+}
