@@ -85,12 +85,12 @@ class ImportFollowTest extends ImportFixture {
 
     @Test
     void aLifeThatWasExtendedDuringABreakIsKept() throws IOException {
-        var source = source(Program.VALKEY, "--enable-debug-command", "yes");
+        var source = source(Program.VALKEY);
         source.run("HSET session user ann");
         interrupt(source, follow(source));
         // The flush stops the importer between the short life and its extension.
         source.run(
-                "MULTI; PEXPIRE session 300; EXEC; SELECT 5; SET other 1; FLUSHDB; SELECT 0; HSET session page 2; EXPIRE session 1000");
+                "PEXPIRE session 300; SELECT 5; SET other 1; FLUSHDB; SELECT 0; HSET session page 2; EXPIRE session 1000");
         fails(node.imports("--follow", source.url()), ExitCode.FAILED, "FLUSHDB");
         node.run("SET later 1 PX 700");
         Peer.until(() -> node.run("EXISTS session later").number() == 0);

@@ -224,6 +224,9 @@ class ImportTest extends ImportFixture {
         source.run("SETRANGE more 3000000 x");
         fails(small.imports("--flush", save(source)), ExitCode.FAILED, "nothing was deleted");
         assertThat(small.contents()).isEqualTo(expected);
+        small.run("CONFIG SET maxmemory-policy noeviction; CONFIG SET maxmemory 2mb");
+        succeeds(small.imports("--flush", commands("SET only 1")));
+        assertThat(small.contents()).containsOnlyKeys("0/only");
     }
 
     @Test

@@ -130,7 +130,7 @@ final class Evictor {
         return growth <= 0
                 || after <= limit()
                 || isEvicting
-                || canEvict()
+                || canEvict() && request.mayEvict()
                         && growth <= limit()
                         && (growth <= memory.reserve() + MARGIN
                                 || after - limit() <= victims.mostWeight())

@@ -97,6 +97,7 @@ public final class TransactionBuilder implements Writing {
     /// Whether it has read a whole bucket.
     private boolean scans;
 
+    private boolean forbidsEviction;
     private boolean copies;
     private boolean mayHaveParts;
     private boolean hasParts;
@@ -275,6 +276,11 @@ public final class TransactionBuilder implements Writing {
     public void holdExpiry(long moment) {
         rules.time = moment < time.millis() ? HybridTime.at(Instant.ofEpochMilli(moment)) : time;
     }
+
+    @Override
+    public void forbidEviction() { forbidsEviction = true; }
+
+    public boolean mayEvict() { return !forbidsEviction; }
 
     // --- changing
 

@@ -38,6 +38,10 @@ public interface Writing {
     /// interactive transaction.
     default void holdExpiry(long moment) {}
 
+    /// Has the request refused if it fits the memory only after an eviction. It has no effect in an
+    /// interactive transaction.
+    default void forbidEviction() {}
+
     /// The name of its next change, if the transaction happens.
     Dot next();
 

@@ -144,13 +144,26 @@ public final class Loader extends Destination {
         node.endImport();
         token = "";
         if (deletes) {
-            commit(new Position(Phase.FLUSH, "-", 0, 0));
+            beginFlush();
             clear(0, capacity.databases());
             node.call("FUNCTION", "FLUSH");
             existing = Existing.REFUSE;
         }
         commit(start);
         return start;
+    }
+
+    /// Lets the node refuse the import before any key is deleted. A full node has no room for the
+    /// position, and is flushed without one.
+    private void beginFlush() {
+        send(new Position(Phase.FLUSH, "-", 0, 0));
+        var reply = node.receive();
+        if (reply.failsWith("OOM")) {
+            unanswered.clear();
+            token = "";
+        } else {
+            accept(reply);
+        }
     }
 
     private void clear(long from, long to) {
@@ -255,19 +268,18 @@ public final class Loader extends Destination {
         weight = 0;
         first = null;
         while (unanswered.size() > window) {
-            receive();
+            accept(node.receive());
         }
     }
 
     private void drain() {
         while (!unanswered.isEmpty()) {
-            receive();
+            accept(node.receive());
         }
     }
 
-    private void receive() {
+    private void accept(Reply reply) {
         var place = unanswered.remove();
-        var reply = node.receive();
         if (reply.failsWith(Ingest.MOVED_ON)) {
             unanswered.forEach(_ -> node.receive());
             throw node.state().token().isEmpty()

@@ -96,7 +96,8 @@ final class Spool extends InputStream {
 
     @Override
     public synchronized int read(byte[] bytes, int from, int length) throws IOException {
-        while (taken == written) {
+        if (length == 0) { return 0; }
+while (taken == written) {
             if (end instanceof IOException lost) {
                 throw lost;
             }
@@ -109,7 +110,7 @@ final class Spool extends InputStream {
                 segments.getFirst()
                         .read(ByteBuffer.wrap(bytes, from, length), taken % segmentBytes);
         taken += count;
-        if (count > 0 && taken % segmentBytes == 0) {
+        if (taken % segmentBytes == 0) {
             segments.remove().close();
         }
         return count;

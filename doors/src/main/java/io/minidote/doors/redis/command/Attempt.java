@@ -161,6 +161,9 @@ public final class Attempt implements Writing, ReadContext {
     }
 
     @Override
+    public void forbidEviction() { writing.forbidEviction(); }
+
+    @Override
     public void holdExpiry(long moment) {
         writing.holdExpiry(moment);
     }

@@ -72,7 +72,6 @@ public final class Ingest {
 
     private Ingest() {}
 
-    /// The manner is not that of a command that adds data, because an import must evict no keys.
     private static Command row(String usage, String summary, Command.Changing changing) {
         return MINIDOTE.write(
                 "minidote.ingest|" + usage,
@@ -183,6 +182,7 @@ public final class Ingest {
             var until = writing.time().millis() + LONGEST_BREAK.toMillis();
             put(writing, ExpiryHold.KEY, new ExpiryHold(hold.getAsLong(), until).bytes());
         }
+        writing.forbidEviction();
         put(writing, POSITION, request.word(3));
         put(writing, REPLICA, Bytes.of(writing.next().replica().toString()));
         try {
