@@ -2,6 +2,7 @@ package io.minidote.cli;
 
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
@@ -146,11 +147,16 @@ public final class Main implements Runnable {
     private int misused(ParameterException e, String[] args) {
         var line = e.getCommandLine();
         var err = line.getErr();
-        // The message may quote an address with a password, so there is no stack trace either.
-        err.println("minidote: " + String.valueOf(e.getMessage()).replaceAll("://.*@", "://"));
+        err.println("minidote: " + withoutLogin(String.valueOf(e.getMessage())));
         UnmatchedArgumentException.printSuggestions(e, err);
         err.println("Try '" + line.getCommandSpec().qualifiedName() + " --help'.");
+        trace(e, err);
         return ExitCode.USAGE.number();
+    }
+
+    /// A message may quote an address with a password.
+    private static String withoutLogin(String message) {
+        return message.replaceAll("://.*@", "://");
     }
 
     private int failed(Exception e, PrintWriter err) {
@@ -181,7 +187,9 @@ public final class Main implements Runnable {
 
     private void trace(Exception e, PrintWriter err) {
         if (debug || !environment.getOrDefault(DEBUG_VARIABLE, "").isEmpty()) {
-            e.printStackTrace(err);
+            var trace = new StringWriter();
+            e.printStackTrace(new PrintWriter(trace));
+            err.println(withoutLogin(trace.toString().stripTrailing()));
         }
     }
 

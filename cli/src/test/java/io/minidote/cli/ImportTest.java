@@ -70,12 +70,14 @@ class ImportTest extends ImportFixture {
         source.repeat(900, "RPUSH list " + "x".repeat(100));
         source.run("RPUSH list " + "x".repeat(300_000));
         source.run(
-                "SET kept 1; ARINSERT array a 1 2.5 a-longer-string; VADD vectors VALUES 2 1 1 e; SETRANGE long 300000 x; SELECT 17; SET far 1");
+                "SET kept 1; ARINSERT array a 1 2.5 a-longer-string; VADD vectors VALUES 2 1 1 e; SETRANGE long 300000 x; SELECT 17; SET far 1; SET \"\\xc3\\xa4\" 1; SET \"\\x00\\x1b\" 1");
         String[] listed = {
             "'array' in database 0: Minidote lacks the type array",
             "'vectors' in database 0: Minidote lacks the module type vectorset",
             "'long' in database 0: a value is longer than 262,144 bytes",
             "'list' in database 0: a value is longer",
+            "'ä' in database 17",
+            "'0x001b' in database 17",
             "'far' in database 17: the node has 16 databases"
         };
         fails(node.imports("--dry-run", save(source)), ExitCode.FAILED, listed);

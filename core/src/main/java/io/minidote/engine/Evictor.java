@@ -130,7 +130,8 @@ final class Evictor {
         return growth <= 0
                 || after <= limit()
                 || isEvicting
-                || canEvict() && request.mayEvict()
+                || canEvict()
+                        && request.mayEvict()
                         && growth <= limit()
                         && (growth <= memory.reserve() + MARGIN
                                 || after - limit() <= victims.mostWeight())

@@ -150,7 +150,8 @@ final class ExpiryCollector {
     /// Removes expired content in one transaction, and returns whether there was any.
     private boolean collect() {
         // Others may have told later times by a wrong clock.
-        var now = ExpiryHold.limit(context.state.get(ExpiryHold.KEY), context.expiryTime().millis());
+        var now =
+                ExpiryHold.limit(context.state.get(ExpiryHold.KEY), context.expiryTime().millis());
         var expired =
                 expired(
                         Math.min(

@@ -278,9 +278,13 @@ public final class TransactionBuilder implements Writing {
     }
 
     @Override
-    public void forbidEviction() { forbidsEviction = true; }
+    public void forbidEviction() {
+        forbidsEviction = true;
+    }
 
-    public boolean mayEvict() { return !forbidsEviction; }
+    public boolean mayEvict() {
+        return !forbidsEviction;
+    }
 
     // --- changing
 

@@ -73,7 +73,7 @@ public final class Replication {
             if (stopped.reason() != ImportFailed.Reason.ENDED) {
                 throw stopped;
             }
-            loader.progress.say("%s", stopped.getMessage());
+            loader.progress.say("%s", String.valueOf(stopped.getMessage()));
         }
     }
 
@@ -170,7 +170,7 @@ public final class Replication {
         if (position != null) {
             throw refusal;
         }
-        progress.note("%s", refusal.getMessage());
+        progress.note("%s", String.valueOf(refusal.getMessage()));
         return null;
     }
 

@@ -96,8 +96,10 @@ final class Spool extends InputStream {
 
     @Override
     public synchronized int read(byte[] bytes, int from, int length) throws IOException {
-        if (length == 0) { return 0; }
-while (taken == written) {
+        if (length == 0) {
+            return 0;
+        }
+        while (taken == written) {
             if (end instanceof IOException lost) {
                 throw lost;
             }

@@ -161,7 +161,9 @@ public final class Attempt implements Writing, ReadContext {
     }
 
     @Override
-    public void forbidEviction() { writing.forbidEviction(); }
+    public void forbidEviction() {
+        writing.forbidEviction();
+    }
 
     @Override
     public void holdExpiry(long moment) {

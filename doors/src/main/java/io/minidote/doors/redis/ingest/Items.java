@@ -6,7 +6,6 @@ import io.minidote.base.Bytes;
 import io.minidote.doors.heap.FreeHeap;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.CommandTable;
-import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.rdb.Item;
 import io.minidote.doors.redis.rdb.Slice;
 import java.util.List;
@@ -20,6 +19,8 @@ public final class Items {
     private static final int CALL = 255;
 
     private static final List<Slice.Kind> KINDS = List.of(Slice.Kind.values());
+
+    private static final int SHOWN_BYTES = 128;
 
     private Items() {}
 
@@ -89,12 +90,17 @@ public final class Items {
     /// Names an item without its values.
     public static String name(Item item) {
         if (item instanceof Item.Data data) {
-            return "'%s' in database %d".formatted(Errors.shortened(data.key()), item.database());
+            return "'%s' in database %d".formatted(shown(data.key()), item.database());
         }
-        var command = Errors.shortened(item.words().getFirst()).toUpperCase(Locale.ROOT);
+        var command = shown(item.words().getFirst()).toUpperCase(Locale.ROOT);
         return item.words().size() == 1 || command.equals("AUTH")
                 ? command
                 : "%s '%s' in database %d"
-                        .formatted(command, Errors.shortened(item.words().get(1)), item.database());
+                        .formatted(command, shown(item.words().get(1)), item.database());
+    }
+
+    /// The beginning of a word, in hexadecimal if it is not printable text.
+    private static String shown(Bytes word) {
+        return word.length() <= SHOWN_BYTES ? word.toString() : word.slice(0, SHOWN_BYTES) + "…";
     }
 }
