@@ -45,7 +45,10 @@ final class OptionReader {
 
     /// Skips the next word if it is this keyword and at least `behind` words follow it.
     boolean skips(String keyword, int behind) {
-        if (hasNext() && left() > behind && request.keyword(at).equals(keyword)) {
+        if (hasNext()
+                && left() > behind
+                && request.word(at).length() == keyword.length()
+                && request.keyword(at).equals(keyword)) {
             at++;
             return true;
         }
