@@ -2,7 +2,6 @@ package io.minidote.crdt;
 
 import io.minidote.base.ByteTree;
 import io.minidote.base.Bytes;
-import io.minidote.base.PersistentMap;
 import io.minidote.base.Weighed;
 import io.minidote.clock.Dot;
 import io.minidote.clock.DotSet;

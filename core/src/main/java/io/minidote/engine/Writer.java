@@ -1,7 +1,6 @@
 package io.minidote.engine;
 
 import io.minidote.base.Bytes;
-import io.minidote.base.Invariant;
 import io.minidote.broadcast.Frame;
 import io.minidote.broadcast.OwnFrame;
 import io.minidote.broadcast.Tagged;
@@ -177,10 +176,7 @@ final class Writer {
 
     /// Continues the interrupted updates, as far as the log has room.
     void resume() {
-        while (isInterrupted()
-                && !context.hasEnded
-                && !mustAppendFirst()
-                && interrupted.element().getAsBoolean()) {
+        while (isInterrupted() && !mustAppendFirst() && interrupted.element().getAsBoolean()) {
             interrupted.remove();
         }
     }
@@ -251,7 +247,11 @@ final class Writer {
     /// @return the objects that it waits for, if it is blocked
     private Optional<Intent.Outcome.Expects> execute(
             CallId id, @Nullable View view, Intent intent) {
-        Invariant.check(!context.hasEnded, "%s gives out no more dots", context.self);
+        if (context.hasEnded) { // it gives out no more dots, but owes an interrupted batch its
+                                // results
+            context.reply(id, new Response.Loading(context.progress()));
+            return Optional.empty();
+        }
         if (view != null
                 || intent.request().isPresent()) { // a frame has one view and one request id
             shared.end();

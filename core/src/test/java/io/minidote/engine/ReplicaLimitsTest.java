@@ -19,6 +19,7 @@ import io.minidote.replica.Response;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /// Full disks, limits, open transactions and what waits for stability.
@@ -74,6 +75,28 @@ class ReplicaLimitsTest extends ReplicaScenario {
                         Batch.of(List.of(intent, intent))));
         assertThat(a.answer("others"))
                 .isEqualTo(new Response.UpdatedEach(a.view.clock(), List.of(1, 1)));
+    }
+
+    @Test
+    void anInterruptedBatchKeepsItsResultsIfTheReplicaEnds() {
+        var cluster = Cluster.running("a", "b");
+        var a = cluster.machine("a");
+        var b = cluster.machine("b");
+        var intent = Change.all(List.of(increment(1)));
+        var forgotten = new PeerMessage.YouAreForgotten(a.id, new TreeSet<>(List.of(b.id)));
+
+        a.step(
+                new Input.Room(300),
+                new Input.Updates(
+                        new Asked("batch"),
+                        VectorClock.EMPTY,
+                        Instant.MAX,
+                        Batch.of(List.of(intent, intent))),
+                new Input.Received(new Envelope(b.id, b.view.membership().cluster(), forgotten)));
+
+        var results = ((Response.UpdatedEach) a.answer("batch")).results();
+        assertThat(results.getFirst()).isEqualTo(1);
+        assertThat(results.getLast()).isInstanceOf(Response.Loading.class);
     }
 
     @Test
