@@ -94,13 +94,15 @@ final class BrokenReplicas {
         }
 
         private void theCheckerNotices(Subject.Maker broken) {
-            var checkers =
-                    Checkers.all().stream()
-                            .filter(checker -> checker.promise().equals(promise))
-                            .toList();
+
             var seen = new TreeSet<String>();
             for (var i = 0; i < seeds; i++) {
                 var seed = (first + i) % seeds;
+                // A checker remembers its run.
+                var checkers =
+                        Checkers.all().stream()
+                                .filter(checker -> checker.promise().equals(promise))
+                                .toList();
                 var result = Simulation.run(options.apply(seed), broken, checkers);
                 if (result.failure().isPresent()) {
                     seen.add(result.failure().get().promise());

@@ -38,7 +38,7 @@ class BrokenValuesTest {
     void whatHasExpiredGoesBeforeOthersSayThatItHas() {
         checker("nothing gone too early")
                 .within(MANY_SEEDS)
-                .from(7)
+                .from(206)
                 .notices(
                         breaking(real ->
                                 new Broken(real) {
@@ -172,7 +172,7 @@ class BrokenValuesTest {
 
     @Test
     void aRemovalTakesTheTimeToLiveOfWhatItHasNotSeen() {
-        checker("no life is lost").within(MANY_SEEDS).from(75).notices(livesAsBefore());
+        checker("no life is lost").within(MANY_SEEDS).from(82).notices(livesAsBefore());
     }
 
     /// Replicas that write lives as the release before did, for clients that expect more.

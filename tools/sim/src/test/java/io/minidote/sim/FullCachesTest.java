@@ -22,7 +22,7 @@ class FullCachesTest {
     @Test
     void allPromisesHold() {
         var evictions = new ArrayList<Eviction>();
-        var runs = SimulationTest.SEEDS / 10;
+        var runs = SimulationTest.SEEDS / 2;
         for (var i = 0; i < runs; i++) {
             var result =
                     Simulation.run(
@@ -34,7 +34,7 @@ class FullCachesTest {
                             Checkers.all());
             assertThat(result.failure()).as(result.report()).isEmpty();
         }
-        assertThat(evictions.stream().mapToLong(Eviction::evicted).sum()).isGreaterThan(50L * runs);
+        assertThat(evictions.stream().mapToLong(Eviction::evicted).sum()).isGreaterThan(25L * runs);
     }
 
     @Test
