@@ -247,8 +247,8 @@ final class Writer {
     /// @return the objects that it waits for, if it is blocked
     private Optional<Intent.Outcome.Expects> execute(
             CallId id, @Nullable View view, Intent intent) {
-        if (context.hasEnded) { // it gives out no more dots, but owes an interrupted batch its
-                                // results
+        if (context.hasEnded) {
+            // It gives out no more dots, but owes an interrupted batch its results.
             context.reply(id, new Response.Loading(context.progress()));
             return Optional.empty();
         }
