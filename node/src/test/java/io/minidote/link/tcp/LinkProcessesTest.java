@@ -70,10 +70,8 @@ class LinkProcessesTest {
         LinkContract.within(() -> assertThat(atA.hints()).endsWith("-c", "+c"));
         LinkContract.within(() -> assertThat(atB.hints()).endsWith("-c", "+c"));
 
-        var beforeKill = atA.hints().size();
         atC.kill();
-        LinkContract.within(() ->
-                assertThat(atA.hints().subList(beforeKill, atA.hints().size())).contains("-c"));
+        LinkContract.within(() -> assertThat(atA.hints()).endsWith("+c", "-c"));
         run(c, List.of(a, b), "-", "-", tls);
         LinkContract.within(() -> assertThat(atA.hints().getLast()).isEqualTo("+c"));
         assertThat(atA.hints()).doesNotContain("-b");
