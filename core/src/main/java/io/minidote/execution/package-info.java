@@ -4,9 +4,7 @@
 /// nothing while it runs: its changes are kept beside the working state, and are applied once
 /// nothing can refuse them any more. So no transaction is ever rolled back.
 ///
-/// Two classes keep them. [io.minidote.execution.OneChange] is the short way for an intent that
-/// changes one object, as nearly all do. [io.minidote.execution.TransactionBuilder] takes over as
-/// soon as an intent does more.
+/// A request opens each key once, and changes drafts of its objects.
 ///
-/// Start reading at [io.minidote.execution.OneChange].
+/// Start reading at [io.minidote.execution.TransactionBuilder].
 package io.minidote.execution;
