@@ -15,5 +15,6 @@ module io.minidote.core {
     exports io.minidote.replica;
     exports io.minidote.state;
     exports io.minidote.store;
+    exports io.minidote.strong;
     exports io.minidote.transaction;
 }

@@ -227,4 +227,11 @@ public sealed interface PeerMessage {
 
     /// The refusal of an [AskToJoin]. The receiver asks again later.
     record Refused(String why) implements PeerMessage {}
+
+    /// A message of the consensus library, which the node handles. Format level 2.
+    record Consensus(Bytes bytes) implements PeerMessage {}
+
+    /// A message about strong requests, between a member and the leader of the group. Format level
+    /// 2.
+    record Strong(ReplicaId group, Bytes bytes) implements PeerMessage {}
 }

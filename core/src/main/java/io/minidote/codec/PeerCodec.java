@@ -51,6 +51,8 @@ public final class PeerCodec {
     private static final int TIME_OF_DAY = 16;
     private static final int RUNS_KNOWN = 17;
     private static final int CAPACITY = 18;
+    private static final int CONSENSUS = 30;
+    private static final int STRONG = 31;
 
     /// The phases by the numbers that are written for them.
     private static final List<Phase> PHASES = List.of(Phase.EMPTY, Phase.JOINING, Phase.COMPLETE);
@@ -177,6 +179,15 @@ public final class PeerCodec {
                     out.writeVarint(count);
                 });
             }
+            case PeerMessage.Consensus(var bytes) -> {
+                out.writeByte(CONSENSUS);
+                out.writeBytes(bytes);
+            }
+            case PeerMessage.Strong(var group, var bytes) -> {
+                out.writeByte(STRONG);
+                out.writeReplica(group);
+                out.writeBytes(bytes);
+            }
             case PeerMessage.AskForSubscribers() -> out.writeByte(ASK_FOR_SUBSCRIBERS);
             case PeerMessage.TimeOfDay(var clock, var agreed) -> {
                 out.writeByte(TIME_OF_DAY);
@@ -251,6 +262,8 @@ public final class PeerCodec {
                                     (int) in.readVarint(Integer.MAX_VALUE, "a release's level"),
                                     (int) in.readVarint(Integer.MAX_VALUE, "a size"));
                     case SUBSCRIBERS -> readSubscribers(in);
+                    case CONSENSUS -> new PeerMessage.Consensus(in.readBytes());
+                    case STRONG -> new PeerMessage.Strong(in.readReplica(), in.readBytes());
                     case ASK_FOR_SUBSCRIBERS -> new PeerMessage.AskForSubscribers();
                     case TIME_OF_DAY -> readTimeOfDay(in);
                     case RUNS_KNOWN ->

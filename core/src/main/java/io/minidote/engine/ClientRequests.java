@@ -161,6 +161,8 @@ final class ClientRequests {
         switch (request) {
             case Input.Update update -> writer.update(update);
             case Input.Updates updates -> writer.update(updates);
+            case Input.Strong strong ->
+                    context.reply(strong.id(), new Response.NoQuorum("no group runs"));
             case Input.Await await ->
                     context.outbox.emit(
                             new Action.Reply(

@@ -19,6 +19,7 @@ import io.minidote.replica.Intent;
 import io.minidote.replica.Response;
 import io.minidote.replica.Settings;
 import io.minidote.replica.Status;
+import io.minidote.replica.StrongStatus;
 import io.minidote.state.SavedState;
 import io.minidote.transaction.Transaction;
 import java.time.Duration;
@@ -261,6 +262,8 @@ public final class Replica {
                 }
                 clientRequests.update(updates);
             }
+            case Input.Strong strong -> clientRequests.update(strong);
+            case Input.OfGroup _ -> {}
             case Input.GiveUp(var id) -> clientRequests.giveUp(id);
             case Input.Await await -> clientRequests.await(await);
             case Input.Open begin -> clientRequests.begin(begin);
@@ -403,6 +406,8 @@ public final class Replica {
             case PeerMessage.YouAreForgotten _ -> {}
             // The node handles these: no data depends on them.
             case PeerMessage.Subscribers _,
+                    PeerMessage.Consensus _,
+                    PeerMessage.Strong _,
                     PeerMessage.AskForSubscribers _,
                     PeerMessage.Capacity _ -> {}
             case PeerMessage.Refused(var why) -> context.joinDecision.refused(why);
@@ -510,6 +515,7 @@ public final class Replica {
                         context.donor.whole(),
                         context.stateFetcher.bytes(),
                         context.donor.bytes()),
-                new Status.Lost(context.lostWrites.count(), context.lostWrites.latest()));
+                new Status.Lost(context.lostWrites.count(), context.lostWrites.latest()),
+                StrongStatus.NONE);
     }
 }

@@ -7,6 +7,7 @@ import io.minidote.membership.Membership;
 import io.minidote.state.Bucket;
 import io.minidote.state.Location;
 import io.minidote.state.Slot;
+import io.minidote.state.StrongKeys;
 import java.util.List;
 import java.util.SortedSet;
 
@@ -23,6 +24,8 @@ interface BaseState {
     default void fetch(Bytes bucket, List<Bytes> keys) {}
 
     Membership membership();
+
+    StrongKeys strong();
 
     /// The members that an operation may name.
     default SortedSet<ReplicaId> remaining() {

@@ -21,6 +21,7 @@ import io.minidote.replica.Writing;
 import io.minidote.state.Bucket;
 import io.minidote.state.Location;
 import io.minidote.state.Slot;
+import io.minidote.state.StrongKeys;
 import io.minidote.state.View;
 import io.minidote.transaction.Announcement;
 import java.util.ArrayList;
@@ -55,6 +56,11 @@ public final class InteractiveTransaction implements Writing {
         @Override
         public int level() {
             return view.level();
+        }
+
+        @Override
+        public StrongKeys strong() {
+            return view.strong();
         }
     }
 
@@ -127,6 +133,11 @@ public final class InteractiveTransaction implements Writing {
     @Override
     public int level() {
         return builder.level();
+    }
+
+    @Override
+    public StrongKeys strong() {
+        return builder.strong();
     }
 
     @Override

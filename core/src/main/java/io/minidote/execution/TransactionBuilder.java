@@ -21,6 +21,7 @@ import io.minidote.replica.Writing;
 import io.minidote.state.Bucket;
 import io.minidote.state.Location;
 import io.minidote.state.Slot;
+import io.minidote.state.StrongKeys;
 import io.minidote.state.View;
 import io.minidote.transaction.Announcement;
 import io.minidote.transaction.Effect;
@@ -249,6 +250,11 @@ public final class TransactionBuilder implements Writing {
     @Override
     public int level() {
         return base.level();
+    }
+
+    @Override
+    public StrongKeys strong() {
+        return base.strong();
     }
 
     @Override

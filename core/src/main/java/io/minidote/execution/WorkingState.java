@@ -11,6 +11,7 @@ import io.minidote.crdt.DataType;
 import io.minidote.crdt.Deletions;
 import io.minidote.crdt.DotFun;
 import io.minidote.crdt.Field;
+import io.minidote.crdt.GrowOnlySet;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.RecursiveResetMap;
 import io.minidote.crdt.Stamp;
@@ -27,6 +28,7 @@ import io.minidote.state.Objects;
 import io.minidote.state.ObjectsBuilder;
 import io.minidote.state.RememberedReplies;
 import io.minidote.state.Slot;
+import io.minidote.state.StrongKeys;
 import io.minidote.state.View;
 import io.minidote.transaction.Effect;
 import io.minidote.transaction.RequestRecord;
@@ -68,7 +70,7 @@ public final class WorkingState implements BaseState {
     /// Computed when it is needed; emptied when members or their announcements change.
     private Optional<Announced> announced = Optional.empty();
 
-    private record Announced(Upgrade upgrade, int level) {}
+    private record Announced(Upgrade upgrade, int level, StrongKeys strong) {}
 
     /// One object for each replica id: states keep the ids that effects bring.
     private final Map<ReplicaId, ReplicaId> names = new HashMap<>(); // never iterated
@@ -185,10 +187,20 @@ public final class WorkingState implements BaseState {
         return announced().upgrade();
     }
 
+    @Override
+    public StrongKeys strong() {
+        return announced().strong();
+    }
+
     private Announced announced() {
         if (announced.isEmpty()) {
             var upgrade = Upgrade.of(membership, objects::get);
-            announced = Optional.of(new Announced(upgrade, release.writes(upgrade)));
+            announced =
+                    Optional.of(
+                            new Announced(
+                                    upgrade,
+                                    release.writes(upgrade),
+                                    StrongKeys.of(get(StrongKeys.KEY))));
         }
         return announced.get();
     }
@@ -218,7 +230,7 @@ public final class WorkingState implements BaseState {
         if (observer != null) {
             observer.accept(location);
         }
-        if (location.bucket().equals(Upgrade.BUCKET)) {
+        if (location.bucket().equals(Upgrade.BUCKET) && after.has(GrowOnlySet.TYPE)) {
             announced = Optional.empty();
         }
     }
@@ -559,6 +571,7 @@ public final class WorkingState implements BaseState {
                 membership,
                 answers,
                 level(),
-                expiryIndex.next(time));
+                expiryIndex.next(time),
+                strong());
     }
 }

@@ -1,13 +1,16 @@
 package io.minidote.replica;
 
+import io.minidote.base.Bytes;
 import io.minidote.broadcast.AntiEntropy;
 import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.Frame;
+import io.minidote.clock.ReplicaId;
 import io.minidote.state.Objects;
 import io.minidote.state.SavedState;
 import io.minidote.state.View;
 import io.minidote.transaction.Announcement;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /// A request of the replica to its node. Actions are carried out in the order of their list.
@@ -85,4 +88,17 @@ public sealed interface Action {
             this(why, OptionalLong.empty());
         }
     }
+
+    /// A request to the consensus group of strong keys.
+    sealed interface ToGroup extends Action {}
+
+    /// Runs this group in place of any other, or none. Comes after each start and each change.
+    record Configure(Optional<GroupPlan> plan) implements ToGroup {}
+
+    /// Proposes an entry. The group may commit it late, several times or never.
+    record Propose(ReplicaId group, Bytes entry) implements ToGroup {}
+
+    /// Lets the group drop the entries that end at or before a counter: a majority of the voters
+    /// has their transactions.
+    record ReleaseEntries(ReplicaId group, long upTo) implements ToGroup {}
 }

@@ -1,5 +1,6 @@
 package io.minidote.replica;
 
+import io.minidote.base.Bytes;
 import io.minidote.broadcast.AntiEntropy;
 import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.Frame;
@@ -8,10 +9,12 @@ import io.minidote.broadcast.Tagged;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Key;
+import io.minidote.state.StrongRule;
 import io.minidote.transaction.Transaction;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.function.Function;
 
 /// An event that a replica has to handle: a request, a message, a result of an [Action], the time.
 public sealed interface Input {
@@ -199,4 +202,41 @@ public sealed interface Input {
     /// An operator states that all nodes for which this replica waits have no data or never return.
     /// It founds the cluster, or continues with its own data.
     record FoundCluster() implements Input {}
+
+    /// Runs commands as strong transactions, in their order and after the earlier ones of this
+    /// replica. Answered with [Response.UpdatedEach] when the published view shows them: the result
+    /// of each is its [Bytes], or a [Response].
+    ///
+    /// @param commands for the function of [Evaluate], at the leader. An empty one does nothing:
+    ///   its answer follows all strong transactions that were answered anywhere before
+    record Strong(CallId id, VectorClock atLeast, Instant deadline, List<Bytes> commands)
+            implements SessionRequest {
+        public Strong {
+            commands = List.copyOf(commands);
+        }
+    }
+
+    /// An input about strong keys or their group.
+    sealed interface OfGroup extends Input {}
+
+    /// Sets the function that turns a command of [Strong] into an intent. The intent may run
+    /// several times, and its result is [Bytes]. Neither may throw.
+    record Evaluate(Function<Bytes, Intent> intents) implements OfGroup {}
+
+    /// Sets `strong.timeout`. It begins with 5 s.
+    record StrongTimeout(Duration timeout) implements OfGroup {}
+
+    /// Adds or removes a rule of strong keys. Answered with [Response.Updated]; its result is
+    /// whether the rules have changed.
+    record ChangeRule(CallId id, StrongRule rule, boolean adds) implements Request, OfGroup {}
+
+    /// Replaces the group by a new one that this replica founds. Answered with [Response.Updated].
+    record RestartGroup(CallId id) implements Request, OfGroup {}
+
+    /// The group has committed an entry of [Action.Propose], and the entry has passed the fence.
+    /// Entries may be repeated, and released ones left out.
+    record Committed(ReplicaId group, Bytes entry) implements OfGroup {}
+
+    /// The leader or the voters have changed.
+    record GroupChanged(GroupStatus status) implements OfGroup {}
 }

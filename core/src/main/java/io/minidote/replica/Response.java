@@ -130,4 +130,12 @@ public sealed interface Response {
     ///
     /// @param why in words
     record Stopped(String why) implements Response {}
+
+    /// A strong write could not be given to the group. Nothing has changed.
+    ///
+    /// @param why for example `1 of 3 voters reachable`
+    record NoQuorum(String why) implements Response {}
+
+    /// A strong write has no result within `strong.timeout`. It may have happened, or happen later.
+    record Unknown(String why) implements Response {}
 }

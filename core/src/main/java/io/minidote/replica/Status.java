@@ -56,7 +56,8 @@ public record Status(
         long malformedFrames,
         Memory memory,
         States states,
-        Lost lost) {
+        Lost lost,
+        StrongStatus strong) {
 
     /// Writes of this replica that lost against concurrent ones.
     ///

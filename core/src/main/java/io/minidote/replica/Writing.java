@@ -9,6 +9,7 @@ import io.minidote.crdt.DataType;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.Prepared;
 import io.minidote.state.Bucket;
+import io.minidote.state.StrongKeys;
 import io.minidote.transaction.Announcement;
 import java.util.List;
 
@@ -49,6 +50,20 @@ public interface Writing {
 
     /// Whether no other node can be making updates, as a member or after it was forgotten.
     boolean isOnlyWriter();
+
+    /// The rules of strong keys.
+    default StrongKeys strong() {
+        return StrongKeys.NONE;
+    }
+
+    /// Whether this is a strong transaction: the group orders it.
+    default boolean isStrong() {
+        return strong().isOrigin(next().replica());
+    }
+
+    /// Has the request run as a strong transaction even if it changes no strong key, because its
+    /// answer depends on one.
+    default void requireStrong() {}
 
     /// Publishes a message to subscribers at every replica, once the transaction is visible there.
     void announce(Announcement announcement);

@@ -21,6 +21,7 @@ import java.util.function.Consumer;
 /// @param answers the remembered answers to requests with ids
 /// @param level the highest format level that every member accepts
 /// @param nextExpiry no further content expires before this time, in milliseconds since 1970
+/// @param strong the rules of strong keys
 public record View(
         VectorClock clock,
         VectorClock stable,
@@ -29,7 +30,8 @@ public record View(
         Membership membership,
         RememberedReplies answers,
         int level,
-        long nextExpiry) {
+        long nextExpiry,
+        StrongKeys strong) {
 
     /// The [#nextExpiry] of a view in which no further content expires.
     public static final long NEVER = Long.MAX_VALUE;
@@ -42,6 +44,28 @@ public record View(
                     Objects.NONE,
                     Membership.NONE,
                     RememberedReplies.NONE);
+
+    /// A view that derives the strong keys from its objects.
+    public View(
+            VectorClock clock,
+            VectorClock stable,
+            HybridTime time,
+            Objects objects,
+            Membership membership,
+            RememberedReplies answers,
+            int level,
+            long nextExpiry) {
+        this(
+                clock,
+                stable,
+                time,
+                objects,
+                membership,
+                answers,
+                level,
+                nextExpiry,
+                StrongKeys.of(objects.get(StrongKeys.KEY)));
+    }
 
     /// A view that is only read at its own time.
     public View(
@@ -90,7 +114,15 @@ public record View(
     /// The same for a reader from which its objects may be [taken back][Objects#takeBack].
     public View lend() {
         return new View(
-                clock, stable, time, objects.lend(), membership, answers, level, nextExpiry);
+                clock,
+                stable,
+                time,
+                objects.lend(),
+                membership,
+                answers,
+                level,
+                nextExpiry,
+                strong);
     }
 
     /// Whether content may have expired since this view was made.
@@ -106,7 +138,8 @@ public record View(
             return this;
         }
         var later = time.max(HybridTime.at(now.instant()));
-        return new View(clock, stable, later, objects, membership, answers, level, nextExpiry);
+        return new View(
+                clock, stable, later, objects, membership, answers, level, nextExpiry, strong);
     }
 
     public <S extends Crdt<S, O, E>, O, E> S read(Key<S, O, E> key) {

@@ -228,6 +228,7 @@ final class Cluster {
                                 step(new Input.Drafted(slice));
                             });
                     case Action.DropDraft() -> {}
+                    case Action.ToGroup _ -> {}
                     case Action.EndState(var transfer) -> transfers.remove(transfer);
                     case Action.Adopt(var adopted) -> adopt(adopted);
                     case Action.Save(var save) -> saved = save;

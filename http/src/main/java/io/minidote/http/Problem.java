@@ -87,6 +87,8 @@ final class Problem extends RuntimeException {
             case Response.Loading(var progress) -> new Problem(ProblemType.LOADING, progress);
             case Response.Busy(var limit, var why) ->
                     new Problem(ProblemType.BUSY, why).with("limit", limit);
+            case Response.NoQuorum(var why) -> of(new Response.Loading(why));
+            case Response.Unknown(var why) -> of(new Response.Stopped(why));
             case Response.NoRoom() -> new Problem(ProblemType.FULL, "the disk is full");
             case Response.OutOfMemory(var used, var max) ->
                     new Problem(

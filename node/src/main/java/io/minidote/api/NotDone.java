@@ -153,6 +153,8 @@ public abstract sealed class NotDone extends RuntimeException {
             case Response.TooEarly(var oldest, var since) -> new TooEarly(oldest, since);
             case Response.Loading(var progress) -> new Loading(progress);
             case Response.Busy(var limit, var why) -> new Busy(limit, why);
+            case Response.NoQuorum(var why) -> new Loading(why);
+            case Response.Unknown(var why) -> new Stopped(why);
             case Response.NoRoom() -> new NoRoom();
             case Response.OutOfMemory(var used, var max) -> new OutOfMemory(used, max);
             case Response.Stopped(var why) -> new Stopped(why);

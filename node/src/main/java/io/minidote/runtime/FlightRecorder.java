@@ -98,6 +98,8 @@ final class FlightRecorder {
                             "fetched", frames.size(), "frames for", fetch, "whole from", wholeFrom);
             case Input.StateRead(var transfer, var chunks) ->
                     Entry.of("read", chunks.size(), "chunks for transfer", transfer);
+            case Input.Strong _ -> Entry.of("strong");
+            case Input.OfGroup _ -> Entry.of("group");
             case Input.Drafted _ -> Entry.of("drafted");
             case Input.Capture() -> Entry.of("capture");
             case Input.FoundCluster() -> Entry.of("found");

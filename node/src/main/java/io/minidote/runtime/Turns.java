@@ -230,6 +230,7 @@ final class Turns {
             case Action.Draft(var slice, var objects) ->
                     node.archive.draft(
                             node.incarnation(), objects, () -> node.tell(new Input.Drafted(slice)));
+            case Action.ToGroup _ -> {}
             case Action.DropDraft() -> node.archive.dropDraft();
             case Action.Note(var text) -> LOG.info(text);
             case Action.Renew(var why) -> renewing = Optional.of(why);

@@ -529,6 +529,7 @@ public final class Replicas {
                             deliveries.add(new Delivery(this, new Input.Drafted(slice)));
                     case Action.EndState _,
                             Action.DropDraft _,
+                            Action.ToGroup _,
                             Action.Reply _,
                             Action.Save _,
                             Action.Note _,

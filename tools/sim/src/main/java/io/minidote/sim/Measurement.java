@@ -151,7 +151,11 @@ public final class Measurement {
                     take(new Input.Persisted(appended));
                 }
                 case Action.Draft(var slice, _) -> take(new Input.Drafted(slice));
-                case Action.EndState _, Action.DropDraft _, Action.Reply _, Action.Note _ -> {}
+                case Action.EndState _,
+                        Action.DropDraft _,
+                        Action.ToGroup _,
+                        Action.Reply _,
+                        Action.Note _ -> {}
                 case Action.Save _,
                         Action.Tell _,
                         Action.Announce _,
@@ -364,6 +368,8 @@ public final class Measurement {
                     PeerMessage.AskForRights _,
                     PeerMessage.Accepts _,
                     PeerMessage.Subscribers _,
+                    PeerMessage.Consensus _,
+                    PeerMessage.Strong _,
                     PeerMessage.AskForSubscribers _,
                     PeerMessage.TimeOfDay _,
                     PeerMessage.RunsKnown _,

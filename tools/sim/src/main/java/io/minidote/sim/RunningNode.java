@@ -417,6 +417,7 @@ final class RunningNode {
                 disk.draft(objects);
                 later(chance.between(50, 10_000), () -> take(new Input.Drafted(slice)));
             }
+            case Action.ToGroup _ -> {}
             case Action.DropDraft() -> disk.dropDraft();
             case Action.Adopt(var saved) -> disk.adopt(saved);
             case Action.Save(var saved) -> later(chance.between(50, 20_000), () -> save(saved));

@@ -162,7 +162,8 @@ class BrokenValuesTest {
                 status.malformedFrames(),
                 status.memory(),
                 status.states(),
-                new Status.Lost(status.lost().count(), twice));
+                new Status.Lost(status.lost().count(), twice),
+                status.strong());
     }
 
     @Test

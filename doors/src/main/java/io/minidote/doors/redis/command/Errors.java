@@ -172,6 +172,9 @@ public final class Errors {
             case Response.Loading(var progress) -> loading(progress);
             case Response.Busy(var limit, var why) ->
                     new Answer.Failure("BUSY %s (%s)".formatted(why, limit));
+            case Response.NoQuorum(var why) ->
+                    new Answer.Failure("LOADING NOQUORUM " + why + "; nothing has happened");
+            case Response.Unknown(var why) -> new Answer.Failure("UNKNOWN " + why);
             case Response.NoRoom() ->
                     new Answer.Failure(
                             "MISCONF No space left on device: updates are refused until there is"

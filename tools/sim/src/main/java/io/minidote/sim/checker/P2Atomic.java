@@ -65,6 +65,7 @@ final class P2Atomic extends Checker {
                     Response.Loading _,
                     Response.Busy _,
                     Response.NoRoom _,
+                    Response.NoQuorum _,
                     Response.NotReissued _,
                     Response.Changed _,
                     Response.OutOfMemory _ ->
@@ -79,7 +80,8 @@ final class P2Atomic extends Checker {
                     Response.Inspected _,
                     Response.Forgotten _,
                     Response.Left _,
-                    Response.Stopped _ ->
+                    Response.Stopped _,
+                    Response.Unknown _ ->
                     false;
         };
     }

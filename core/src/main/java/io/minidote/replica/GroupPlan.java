@@ -1,0 +1,16 @@
+package io.minidote.replica;
+
+import io.minidote.clock.ReplicaId;
+import java.util.SortedSet;
+
+/// The consensus group that a node has to run.
+///
+/// @param group its name in clocks; a restart gives it another
+/// @param founder its first and at first only voter
+/// @param members the members that may keep a vote: none of them leaves or is forgotten
+/// @param reachable those of them that may get a vote: they are reachable and have all data
+public record GroupPlan(
+        ReplicaId group,
+        ReplicaId founder,
+        SortedSet<ReplicaId> members,
+        SortedSet<ReplicaId> reachable) {}

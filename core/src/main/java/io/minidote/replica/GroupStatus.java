@@ -1,0 +1,22 @@
+package io.minidote.replica;
+
+import io.minidote.clock.ReplicaId;
+import java.util.Collections;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/// The consensus group of strong keys, as one member knows it.
+///
+/// @param group its name in clocks
+/// @param isReady whether this replica leads, and has been given all earlier entries
+public record GroupStatus(
+        ReplicaId group,
+        long term,
+        Optional<ReplicaId> leader,
+        SortedSet<ReplicaId> voters,
+        boolean isReady) {
+    public GroupStatus {
+        voters = Collections.unmodifiableSortedSet(new TreeSet<>(voters));
+    }
+}

@@ -1,0 +1,36 @@
+package io.minidote.replica;
+
+import io.minidote.clock.ReplicaId;
+import io.minidote.state.StrongRule;
+import java.util.List;
+import java.util.Optional;
+
+/// The strong keys and their group, for operators.
+///
+/// @param group empty if no group runs
+/// @param reachable number of voters that this replica reaches, including itself
+/// @param waiting number of strong requests of this replica without an answer
+/// @param done number of those that were carried out since the start
+/// @param refused number of [Response.NoQuorum] since the start
+/// @param unknown number of [Response.Unknown] since the start
+public record StrongStatus(
+        List<Rule> rules,
+        Optional<GroupStatus> group,
+        int reachable,
+        int waiting,
+        long done,
+        long refused,
+        long unknown) {
+    public static final StrongStatus NONE =
+            new StrongStatus(List.of(), Optional.empty(), 0, 0, 0, 0, 0);
+
+    /// @param isInForce whether writes of its keys are linearizable
+    /// @param missing the members that have not confirmed it
+    public record Rule(StrongRule rule, boolean isInForce, List<ReplicaId> missing) {}
+
+    /// Whether a leader is known, and a majority of the voters is reachable.
+    public boolean hasQuorum() {
+        return group.filter(it -> it.leader().isPresent() && 2 * reachable > it.voters().size())
+                .isPresent();
+    }
+}
