@@ -111,3 +111,33 @@ tests:
             exp_annotations:
               summary: 'The clock of c is 30s behind'
               description: 'Its writes can lose against earlier ones. Set the clocks of the machines by NTP.'
+
+  - interval: 1m
+    input_series:
+      - {series: 'minidote_contradicted{instance="a"}', values: '1x5'}
+      - {series: 'minidote_comparison_differing_keys{instance="a"}', values: '2x5'}
+      - {series: 'minidote_comparison_timestamp_seconds{instance="a"}', values: '0x5'}
+      - {series: 'minidote_members{instance="a"}', values: '3x5'}
+      - {series: 'minidote_uptime_seconds{instance="a"}', values: '90000x5'}
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: MinidoteContradicted
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: a}
+            exp_annotations:
+              summary: 'The majority contradicts the data of a'
+              description: 'It is not ready, and gives its state to no member. Run minidote rebuild there.'
+      - eval_time: 2m
+        alertname: MinidoteDataDiffers
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: a}
+            exp_annotations:
+              summary: 'a reports keys that differ between members'
+              description: 'minidote verify names the keys and the members.'
+      - eval_time: 2m
+        alertname: MinidoteNotCompared
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a}
+            exp_annotations:
+              summary: 'a has seen no comparison of the data for a day'
+              description: 'Run minidote verify: it compares now, or names the obstacle.'

@@ -17,6 +17,27 @@ groups:
           summary: '{{ $labels.instance }} does not serve clients'
           description: 'It reads its data or waits for a member. /readyz and minidote status say how far it is.'
 
+      - alert: MinidoteContradicted
+        expr: minidote_contradicted == 1
+        labels: {severity: critical}
+        annotations:
+          summary: 'The majority contradicts the data of {{ $labels.instance }}'
+          description: 'It is not ready, and gives its state to no member. Run minidote rebuild there.'
+
+      - alert: MinidoteDataDiffers
+        expr: minidote_comparison_differing_keys > 0
+        labels: {severity: critical}
+        annotations:
+          summary: '{{ $labels.instance }} reports keys that differ between members'
+          description: 'minidote verify names the keys and the members.'
+
+      - alert: MinidoteNotCompared
+        expr: changes(minidote_comparison_timestamp_seconds[1d]) == 0 and minidote_members > 1 and minidote_uptime_seconds > 86400
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.instance }} has seen no comparison of the data for a day'
+          description: 'Run minidote verify: it compares now, or names the obstacle.'
+
       - alert: MinidoteDiskFull
         expr: minidote_disk_full == 1
         labels: {severity: critical}

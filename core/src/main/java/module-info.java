@@ -7,6 +7,7 @@ module io.minidote.core {
     exports io.minidote.broadcast;
     exports io.minidote.clock;
     exports io.minidote.codec;
+    exports io.minidote.comparison;
     exports io.minidote.crdt;
     exports io.minidote.engine;
     exports io.minidote.eviction;

@@ -19,6 +19,8 @@ import picocli.CommandLine.Spec;
             "  lost [--json]      writes that lost against concurrent ones",
             "  digest [CLOCK]     a checksum of each bucket; equal at nodes with equal",
             "                     clocks. CLOCK is the stable clock of another node",
+            "  verify [--json]    compares the data of the members: see minidote verify",
+            "  rebuild            fetches all data again: see minidote rebuild",
             "  save               writes a snapshot",
             "  leave              leaves the cluster and stops: see minidote leave",
             "  forget MEMBER      removes a member that will not return",

@@ -1,12 +1,11 @@
 package io.minidote.cli;
 
-import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -30,8 +29,6 @@ import picocli.CommandLine.Spec;
         })
 final class LeaveCommand implements Callable<Integer> {
 
-    private static final Duration LOOK_AGAIN = Duration.ofSeconds(1);
-
     /// A line of `INFO replication` about a member that lacks updates.
     private static final Pattern LACKING =
             Pattern.compile(
@@ -52,38 +49,16 @@ final class LeaveCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        var line = spec.commandLine();
-        var watching = Thread.ofVirtual().name("leave-progress").start(() -> watch(line.getErr()));
-        try {
-            var told = target.administer(List.of("leave", "--timeout", timeout.toMillis() + "ms"));
-            line.getOut().println(told);
-            return ExitCode.OK.number();
-        } finally {
-            watching.interrupt();
-            watching.join();
-        }
+        LongRequest.run(
+                spec.commandLine(),
+                target,
+                List.of("leave", "--timeout", timeout.toMillis() + "ms"),
+                () -> waitingFor(target));
+        return ExitCode.OK.number();
     }
 
-    /// Reports the updates that each member lacks, after each change, until it is interrupted.
-    private void watch(PrintWriter err) {
-        var last = "";
-        try {
-            while (true) {
-                Thread.sleep(LOOK_AGAIN);
-                var now = waitingFor();
-                if (!now.equals(last) && !now.isEmpty()) {
-                    err.println("waiting for " + now);
-                }
-                last = now;
-            }
-        } catch (InterruptedException _) {
-            // The request has its reply.
-        } catch (CommandFailed _) {
-            // The thread that waits for the reply reports the error.
-        }
-    }
-
-    private String waitingFor() {
+    /// The members that lack updates of the node, in words.
+    static Optional<String> waitingFor(Target target) {
         var lacking = new ArrayList<String>();
         for (var line : target.info("replication")) {
             var match = LACKING.matcher(line);
@@ -91,6 +66,8 @@ final class LeaveCommand implements Callable<Integer> {
                 lacking.add("%s, which lacks %s updates".formatted(match.group(1), match.group(2)));
             }
         }
-        return lacking.stream().collect(Collectors.joining(" and "));
+        return lacking.isEmpty()
+                ? Optional.empty()
+                : Optional.of("waiting for " + String.join(" and ", lacking));
     }
 }

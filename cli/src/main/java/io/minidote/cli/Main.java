@@ -46,6 +46,8 @@ public final class Main implements Runnable {
                     StatusCommand.class,
                     MembersCommand.class,
                     LostCommand.class,
+                    VerifyCommand.class,
+                    RebuildCommand.class,
                     LeaveCommand.class,
                     ForgetCommand.class,
                     AdminCommand.class,

@@ -25,7 +25,8 @@ final class Target {
 
     /// Requests of `MINIDOTE.ADMIN` whose duration depends on their own timeout or on the size of
     /// the data.
-    private static final Set<String> LASTING = Set.of("digest", "heal", "leave");
+    private static final Set<String> LASTING =
+            Set.of("digest", "heal", "leave", "rebuild", "verify");
 
     private static final String LOOPBACK = "127.0.0.1";
 
@@ -159,6 +160,14 @@ final class Target {
     /// The lines in a section of INFO.
     List<String> info(String section) {
         return ask(List.of("INFO", section), patience).lines().toList();
+    }
+
+    /// One value in a section of INFO.
+    Optional<String> info(String section, String name) {
+        return info(section).stream()
+                .filter(line -> line.startsWith(name + ":"))
+                .map(line -> line.substring(name.length() + 1))
+                .findFirst();
     }
 
     /// Sends a request to the first reachable node, and to no other, even if the reply is an error.

@@ -59,6 +59,8 @@ class MainTest {
                     "status",
                     "members",
                     "lost",
+                    "verify",
+                    "rebuild",
                     "leave",
                     "forget",
                     "admin",

@@ -5,9 +5,11 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Writes values as bytes: integers in groups of seven bits, least first; bytes and texts behind
 /// their length. [ByteReader] reads them back.
@@ -48,6 +50,8 @@ public class ByteWriter {
     /// The bytes of [#large] together.
     private int largeBytes;
 
+    private @Nullable MessageDigest digest;
+
     public ByteWriter() {
         this(64);
     }
@@ -59,6 +63,26 @@ public class ByteWriter {
     /// Lets a write throw [TooLong] instead of taking memory for more than `bytes`.
     public void limit(int bytes) {
         limit = bytes;
+    }
+
+    /// From now on the written bytes go to a digest when the buffer is full, and at [#drain]. So a
+    /// large value is hashed without a copy.
+    public void drainTo(MessageDigest digest) {
+        this.digest = digest;
+    }
+
+    /// Moves the written bytes to the digest, if there is one.
+    public void drain() {
+        if (digest != null) {
+            var from = 0;
+            for (var each : large) {
+                digest.update(buffer, from, each.at() - from);
+                digest.update(each.value().asBuffer());
+                from = each.at();
+            }
+            digest.update(buffer, from, length - from);
+            clear();
+        }
     }
 
     public int length() {
@@ -224,6 +248,13 @@ public class ByteWriter {
     }
 
     private void room(int more) {
+        if (buffer.length - length < more) {
+            grow(more);
+        }
+    }
+
+    private void grow(int more) {
+        drain();
         if (buffer.length - length < more) {
             checkLimit(more);
             var needed = (long) length + more;

@@ -196,6 +196,9 @@ public sealed interface PeerMessage {
         }
     }
 
+    /// A step of a comparison of the members' data.
+    record Compare(ComparisonMessage message) implements PeerMessage {}
+
     /// Requests all [Subscribers] of the receiver.
     record AskForSubscribers() implements PeerMessage {}
 

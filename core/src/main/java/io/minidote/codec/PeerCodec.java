@@ -54,6 +54,9 @@ public final class PeerCodec {
     private static final int CONSENSUS = 30;
     private static final int STRONG = 31;
 
+    /// Belongs to format level 2.
+    private static final int COMPARISON = 40;
+
     /// The phases by the numbers that are written for them.
     private static final List<Phase> PHASES = List.of(Phase.EMPTY, Phase.JOINING, Phase.COMPLETE);
 
@@ -188,6 +191,10 @@ public final class PeerCodec {
                 out.writeReplica(group);
                 out.writeBytes(bytes);
             }
+            case PeerMessage.Compare(var comparison) -> {
+                out.writeByte(COMPARISON);
+                ComparisonCodec.write(comparison, out);
+            }
             case PeerMessage.AskForSubscribers() -> out.writeByte(ASK_FOR_SUBSCRIBERS);
             case PeerMessage.TimeOfDay(var clock, var agreed) -> {
                 out.writeByte(TIME_OF_DAY);
@@ -261,6 +268,7 @@ public final class PeerCodec {
                             new PeerMessage.Accepts(
                                     (int) in.readVarint(Integer.MAX_VALUE, "a release's level"),
                                     (int) in.readVarint(Integer.MAX_VALUE, "a size"));
+                    case COMPARISON -> new PeerMessage.Compare(ComparisonCodec.read(in));
                     case SUBSCRIBERS -> readSubscribers(in);
                     case CONSENSUS -> new PeerMessage.Consensus(in.readBytes());
                     case STRONG -> new PeerMessage.Strong(in.readReplica(), in.readBytes());
@@ -343,12 +351,12 @@ public final class PeerCodec {
         }
     }
 
-    private static void writeReplicas(SortedSet<ReplicaId> replicas, CausalWriter out) {
+    static void writeReplicas(SortedSet<ReplicaId> replicas, CausalWriter out) {
         out.writeVarint(replicas.size());
         replicas.forEach(out::writeReplica);
     }
 
-    private static SortedSet<ReplicaId> readReplicas(CausalReader in) {
+    static SortedSet<ReplicaId> readReplicas(CausalReader in) {
         return new TreeSet<>(
                 in.readAscending("replicas", CausalReader::readReplica, replica -> replica));
     }

@@ -12,4 +12,5 @@ import java.time.Instant;
 /// over as a new one, which reissues what the members lack.
 ///
 /// @param needed what the reachable members must have before the next step
-record Leave(CallId id, Instant deadline, VectorClock needed) {}
+/// @param rebuilds whether the node starts over after it has left
+record Leave(CallId id, Instant deadline, VectorClock needed, boolean rebuilds) {}

@@ -8,6 +8,7 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.membership.RemovalDecision;
 import io.minidote.replica.Action;
+import io.minidote.replica.CallId;
 import io.minidote.replica.Input;
 import io.minidote.replica.Response;
 import io.minidote.transaction.Transaction;
@@ -87,20 +88,31 @@ final class RemovalHandler {
                 : removalDecision.judge(request.member(), request.force(), context.membership());
     }
 
-    void leave(Input.Leave request) {
-        if (context.phase != Phase.COMPLETE || context.hasEnded) {
-            context.reply(request.id(), new Response.Loading(context.progress()));
-        } else if (context.leave.isPresent()) {
-            context.reply(request.id(), new Response.Refused("this replica is leaving already"));
-        } else if (context.membership().remaining().size() == 1) {
+    /// @param donors the members whose state this replica could fetch afterwards
+    void rebuild(Input.Rebuild request, Set<ReplicaId> donors) {
+        if (context.phase == Phase.COMPLETE && donors.isEmpty()) {
             context.reply(
                     request.id(),
+                    new Response.Refused(
+                            "a rebuild needs another member that is reachable and not contradicted"));
+        } else {
+            leave(request.id(), request.deadline(), true);
+        }
+    }
+
+    void leave(CallId id, Instant deadline, boolean rebuilds) {
+        if (context.phase != Phase.COMPLETE || context.hasEnded) {
+            context.reply(id, new Response.Loading(context.progress()));
+        } else if (context.leave.isPresent()) {
+            context.reply(id, new Response.Refused("this replica is leaving already"));
+        } else if (context.membership().remaining().size() == 1) {
+            context.reply(
+                    id,
                     new Response.Refused(
                             "%s is the last member: its data would be lost"
                                     .formatted(context.self)));
         } else {
-            context.leave =
-                    Optional.of(new Leave(request.id(), request.deadline(), context.delivered()));
+            context.leave = Optional.of(new Leave(id, deadline, context.delivered(), rebuilds));
         }
     }
 
@@ -111,7 +123,11 @@ final class RemovalHandler {
                 removalDecision.behind(
                         leave.needed(), context.membership(), context.antiEntropy().peers());
         var late = !leave.deadline().isAfter(context.now);
-        if (isForgotten && behind.isEmpty()) {
+        if (isForgotten && behind.isEmpty() && leave.rebuilds()) {
+            context.outbox.emit(new Action.Reply(leave.id(), new Response.Left()));
+            startOver("an operator rebuilds " + context.self);
+            context.leave = Optional.empty();
+        } else if (isForgotten && behind.isEmpty()) {
             context.hasEnded = true;
             context.progress("left the cluster");
             context.reply(leave.id(), new Response.Left());
@@ -126,7 +142,12 @@ final class RemovalHandler {
                 && (rightsHandler.leave()
                         || writer.issue(new Transaction.Forgotten(context.self)).isEmpty())) {
             context.leave =
-                    Optional.of(new Leave(leave.id(), leave.deadline(), context.delivered()));
+                    Optional.of(
+                            new Leave(
+                                    leave.id(),
+                                    leave.deadline(),
+                                    context.delivered(),
+                                    leave.rebuilds()));
         }
     }
 

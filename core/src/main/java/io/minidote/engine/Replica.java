@@ -55,6 +55,7 @@ public final class Replica {
     private final Writer writer;
     private final ClientRequests clientRequests;
     private final RightsHandler rightsHandler;
+    private final ComparisonHandler comparisonHandler;
     private final RemovalHandler removalHandler;
     private final ReissueHandler reissueHandler;
     private final PeerReports peerReports;
@@ -89,6 +90,7 @@ public final class Replica {
         writer = new Writer(context);
         clientRequests = new ClientRequests(context, writer);
         rightsHandler = new RightsHandler(context, writer);
+        comparisonHandler = new ComparisonHandler(context, this::status);
         removalHandler = new RemovalHandler(context, writer, rightsHandler);
         reissueHandler = new ReissueHandler(context, writer);
         peerReports = new PeerReports(context, writer, clientRequests, removalHandler);
@@ -275,7 +277,10 @@ public final class Replica {
             case Input.Pace(var pause) -> pushPause.setLength(pause);
             case Input.Acknowledge request -> acknowledgements.add(request);
             case Input.Inspect(var id) -> context.reply(id, new Response.Inspected(status()));
-            case Input.Connected(var peer) -> peerReports.connected(peer);
+            case Input.Connected(var peer) -> {
+                peerReports.connected(peer);
+                comparisonHandler.connected(peer);
+            }
             case Input.Disconnected(var peer) -> {
                 peerReports.disconnected(peer);
                 expiryCollector.beginSpan();
@@ -292,7 +297,12 @@ public final class Replica {
             case Input.Capture() -> captureWanted = true;
             case Input.FoundCluster() -> context.joinDecision.declareAlone();
             case Input.Forget forget -> removalHandler.forget(forget);
-            case Input.Leave request -> removalHandler.leave(request);
+            case Input.Leave(var id, var deadline) -> removalHandler.leave(id, deadline, false);
+            case Input.Rebuild request ->
+                    removalHandler.rebuild(request, comparisonHandler.donors());
+            case Input.Verify(var id) -> comparisonHandler.verify(id);
+            case Input.Compare(var settings) -> comparisonHandler.configure(settings);
+            case Input.Hashed(var result) -> comparisonHandler.hashed(result);
             case Input.Reissue request -> reissueHandler.reissue(request);
         }
     }
@@ -358,6 +368,11 @@ public final class Replica {
             }
             return;
         }
+        if (envelope.message() instanceof PeerMessage.Compare(var message)) {
+            // It does not count as a sign of life, so comparisons have no effect on replication.
+            comparisonHandler.received(from, message);
+            return;
+        }
         context.removalDecision.heard(from);
         if (envelope.message() instanceof PeerMessage.YouAreForgotten(var told, var remaining)) {
             if (told.equals(context.self)) {
@@ -378,7 +393,7 @@ public final class Replica {
 
     private void receive(ReplicaId from, PeerMessage message) {
         switch (message) {
-            case PeerMessage.Hello _ -> {}
+            case PeerMessage.Hello _, PeerMessage.Compare _ -> {}
             case PeerMessage.Accepts accepts -> upgradeHandler.accepts(from, accepts);
             case PeerMessage.AskToJoin(var brings) -> joinHandler.join(from, brings);
             case PeerMessage.Updates updates -> remoteApplier.updates(from, updates);
@@ -392,7 +407,9 @@ public final class Replica {
             case PeerMessage.Pruned pruned -> remoteApplier.pruned(from, pruned);
             case PeerMessage.State chunk -> remoteApplier.state(from, chunk);
             case PeerMessage.AskForState ask -> {
-                if (joinHandler.mayServe(from) && peerReports.mayGive(from)) {
+                if (comparisonHandler.mayDonate(from)
+                        && joinHandler.mayServe(from)
+                        && peerReports.mayGive(from)) {
                     context.donor.asked(from, ask, context.steadyTime);
                 }
             }
@@ -458,6 +475,7 @@ public final class Replica {
         clientRequests.afterPublish();
         push();
         peerReports.reportIfDue();
+        comparisonHandler.step();
     }
 
     /// Sends persisted transactions to the peers. A report ends the pause: it is a message anyway.
@@ -515,6 +533,7 @@ public final class Replica {
                         context.donor.whole(),
                         context.stateFetcher.bytes(),
                         context.donor.bytes()),
+                comparisonHandler.status(),
                 new Status.Lost(context.lostWrites.count(), context.lostWrites.latest()),
                 StrongStatus.NONE);
     }

@@ -23,12 +23,21 @@ public final class Parts {
     /// The dots that precede a transaction in parts, and so the maximum number of its parts.
     public static final int DOTS = 1 << 16;
 
+    private static final Bytes PREFIX = Bytes.of("part ");
+
     private Parts() {}
+
+    /// Whether a key holds a part. No effect names it when it is removed.
+    public static boolean isPart(Bytes bucket, Bytes key) {
+        return bucket.equals(Upgrade.BUCKET) && key.startsWith(PREFIX);
+    }
 
     private static Key<StringValue, StringValue.Operation, StringValue.Effect> key(
             ReplicaId origin, int index) {
         return new Key<>(
-                Upgrade.BUCKET, Bytes.of("part " + index + " of " + origin), StringValue.TYPE);
+                Upgrade.BUCKET,
+                Bytes.of(PREFIX.text() + index + " of " + origin),
+                StringValue.TYPE);
     }
 
     /// The transaction that stores one part.

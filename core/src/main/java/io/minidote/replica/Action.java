@@ -5,6 +5,7 @@ import io.minidote.broadcast.AntiEntropy;
 import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.Frame;
 import io.minidote.clock.ReplicaId;
+import io.minidote.comparison.HashJob;
 import io.minidote.state.Objects;
 import io.minidote.state.SavedState;
 import io.minidote.state.View;
@@ -45,6 +46,9 @@ public sealed interface Action {
 
     /// Reads frames from the log. [Input.Fetched] has the result.
     record Fetch(AntiEntropy.Fetch fetch) implements Action {}
+
+    /// Runs a job of a comparison on another thread. [Input.Hashed] has the result.
+    record Hash(HashJob job) implements Action {}
 
     /// Writes a snapshot.
     record Save(SavedState saved) implements Action {}

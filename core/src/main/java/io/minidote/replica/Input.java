@@ -8,6 +8,8 @@ import io.minidote.broadcast.StateChunk;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
+import io.minidote.comparison.ComparisonSettings;
+import io.minidote.comparison.HashJob;
 import io.minidote.crdt.Key;
 import io.minidote.state.StrongRule;
 import io.minidote.transaction.Transaction;
@@ -119,6 +121,18 @@ public sealed interface Input {
     /// Lets this replica leave the cluster when the others have all its data. If the deadline
     /// passes first, it stays.
     record Leave(CallId id, Instant deadline) implements Request {}
+
+    /// Lets this replica [Leave], and then start over with the state of another member.
+    record Rebuild(CallId id, Instant deadline) implements Request {}
+
+    /// Compares the data of the reachable members. Answered with the status after that.
+    record Verify(CallId id) implements Request {}
+
+    /// Sets the pace of comparisons. Until then there are none in the background.
+    record Compare(ComparisonSettings settings) implements Input {}
+
+    /// An [Action.Hash] has been carried out.
+    record Hashed(HashJob.Result result) implements Input {}
 
     /// Reissues an update of a forgotten predecessor that did not arrive in time. A repeated
     /// request changes nothing.

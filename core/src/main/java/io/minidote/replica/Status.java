@@ -5,6 +5,7 @@ import io.minidote.broadcast.PeerMessage.Phase;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
+import io.minidote.comparison.ComparisonStatus;
 import io.minidote.eviction.EvictionPolicy;
 import io.minidote.membership.Member;
 import io.minidote.membership.Membership;
@@ -56,6 +57,7 @@ public record Status(
         long malformedFrames,
         Memory memory,
         States states,
+        ComparisonStatus comparison,
         Lost lost,
         StrongStatus strong) {
 

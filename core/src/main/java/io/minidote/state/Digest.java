@@ -28,9 +28,9 @@ public final class Digest {
     public static SortedMap<Bytes, String> of(View view, VectorClock stable) {
         var digests = new TreeMap<Bytes, String>();
         for (var bucket : view.objects().buckets()) {
-            var sum = new Sum(view.clock());
+            var sum = new Hasher(view.clock(), stable);
             for (var object : view.objects().entries(bucket)) {
-                sum.add(object, stable);
+                sum.add(object);
             }
             if (sum.objects > 0) {
                 digests.put(bucket, "%016x%016x".formatted(sum.high, sum.low));
@@ -39,9 +39,10 @@ public final class Digest {
         return digests;
     }
 
-    private static final class Sum {
-
+    /// Sums up the hashes of objects, without the metadata that a replica may have dropped.
+    public static final class Hasher {
         private final MessageDigest sha = sha256();
+        private final CausalWriter out = new CausalWriter(1_024);
         private long high;
         private long low;
         private long objects;
@@ -49,25 +50,36 @@ public final class Digest {
         /// Excludes undone totals, because one replica may have dropped them before another.
         private final VectorClock clock;
 
+        private final VectorClock stable;
         private final Set<ReplicaId> origins;
 
-        Sum(VectorClock clock) {
+        public Hasher(VectorClock clock, VectorClock stable) {
             this.clock = clock;
+            this.stable = stable;
             origins = new TreeSet<>(clock.replicas());
+            out.drainTo(sha);
         }
 
-        <S extends Crdt<S, O, E>, O, E> void add(
-                Objects.Entry<S, O, E> object, VectorClock stable) {
+        /// The checksum of one key; 0 if it has only such metadata.
+        public long hash(Bytes bucket, Bytes key, Slot slot) {
+            var before = high;
+            slot.forEach(bucket, key, object -> add(object));
+            return (high - before) * (2L * bucket.hashCode() + 1);
+        }
+
+        private <S extends Crdt<S, O, E>, O, E> void add(Objects.Entry<S, O, E> object) {
             var type = object.key().type();
             var state = object.state().stabilize(stable).withoutUndone(origins, clock);
             if (state.equals(type.empty())) {
                 return;
             }
-            var out = new CausalWriter(256);
+            sha.reset();
+            out.truncate(0, 0);
             out.writeVarint(DataTypes.number(type));
             out.writeBytes(object.key().key());
             type.writeState(state, out);
-            var hash = sha.digest(out.toArray());
+            out.drain();
+            var hash = sha.digest();
             high += word(hash, 0);
             low += word(hash, 8);
             objects++;

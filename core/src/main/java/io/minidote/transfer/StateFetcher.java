@@ -158,6 +158,14 @@ public final class StateFetcher {
         }
     }
 
+    /// The donor `from` gives no state, and has named another.
+    public void redirect(ReplicaId from, ReplicaId donor, Instant now) {
+        if (current.isPresent() && current.get().donor.equals(from)) {
+            current = Optional.empty();
+            begin(donor, now);
+        }
+    }
+
     private void ask(Transfer transfer) {
         transfer.asked = transfer.next;
         out.send(

@@ -48,7 +48,7 @@ public record ChangedObjects(Bytes bytes) {
     }
 
     /// All objects, in the order of their changes.
-    List<Key<?, ?, ?>> all() {
+    public List<Key<?, ?, ?>> all() {
         var objects = new ArrayList<Key<?, ?, ?>>();
         var bucket = Bytes.EMPTY;
         for (var in = new ByteReader(bytes); in.remaining() > 0; ) {

@@ -31,6 +31,9 @@ final class WatchHistory {
     /// Bytes of the full pages.
     private long weight;
 
+    /// The bytes by which they may exceed the limit for now.
+    private long extension;
+
     /// The page in progress, in a buffer that all pages use.
     private final CausalWriter open;
 
@@ -49,9 +52,13 @@ final class WatchHistory {
             weight += page.weight();
             open.truncate(0, 0);
         }
-        while (weight > limit) {
+        while (weight - extension > limit) {
             weight -= pages.remove().weight();
         }
+    }
+
+    void extend(long bytes) {
+        extension = bytes;
     }
 
     void clear() {

@@ -23,6 +23,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
@@ -206,6 +207,26 @@ public final class Watches {
                             var clock = since.get(location);
                             return clock != null && !clock.contains(step.last());
                         });
+    }
+
+    /// The objects of the published transactions that `high` has and `low` lacks; empty if some are
+    /// no longer remembered.
+    public Optional<List<ChangedObjects>> between(VectorClock low, VectorClock high) {
+        return low.covers(high)
+                ? Optional.of(List.of())
+                : past.since(low, shown)
+                        .map(stretch ->
+                                stretch.steps().stream()
+                                        .filter(step ->
+                                                high.contains(step.last())
+                                                        && !low.contains(step.last()))
+                                        .map(WatchStep.Delivered::objects)
+                                        .toList());
+    }
+
+    /// Lets the history exceed its limit by `bytes`.
+    public void extendHistory(long bytes) {
+        past.extend(bytes);
     }
 
     // --- watches

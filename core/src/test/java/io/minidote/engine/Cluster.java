@@ -229,6 +229,8 @@ final class Cluster {
                             });
                     case Action.DropDraft() -> {}
                     case Action.ToGroup _ -> {}
+                    case Action.Hash(var job) ->
+                            fetched.add(() -> step(new Input.Hashed(job.run())));
                     case Action.EndState(var transfer) -> transfers.remove(transfer);
                     case Action.Adopt(var adopted) -> adopt(adopted);
                     case Action.Save(var save) -> saved = save;

@@ -1,6 +1,7 @@
 package io.minidote.http;
 
 import io.minidote.broadcast.AntiEntropy.PeerState;
+import io.minidote.broadcast.Findings;
 import io.minidote.clock.VectorClock;
 import io.minidote.eviction.EvictionPolicy;
 import io.minidote.link.LinkStatus;
@@ -48,6 +49,7 @@ final class NodeMetrics implements MultiCollector {
                     disk(node, metrics);
                     memory(node, metrics);
                     transfers(node, metrics);
+                    comparison(node, metrics);
                     troubles(node, metrics);
                 });
         return metrics.build();
@@ -97,6 +99,35 @@ final class NodeMetrics implements MultiCollector {
                 "minidote_lost_writes",
                 "Writes of this node that lost against concurrent ones.",
                 node.replica().lost().count());
+    }
+
+    private static void comparison(NodeStatistics node, Snapshots metrics) {
+        var comparison = node.replica().comparison();
+        var latest = comparison.latest();
+        metrics.gauge(
+                "minidote_comparison_timestamp_seconds",
+                "End of the latest comparison of the members' data; 0 before the first.",
+                latest.map(findings -> findings.time().millis() / 1_000).orElse(0L));
+        metrics.gauge(
+                "minidote_comparison_keys",
+                "Keys that the latest comparison has compared.",
+                latest.map(Findings::keys).orElse(0L));
+        metrics.gauge(
+                "minidote_comparison_skipped_keys",
+                "Keys that changed too often to be compared.",
+                latest.map(Findings::skipped).orElse(0L));
+        metrics.gauge(
+                "minidote_comparison_differing_keys",
+                "Keys that differ between members; about 100 are named at most.",
+                comparison.differing());
+        metrics.gauge(
+                "minidote_contradicted",
+                "1 while the majority contradicts the data of this node, else 0.",
+                comparison.contradicted().contains(node.replica().self()));
+        metrics.counter(
+                "minidote_comparison_sent_bytes",
+                "Messages that this node has sent for comparisons.",
+                comparison.sentBytes());
     }
 
     private static void members(NodeStatistics node, Snapshots metrics) {

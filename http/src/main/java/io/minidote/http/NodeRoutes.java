@@ -4,6 +4,7 @@ import io.minidote.base.Excerpt;
 import io.minidote.doors.users.UserData;
 import io.minidote.http.Route.Right;
 import io.minidote.node.Administration;
+import io.minidote.node.ComparisonReport;
 import io.minidote.node.Node;
 import io.minidote.node.Setting;
 import io.minidote.replica.ReplicaAccess.Serving;
@@ -42,8 +43,8 @@ final class NodeRoutes {
                         "isReady",
                         "text/plain",
                         Right.NONE,
-                        "Answers 200 while the node serves clients by a right clock, else 503 with"
-                                + " the reason.",
+                        "Answers 200 while the node serves clients by a right clock and no majority"
+                                + " contradicts its data, else 503 with the reason.",
                         _ -> ready()),
                 Route.get(
                         "/v1/status",
@@ -99,20 +100,22 @@ final class NodeRoutes {
     }
 
     private Reply ready() {
-        var wrongClock =
+        var trouble =
                 backend.node()
                         .flatMap(Node::status)
-                        .flatMap(status -> status.clocks().troubleOf(status.self()));
-        return ready(backend.replica().serving(), wrongClock);
+                        .flatMap(status ->
+                                new ComparisonReport(status)
+                                        .contradiction()
+                                        .or(() -> status.clocks().troubleOf(status.self())));
+        return ready(backend.replica().serving(), trouble);
     }
 
-    /// A node with a wrong clock continues to serve, but is not ready: clients should prefer
-    /// another one.
-    static Reply ready(Serving serving, Optional<String> wrongClock) {
+    /// A node with a wrong clock or contradicted data continues to serve, but is not ready: clients
+    /// should prefer another one.
+    static Reply ready(Serving serving, Optional<String> trouble) {
         return switch (serving) {
             case Serving.Yes() ->
-                    wrongClock
-                            .map(why -> Reply.text(503, why + "\n"))
+                    trouble.map(why -> Reply.text(503, why + "\n"))
                             .orElseGet(() -> Reply.text(200, "ready\n"));
             case Serving.NotYet(var progress) -> Reply.text(503, progress + "\n");
         };

@@ -1,9 +1,12 @@
 package io.minidote.node;
 
 import io.minidote.base.Decoded;
+import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.codec.ClockText;
 import io.minidote.link.CuttableLink;
+import io.minidote.replica.Input;
+import io.minidote.replica.ReplicaAccess.Serving;
 import io.minidote.replica.Response;
 import io.minidote.state.Digest;
 import io.minidote.state.View;
@@ -16,6 +19,7 @@ import java.util.SequencedMap;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -35,13 +39,14 @@ public final class Administration {
 
     private static final String WORDS =
             "status [--json], members [--json], lost [--json], digest [stable-clock], save,"
+                    + " verify [--json], rebuild [--timeout DURATION],"
                     + " leave [--timeout DURATION], forget NAME|ID [--force] [--disk-destroyed], cut NAME,"
                     + " heal NAME|all [--timeout DURATION], found";
 
     private static final String FORCE = "--force";
     private static final String DISK_DESTROYED = "--disk-destroyed";
 
-    /// Default timeout of `leave`.
+    /// Default timeout of `leave` and `rebuild`.
     private static final Duration LEAVING = Duration.ofMinutes(5);
 
     /// Default timeout of `heal`: less than the time that `minidote admin` waits for an answer.
@@ -79,6 +84,14 @@ public final class Administration {
                             report -> report.lost().text(),
                             report -> report.lost().json(),
                             answer);
+            case "verify" ->
+                    report(
+                            word,
+                            more,
+                            report -> report.comparison().text(),
+                            report -> Json.write(report.comparison().values()),
+                            answer);
+            case "rebuild" -> rebuild(more, answer);
             case "digest" -> digest(more, answer);
             case "save" -> answer.accept(save(more));
             case "leave" -> leave(more, answer);
@@ -104,14 +117,17 @@ public final class Administration {
             answer.accept(refused("%s takes nothing or --json, not '%s'", word, said(more)));
             return;
         }
-        node.inquire(response -> {
-            if (response instanceof Response.Inspected(var status)) {
-                var report = StatusReport.of(node, status);
-                answer.accept(new Answer.Told((more.isEmpty() ? text : json).apply(report)));
-            } else {
-                answer.accept(failed(word, response));
-            }
-        });
+        node.ask(
+                response -> {
+                    if (response instanceof Response.Inspected(var status)) {
+                        var report = StatusReport.of(node, status);
+                        answer.accept(
+                                new Answer.Told((more.isEmpty() ? text : json).apply(report)));
+                    } else {
+                        answer.accept(failed(word, response));
+                    }
+                },
+                word.equals("verify") ? Input.Verify::new : Input.Inspect::new);
     }
 
     private void digest(List<String> words, Consumer<Answer> answer) {
@@ -156,6 +172,44 @@ public final class Administration {
         }
         node.save();
         return new Answer.Told("a snapshot is being written");
+    }
+
+    private void rebuild(List<String> words, Consumer<Answer> answer) {
+        var timeout = timeout(words, LEAVING);
+        if (timeout.isEmpty()) {
+            answer.accept(
+                    refused(
+                            "rebuild takes nothing or --timeout and a duration, such as 30 s, not '%s'",
+                            said(words)));
+            return;
+        }
+        var before = node.storage().replica();
+        var deadline = Instant.now().plus(timeout.get());
+        node.rebuild(
+                deadline,
+                response -> {
+                    if (response instanceof Response.Left()) {
+                        Thread.ofVirtual()
+                                .name("minidote-rebuild")
+                                .start(() -> answer.accept(awaitSuccessor(before, deadline)));
+                    } else {
+                        answer.accept(failed("rebuild", response));
+                    }
+                });
+    }
+
+    private Answer awaitSuccessor(ReplicaId before, Instant deadline) {
+        while (Instant.now().isBefore(deadline) && !node.loop().ended().isDone()) {
+            var replica = node.storage().replica();
+            if (!replica.equals(before) && node.serving() instanceof Serving.Yes) {
+                return new Answer.Told(
+                        "%s is rebuilt, and serves as %s; its earlier data is in aside/"
+                                .formatted(before, replica));
+            }
+            LockSupport.parkNanos(Duration.ofMillis(20).toNanos());
+        }
+        return refused(
+                "%s has started over, but does not serve yet; status shows its progress", before);
     }
 
     private void leave(List<String> words, Consumer<Answer> answer) {

@@ -42,6 +42,7 @@ interface AllSettings
                     NODES,
                     JOIN,
                     JOIN_EXPECT,
+                    COMPARE_EVERY,
                     LOG_SYNC,
                     LOG_SEGMENT_BYTES,
                     SNAPSHOT_LOG_BYTES,

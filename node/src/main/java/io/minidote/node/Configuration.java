@@ -539,6 +539,7 @@ public final class Configuration {
                 get(Setting.LOG_SEGMENT_BYTES),
                 get(Setting.LIMIT_TRANSACTION),
                 get(Setting.SNAPSHOT_EVERY),
+                get(Setting.COMPARE_EVERY),
                 get(Setting.SNAPSHOT_LOG_BYTES),
                 !isSet(Setting.SNAPSHOT_LOG_BYTES),
                 retention(),

@@ -443,7 +443,7 @@ public final class Node implements ReplicaAccess, AutoCloseable {
         }
     }
 
-    private void ask(Consumer<Response> answer, Function<CallId, Input.Request> request) {
+    void ask(Consumer<Response> answer, Function<CallId, Input.Request> request) {
         var here = runtime;
         if (here == null) {
             answer.accept(new Response.Loading(LOADING));
@@ -540,6 +540,11 @@ public final class Node implements ReplicaAccess, AutoCloseable {
     /// [Response.Left], after which the node must be closed, or the reason why it stays.
     public void leave(Instant deadline, Consumer<Response> answer) {
         ask(answer, id -> new Input.Leave(id, clock.deadline(deadline)));
+    }
+
+    /// Leaves like [#leave], and then starts over with the state of another member.
+    void rebuild(Instant deadline, Consumer<Response> answer) {
+        ask(answer, id -> new Input.Rebuild(id, clock.deadline(deadline)));
     }
 
     /// The earliest end in each file of certificates for peers, by its setting.

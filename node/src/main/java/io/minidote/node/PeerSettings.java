@@ -3,6 +3,7 @@ package io.minidote.node;
 import io.minidote.link.PeerAddress;
 import io.minidote.link.Place;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -71,6 +72,13 @@ interface PeerSettings {
                     "addresses (host:port, separated by commas) of nodes whose cluster "
                             + "this node joins; a host name may stand for many addresses and is "
                             + "resolved again each time");
+
+    Setting<Duration> COMPARE_EVERY =
+            new Setting<>(
+                    "compare.every",
+                    SettingType.DURATION_LIKE_5_S,
+                    Duration.ofMinutes(5),
+                    "pause between two background comparisons of the members' data; 0 s: this node begins none");
 
     Setting<Integer> JOIN_EXPECT =
             new Setting<>(

@@ -318,6 +318,10 @@ record StatusReport(
         return all;
     }
 
+    ComparisonReport comparison() {
+        return new ComparisonReport(replica);
+    }
+
     LostReport lost() {
         return new LostReport(replica.lost());
     }
@@ -336,6 +340,7 @@ record StatusReport(
         values.put("requests", requests());
         values.put("incoming", incoming());
         values.put("states", states());
+        values.put("comparison", comparison().values());
         values.put("lost_writes", replica.lost().count());
         values.put("set_aside", setAside());
         values.put("trouble", trouble());
@@ -416,6 +421,7 @@ record StatusReport(
                 put(lines, "requests_", requests());
                 put(lines, "incoming_", incoming());
                 put(lines, "states_", states());
+                put(lines, "comparison_", comparison().numbers());
                 lines.put("lost_writes", Long.toString(replica.lost().count()));
                 put(lines, "", trouble());
             }

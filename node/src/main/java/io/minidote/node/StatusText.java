@@ -47,6 +47,8 @@ final class StatusText {
                         : "cluster %016x".formatted(replica.cluster());
         var serves =
                 switch (report.serving()) {
+                    case Serving.Yes() when report.comparison().contradiction().isPresent() ->
+                            "serves data that the majority contradicts";
                     case Serving.Yes() ->
                             replica.clocks().isWrong(replica.self())
                                     ? "serves with a wrong clock"
@@ -141,6 +143,9 @@ final class StatusText {
             facts.put("ports", "UNPROTECTED: " + String.join("; ", report.unprotected()));
         }
         facts.put("stability", stabilityText());
+        if (replica.membership().remaining().size() > 1) {
+            facts.put("compared", report.comparison().line());
+        }
         var leaving = replica.members().stream().filter(StatusText::isLeaving).toList();
         if (!leaving.isEmpty()) {
             facts.put(

@@ -110,6 +110,10 @@ final class FlightRecorder {
                             forget.force() ? "by force" : "",
                             forget.diskDestroyed() ? "its disk is destroyed" : "");
             case Input.Leave _ -> Entry.of("leave");
+            case Input.Rebuild _ -> Entry.of("rebuild");
+            case Input.Verify _ -> Entry.of("verify");
+            case Input.Compare(var settings) -> Entry.of("compare every", settings.every());
+            case Input.Hashed(var result) -> Entry.of("hashed", result.ask());
             case Input.Reissue request -> Entry.of("again", request.update().last());
         };
     }
@@ -147,6 +151,8 @@ final class FlightRecorder {
                             transfer,
                             chunk.end(),
                             chunk.percent());
+            case PeerMessage.Compare(var step) -> // without the names of keys
+                    Entry.of("received from", envelope.from(), step.getClass().getSimpleName());
             case PeerMessage other -> Entry.of("received from", envelope.from(), other);
         };
     }

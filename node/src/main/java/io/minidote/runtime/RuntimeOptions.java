@@ -14,6 +14,7 @@ import java.util.function.LongFunction;
 /// @param segmentBytes `log.segment.bytes`
 /// @param transactionBytes `limit.transaction`
 /// @param snapshotEvery `snapshot.every`
+/// @param compareEvery `compare.every`
 /// @param snapshotLogBytes `snapshot.log-bytes`
 /// @param scalesSnapshotLog whether the log may also grow in proportion to the newest snapshot
 /// @param earlierViews `limit.earlier-views`
@@ -29,6 +30,7 @@ public record RuntimeOptions(
         long segmentBytes,
         long transactionBytes,
         Duration snapshotEvery,
+        Duration compareEvery,
         long snapshotLogBytes,
         boolean scalesSnapshotLog,
         Retention retention,

@@ -10,10 +10,13 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Reads the replica's status now and then, for callers that want it at once.
 public final class StatusReader {
 
+    private static final Logger LOG = LoggerFactory.getLogger("io.minidote.node.Node");
     private static final Duration INSPECT_EVERY = Duration.ofMillis(500);
     private static final Duration INSPECT_OFTEN = Duration.ofMillis(50);
 
@@ -73,6 +76,10 @@ public final class StatusReader {
     }
 
     private void note(Status seen) {
+        var differing = seen.comparison().differing();
+        if (differing > status.map(before -> before.comparison().differing()).orElse(0)) {
+            LOG.warn("the data of the members differs; minidote verify names the keys");
+        }
         status = Optional.of(seen);
         peakMemory = Math.max(peakMemory, seen.memory().used());
         timeline.note(clock.now(), seen.persisted());

@@ -2,16 +2,18 @@ package io.minidote.runtime;
 
 import io.minidote.broadcast.AntiEntropy;
 import io.minidote.codec.StateChunks;
+import io.minidote.comparison.HashJob;
 import io.minidote.replica.Action;
 import io.minidote.replica.Input;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.BiConsumer;
 
-/// Reads frames of the log and chunks of a state that peers lack, on threads of its own, and puts
-/// them into the mailbox.
+/// Reads frames of the log, chunks of a state and checksums for peers, on threads of its own, and
+/// puts them into the mailbox.
 final class TransferReader {
 
     private static final int READERS = 2;
@@ -36,15 +38,17 @@ final class TransferReader {
     }
 
     void fetch(Incarnation incarnation, AntiEntropy.Fetch fetch) {
-        reading.execute(() -> {
-            try {
-                var frames = incarnation.log().read(fetch.origin(), fetch.from(), fetch.bytes());
-                var wholeFrom = incarnation.log().wholeFrom(fetch.origin());
-                mailbox.put(incarnation.number(), new Input.Fetched(fetch, frames, wholeFrom));
-            } catch (Throwable broken) { // the node must hear of anything
-                failed.accept(incarnation, broken);
-            }
-        });
+        read(
+                incarnation,
+                () ->
+                        new Input.Fetched(
+                                fetch,
+                                incarnation.log().read(fetch.origin(), fetch.from(), fetch.bytes()),
+                                incarnation.log().wholeFrom(fetch.origin())));
+    }
+
+    void hash(Incarnation incarnation, HashJob job) {
+        read(incarnation, () -> new Input.Hashed(job.run()));
     }
 
     /// Reads chunks of a transfer. There is one request per transfer at a time, so one thread at a
@@ -54,12 +58,15 @@ final class TransferReader {
                 transfers.computeIfAbsent(
                         read.transfer(),
                         _ -> new StateChunks(read.saved(), StateChunks.USUAL_BYTES));
+        read(
+                incarnation,
+                () -> new Input.StateRead(read.transfer(), chunks.read(read.from(), read.count())));
+    }
+
+    private void read(Incarnation incarnation, Callable<Input> work) {
         reading.execute(() -> {
             try {
-                mailbox.put(
-                        incarnation.number(),
-                        new Input.StateRead(
-                                read.transfer(), chunks.read(read.from(), read.count())));
+                mailbox.put(incarnation.number(), work.call());
             } catch (Throwable broken) { // the node must hear of anything
                 failed.accept(incarnation, broken);
             }

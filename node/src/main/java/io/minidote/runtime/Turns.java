@@ -1,6 +1,7 @@
 package io.minidote.runtime;
 
 import io.minidote.broadcast.Frame;
+import io.minidote.comparison.ComparisonSettings;
 import io.minidote.replica.Action;
 import io.minidote.replica.Input;
 import io.minidote.replica.ReplicaAccess.Serving;
@@ -91,6 +92,7 @@ final class Turns {
         inputs.add(new Input.Notify(node.gateway.isNoticing()));
         if (node.link.isPresent()) {
             inputs.add(new Input.CheckIdentity(IDENTITY_CHECK));
+            inputs.add(new Input.Compare(ComparisonSettings.usual(node.options.compareEvery())));
         }
         perform(step(inputs));
         if (node.options.founds()) {
@@ -223,6 +225,7 @@ final class Turns {
                     announcements.forEach(node.gateway::announce);
             case Action.Notify(var notices) -> notices.forEach(node.gateway::noticed);
             case Action.Fetch(var fetch) -> node.reader.fetch(node.incarnation(), fetch);
+            case Action.Hash(var job) -> node.reader.hash(node.incarnation(), job);
             case Action.ReadState read -> node.reader.readState(node.incarnation(), read);
             case Action.EndState(var transfer) -> node.reader.endState(transfer);
             case Action.Save(var saved) ->

@@ -530,6 +530,7 @@ public final class Replicas {
                     case Action.EndState _,
                             Action.DropDraft _,
                             Action.ToGroup _,
+                            Action.Hash _,
                             Action.Reply _,
                             Action.Save _,
                             Action.Note _,

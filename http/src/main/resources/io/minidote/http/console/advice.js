@@ -28,6 +28,13 @@ function* troubles(status) {
   if (!status.serving) {
     yield ['bad', `This node does not serve yet: ${status.progress}`, 'Clients get LOADING until it has everything.'];
   }
+  if (status.comparison?.differing_keys) {
+    const { differences, contradicted } = status.comparison;
+    const keys = differences.slice(0, 5).map(each => `${each.bucket}/${each.key}`).join(', ');
+    yield ['bad', `The data of the members differs at ${keys}${differences.length > 5 ? ' and more keys' : ''}`,
+      contradicted.length ? `The majority contradicts ${contradicted.map(short).join(', ')}. Run minidote rebuild there.`
+        : 'Read these keys at each member. Write them again, or run minidote rebuild at the wrong member.'];
+  }
   if (status.log.disk_full) {
     yield ['bad', 'The disk is full: updates are refused', 'Remove data, which still works, or give the disk more room.'];
   }

@@ -240,6 +240,13 @@ function matrix(status, members) {
         })))))));
 }
 
+function compared(comparison) {
+  if (comparison?.seconds_ago === undefined) return 'none yet';
+  const { seconds_ago: ago, keys, differing_keys: differing, skipped_keys: skipped, absent } = comparison;
+  return `${duration(ago)} ago: ${count(differing)} of ${count(keys)} keys differ${skipped ? `, ${count(skipped)} skipped` : ''}`
+    + (absent.length ? `, without ${absent.map(short).join(', ')}` : '');
+}
+
 function resources(status) {
   const { memory, log, snapshot } = status;
   const share = memory.used / memory.max;
@@ -250,6 +257,7 @@ function resources(status) {
     ['Snapshots', `${bytes(snapshot.disk_bytes)}${snapshot.seconds_ago === undefined ? '' : `, the newest ${duration(snapshot.seconds_ago)} old`}`],
     ['Not yet stable', `${count(status.unstable_updates)} updates`],
     ['Requests', `${count(status.requests.queued)} queued, ${count(status.requests.waiting)} waiting for a clock, ${count(status.requests.watches)} ${status.requests.watches === 1 ? 'watch' : 'watches'}`],
+    ['Last comparison', compared(status.comparison)],
     ['Running for', duration(status.up_seconds)],
   ];
   return h('section', { class: 'card', 'data-key': 'resources' }, h('div', { class: 'head' }, h('h2', {}, `Resources of ${short(status.replica)}`)),

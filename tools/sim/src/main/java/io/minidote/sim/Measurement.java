@@ -154,6 +154,7 @@ public final class Measurement {
                 case Action.EndState _,
                         Action.DropDraft _,
                         Action.ToGroup _,
+                        Action.Hash _,
                         Action.Reply _,
                         Action.Note _ -> {}
                 case Action.Save _,
@@ -373,6 +374,7 @@ public final class Measurement {
                     PeerMessage.AskForSubscribers _,
                     PeerMessage.TimeOfDay _,
                     PeerMessage.RunsKnown _,
+                    PeerMessage.Compare _,
                     PeerMessage.Capacity _,
                     PeerMessage.Refused _ ->
                     others;

@@ -101,6 +101,10 @@ final class Network {
             return; // it is gone, and not everybody knows
         }
         var direction = direction(from, to);
+        if (!direction.cut && envelope.message() instanceof PeerMessage.Compare) {
+            node(to).compare(envelope);
+            return;
+        }
         if (direction.cut) {
             run.tally.add(Count.MESSAGE_CUT);
             return;

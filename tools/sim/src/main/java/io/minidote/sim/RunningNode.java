@@ -96,6 +96,7 @@ final class RunningNode {
     private final Subject subject;
     private final OperationLog log;
     private final NodeDisk disk;
+    final ComparisonTraffic comparisons;
     private final Deque<Input> inbox = new ArrayDeque<>();
     private final Map<Long, Waiting> waiting = new LinkedHashMap<>();
     private final Map<Long, Predicate<WatchEvent>> listeners = new HashMap<>();
@@ -131,6 +132,7 @@ final class RunningNode {
         chance = node.chance();
         disk = new NodeDisk(node, settings.release(), log, snapshots, heads, this::take);
         revisits = new Revisits(run, self, log, snapshots);
+        comparisons = new ComparisonTraffic(run.agenda, new Chance(settings.freshCluster()));
         if (run.isPaced && settings.release() != Release.EARLIER) {
             run.tally.add(Count.PUSHES_PACED);
             inbox.add(new Input.Pace(Duration.ofMillis(chance.between(1, 20))));
@@ -336,6 +338,7 @@ final class RunningNode {
         if (chance.percent(PROBES)) {
             inputs.add(new Input.Inspect(Probe.PROBE));
         }
+        comparisons.deliver(inputs);
         if (updates > 1) {
             run.tally.add(Count.SEVERAL_UPDATES_IN_A_BATCH);
         }
@@ -354,6 +357,10 @@ final class RunningNode {
         var group = new ArrayList<Frame>();
         try {
             for (var action : actions) {
+                if (ComparisonTraffic.includes(action)) {
+                    carryOut(action);
+                    continue;
+                }
                 if (crashIn >= 0 && crashIn-- == 0) {
                     append(group);
                     run.tally.add(Count.CRASH_WITHIN_BATCH);
@@ -406,6 +413,7 @@ final class RunningNode {
             }
             case Action.Fetch(var fetch) ->
                     later(chance.between(50, 5_000), () -> disk.fetch(fetch));
+            case Action.Hash(var job) -> comparisons.run(job);
             case Action.ReadState read -> {
                 var chunks =
                         transfers.computeIfAbsent(

@@ -477,6 +477,11 @@ final class SimulatedNode {
         });
     }
 
+    /// Receives a message of a comparison.
+    void compare(Envelope envelope) {
+        running.ifPresent(life -> life.comparisons.carry(envelope));
+    }
+
     /// Passes an input of the link or of an operator to the replica.
     void hint(Input input) {
         running.ifPresent(life -> life.take(input));

@@ -162,6 +162,7 @@ class BrokenValuesTest {
                 status.malformedFrames(),
                 status.memory(),
                 status.states(),
+                status.comparison(),
                 new Status.Lost(status.lost().count(), twice),
                 status.strong());
     }

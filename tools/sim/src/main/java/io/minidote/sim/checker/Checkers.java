@@ -14,6 +14,7 @@ public final class Checkers {
                 new P2Atomic(),
                 new P3Session(),
                 new P4Converge(),
+                new NoFalseDifference(),
                 new P5Deliver(),
                 new P6Durable(),
                 new P7Once(),

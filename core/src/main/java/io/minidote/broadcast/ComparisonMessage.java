@@ -1,0 +1,90 @@
+package io.minidote.broadcast;
+
+import io.minidote.clock.ReplicaId;
+import io.minidote.clock.VectorClock;
+import java.util.Collections;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/// A message by which members compare their data. It belongs to format level 2.
+///
+/// One member, the _coordinator_, asks; all participants answer. In a _round_ each participant
+/// holds one view, and is asked about one range of keys and then about the parts that differ.
+public sealed interface ComparisonMessage {
+
+    /// The keys of all buckets whose places are among the `2^bits` from `from` on.
+    record Range(long from, int bits) {
+        public static final Range ALL = new Range(0, Integer.SIZE);
+
+        /// [Sums] divides a range into `2^PART_BITS` parts.
+        public static final int PART_BITS = 6;
+
+        public static final int PARTS = 1 << PART_BITS;
+
+        /// One of `2^partBits` equal parts.
+        public Range part(int index, int partBits) {
+            return new Range(from + ((long) index << bits - partBits), bits - partBits);
+        }
+
+        /// The index of the one of [#PARTS] parts that contains a place.
+        public int partOf(long place) {
+            return (int) ((place - from << PART_BITS) >>> bits);
+        }
+
+        public boolean contains(long place) {
+            return place - from >>> bits == 0;
+        }
+    }
+
+    /// Begins a round: the receiver holds a view that covers `atLeast`.
+    ///
+    /// @param onlySkipped whether the round is only about the keys that the round before skipped
+    record Hold(long round, VectorClock atLeast, Range range, boolean onlySkipped)
+            implements ComparisonMessage {}
+
+    /// Requests checksums of the held view. Keys are skipped if an event changes them that only
+    /// some of the views have.
+    ///
+    /// @param low the events that all views have
+    /// @param high the events that any view has
+    /// @param namesKeys whether the answer is [Keys] instead of [Sums]
+    record Ask(long round, VectorClock low, VectorClock high, Range range, boolean namesKeys)
+            implements ComparisonMessage {}
+
+    /// The receiver drops its view.
+    record End(long round) implements ComparisonMessage {}
+
+    /// The answer of a participant.
+    sealed interface Answer extends ComparisonMessage {
+        long round();
+    }
+
+    /// The clock of the held view. It also answers a repeated [Ask] whose answer is being computed.
+    record Held(long round, VectorClock clock) implements Answer {}
+
+    /// The checksum of each of the [Range#PARTS] parts of a range.
+    ///
+    /// @param keys the number of keys in them
+    record Sums(long round, Range range, long keys, List<Long> parts) implements Answer {
+        public Sums {
+            parts = List.copyOf(parts);
+        }
+    }
+
+    /// The checksum of each key of a range.
+    record Keys(long round, Range range, SortedMap<KeyName, Long> keys) implements Answer {
+        public Keys {
+            keys = Collections.unmodifiableSortedMap(new TreeMap<>(keys));
+        }
+    }
+
+    /// The sender no longer has the view, or does not remember which keys to skip.
+    record Unable(long round) implements Answer {}
+
+    /// The latest findings that the sender knows.
+    record Found(Findings findings) implements ComparisonMessage {}
+
+    /// The answer of a contradicted member to a request for its state.
+    record AskElsewhere(ReplicaId donor) implements ComparisonMessage {}
+}

@@ -1,0 +1,346 @@
+package io.minidote.engine;
+
+import io.minidote.base.Durations;
+import io.minidote.broadcast.ComparisonMessage;
+import io.minidote.broadcast.Envelope;
+import io.minidote.broadcast.Findings;
+import io.minidote.broadcast.KeyName;
+import io.minidote.broadcast.PeerMessage;
+import io.minidote.clock.HybridTime;
+import io.minidote.clock.ReplicaId;
+import io.minidote.clock.VectorClock;
+import io.minidote.codec.PeerCodec;
+import io.minidote.comparison.Comparison;
+import io.minidote.comparison.ComparisonSettings;
+import io.minidote.comparison.ComparisonStatus;
+import io.minidote.comparison.HashJob;
+import io.minidote.comparison.Participant;
+import io.minidote.execution.Parts;
+import io.minidote.replica.Action;
+import io.minidote.replica.CallId;
+import io.minidote.replica.Response;
+import io.minidote.replica.Status;
+import io.minidote.state.View;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Begins comparisons, passes their messages on, and keeps the latest findings.
+///
+/// The first reachable member coordinates in the background. The others wait longer, and begin only
+/// if they get no request. A member that is told that it is contradicted compares again itself, so
+/// false findings don't last.
+final class ComparisonHandler implements Comparison.Host, Participant.Host {
+    /// The format level of the messages.
+    private static final int LEVEL = 2;
+
+    /// In intervals between retries: the time for which a view is held without a request, and after
+    /// which differences are reported again.
+    private static final int PATIENCE = 10;
+
+    private final ReplicaContext context;
+    private final Supplier<Status> status;
+    private final Duration patience;
+    private final Participant participant;
+
+    /// The messages of this replica to itself.
+    private final Deque<ComparisonMessage> own = new ArrayDeque<>();
+
+    /// The requests that the running comparison answers, and those that came after its beginning.
+    private final List<CallId> served = new ArrayList<>();
+
+    private final List<CallId> waiting = new ArrayList<>();
+
+    private ComparisonSettings settings = ComparisonSettings.ON_REQUEST;
+    private @Nullable Comparison running;
+    private Optional<Findings> latest = Optional.empty();
+    private boolean mustConfirm;
+
+    /// The last time at which any comparison was in progress.
+    private Instant active = Instant.EPOCH;
+
+    private Instant nextLook = Instant.EPOCH;
+    private Instant nextReport = Instant.EPOCH;
+    private long round;
+    private long sentBytes;
+
+    ComparisonHandler(ReplicaContext context, Supplier<Status> status) {
+        this.context = context;
+        this.status = status;
+        patience = Durations.times(context.settings.limits().retryAfter(), PATIENCE);
+        participant =
+                new Participant(this, name -> Parts.isPart(name.bucket(), name.key()), patience);
+        round = context.settings.freshCluster();
+    }
+
+    void configure(ComparisonSettings settings) {
+        this.settings = settings;
+        active = context.steadyTime;
+    }
+
+    void verify(CallId id) {
+        var obstacle = obstacle();
+        if (obstacle.isPresent()) {
+            context.reply(id, new Response.Refused(obstacle.get()));
+        } else {
+            waiting.add(id);
+        }
+    }
+
+    private Optional<String> obstacle() {
+        if (!context.serves()) {
+            return Optional.of("this replica does not serve yet: " + context.progress());
+        }
+        if (context.membership().remaining().size() == 1) {
+            return Optional.of("there is no other member to compare with");
+        }
+        return published().level() < LEVEL
+                ? Optional.of("members compare their data once all of them run this release")
+                : Optional.empty();
+    }
+
+    void received(ReplicaId from, ComparisonMessage message) {
+        var now = context.steadyTime;
+        if (!context.membership().remains(from)
+                && !(message instanceof ComparisonMessage.AskElsewhere)) {
+            return;
+        }
+        switch (message) {
+            case ComparisonMessage.Hold hold -> {
+                active = now;
+                participant.hold(from, hold, now);
+            }
+            case ComparisonMessage.Ask ask -> participant.ask(from, ask, now);
+            case ComparisonMessage.End(var ended) -> participant.end(from, ended);
+            case ComparisonMessage.Answer answer -> {
+                if (running != null) {
+                    running.answered(from, answer, now);
+                }
+            }
+            case ComparisonMessage.Found(var findings) -> {
+                if (findings.time().compareTo(latestTime()) > 0) {
+                    var wasContradicted = contradicted().contains(context.self);
+                    latest = Optional.of(findings);
+                    mustConfirm |= !wasContradicted && contradicted().contains(context.self);
+                }
+            }
+            case ComparisonMessage.AskElsewhere(var donor) ->
+                    context.stateFetcher.redirect(from, donor, now);
+        }
+    }
+
+    void hashed(HashJob.Result result) {
+        participant.hashed(result);
+    }
+
+    /// Takes all steps that are possible with the published view.
+    void step() {
+        var now = context.steadyTime;
+        if (!now.isBefore(nextLook)) {
+            nextLook = now.plus(context.settings.limits().retryAfter());
+            look(now);
+        }
+        do {
+            if (!own.isEmpty()) {
+                received(context.self, own.remove());
+            }
+            if (!waiting.isEmpty() && served.isEmpty()) {
+                served.addAll(waiting);
+                waiting.clear();
+                begin(true);
+            }
+            if (running != null) {
+                proceed(running, now);
+            }
+            if (participant.isBusy()) {
+                participant.step(now);
+            }
+        } while (!own.isEmpty());
+        context.watches.extendHistory(participant.isBusy() ? settings.historyBytes() : 0);
+    }
+
+    private void look(Instant now) {
+        var isWanted = mustConfirm ? served.isEmpty() : running == null && isDue(now);
+        if (isWanted && obstacle().isEmpty() && reachable().size() > 1) {
+            begin(mustConfirm);
+        }
+        if (!now.isBefore(nextReport)) {
+            nextReport = now.plus(patience);
+            if (!differences().isEmpty()) {
+                report(_ -> true);
+            }
+        }
+    }
+
+    private boolean isDue(Instant now) {
+        if (settings.every().isZero()
+                || Duration.between(active, now).compareTo(settings.every()) < 0) {
+            return false;
+        }
+        var turn = patience.plus(settings.pauseAfter(settings.sliceBytes()));
+        var before = reachable().headSet(context.self).size();
+        return !now.isBefore(active.plus(settings.every()).plus(Durations.times(turn, before)));
+    }
+
+    private void begin(boolean isUrgent) {
+        if (running != null) {
+            running.endRound();
+        }
+        mustConfirm = false;
+        running =
+                new Comparison(
+                        this,
+                        context.self,
+                        settings,
+                        context.settings.limits().retryAfter(),
+                        isUrgent,
+                        differences().keySet());
+    }
+
+    private void proceed(Comparison comparison, Instant now) {
+        comparison.step(now);
+        if (!comparison.isComplete() && comparison.failure().isEmpty()) {
+            return;
+        }
+        running = null;
+        active = now;
+        if (comparison.isComplete()) {
+            var time = HybridTime.at(context.machineClocks.now()).max(latestTime().next());
+            latest = Optional.of(comparison.findings(time, differences()));
+            report(_ -> true);
+        }
+        for (var id : served) {
+            context.outbox.emit(
+                    new Action.Reply(
+                            id,
+                            comparison
+                                    .failure()
+                                    .<Response>map(Response.Refused::new)
+                                    .orElseGet(() -> new Response.Inspected(status.get()))));
+        }
+        served.clear();
+    }
+
+    // --- findings
+
+    private HybridTime latestTime() {
+        return latest.map(Findings::time).orElse(HybridTime.ZERO);
+    }
+
+    private Optional<Findings> findings() {
+        return latest.map(findings -> findings.among(context.membership().remaining()));
+    }
+
+    private SortedMap<KeyName, Findings.Difference> differences() {
+        return findings().map(Findings::differences).orElse(Collections.emptySortedMap());
+    }
+
+    private SortedSet<ReplicaId> contradicted() {
+        return latest.map(findings -> findings.contradicted(context.membership().remaining()))
+                .orElse(Collections.emptySortedSet());
+    }
+
+    /// Tells a peer the findings: they are not on disk, and it may have started again.
+    void connected(String peer) {
+        report(peer::equals);
+    }
+
+    private void report(Predicate<String> names) {
+        latest.ifPresent(findings ->
+                context.membership().remaining().stream()
+                        .filter(member -> !member.equals(context.self) && names.test(member.name()))
+                        .forEach(member -> send(member, new ComparisonMessage.Found(findings))));
+    }
+
+    /// The other reachable members that give their state.
+    SortedSet<ReplicaId> donors() {
+        var donors = new TreeSet<>(reachable());
+        donors.remove(context.self);
+        donors.removeAll(contradicted());
+        return donors;
+    }
+
+    /// Whether this replica may give its state. If not, it names another donor to `asker`.
+    boolean mayDonate(ReplicaId asker) {
+        if (!contradicted().contains(context.self)) {
+            return true;
+        }
+        donors().stream()
+                .filter(donor -> !donor.name().equals(asker.name()))
+                .findFirst()
+                .ifPresent(donor -> send(asker, new ComparisonMessage.AskElsewhere(donor)));
+        return false;
+    }
+
+    ComparisonStatus status() {
+        return new ComparisonStatus(
+                findings(),
+                contradicted(),
+                running == null ? OptionalInt.empty() : OptionalInt.of(running.percent()),
+                sentBytes);
+    }
+
+    // --- for the comparison and the participant
+
+    @Override
+    public View published() {
+        return context.published();
+    }
+
+    @Override
+    public SortedSet<ReplicaId> reachable() {
+        return context.removalDecision.heard(context.membership());
+    }
+
+    @Override
+    public long nextRound() {
+        return ++round;
+    }
+
+    @Override
+    public Set<KeyName> skipped() {
+        return participant.skipped(context.self);
+    }
+
+    @Override
+    public Optional<Iterable<KeyName>> changed(VectorClock low, VectorClock high) {
+        return context.watches
+                .between(low, high)
+                .map(changes ->
+                        () ->
+                                changes.stream()
+                                        .flatMap(objects -> objects.all().stream())
+                                        .map(object -> new KeyName(object.bucket(), object.key()))
+                                        .iterator());
+    }
+
+    @Override
+    public void send(ReplicaId to, ComparisonMessage message) {
+        if (to.equals(context.self)) {
+            own.add(message);
+        } else {
+            var envelope =
+                    new Envelope(context.self, context.cluster(), new PeerMessage.Compare(message));
+            sentBytes += PeerCodec.write(envelope).length();
+            context.outbox.emit(new Action.Send(to.name(), envelope));
+        }
+    }
+
+    @Override
+    public void run(HashJob job) {
+        context.outbox.emit(new Action.Hash(job));
+    }
+}
