@@ -229,6 +229,19 @@ public final class AntiEntropy {
                 .orElse(VectorClock.EMPTY);
     }
 
+    public VectorClock reported(ReplicaId replica) {
+        var peer = peers.get(replica);
+        return peer == null ? VectorClock.EMPTY : peer.clock.orElse(VectorClock.EMPTY);
+    }
+
+    /// Whether a replica is connected, and has reported within this time.
+    public boolean reaches(ReplicaId replica, Duration within) {
+        var peer = peers.get(replica);
+        return peer != null
+                && peer.connected
+                && peer.reported.filter(at -> at.plus(within).isAfter(now)).isPresent();
+    }
+
     public void disconnected(String name) {
         for (var peer : peers.values()) {
             if (peer.id.name().equals(name)) {

@@ -161,8 +161,7 @@ final class ClientRequests {
         switch (request) {
             case Input.Update update -> writer.update(update);
             case Input.Updates updates -> writer.update(updates);
-            case Input.Strong strong ->
-                    context.reply(strong.id(), new Response.NoQuorum("no group runs"));
+            case Input.Strong strong -> writer.inOrder(() -> context.strong().run(strong));
             case Input.Await await ->
                     context.outbox.emit(
                             new Action.Reply(
@@ -260,6 +259,7 @@ final class ClientRequests {
     }
 
     void giveUp(CallId id) {
+        context.strong().giveUp(id);
         context.blockedUpdates.remove(id).ifPresent(writer::giveUp);
         waitingForDelivered.remove(id).ifPresent(request -> late(request, context.delivered()));
     }

@@ -233,7 +233,9 @@ final class Evictor {
 
     private boolean isFragment(Location key) {
         var slot = context.state.slot(key);
-        return slot.showsAny(false, HybridTime.ZERO) && !slot.get(StringValue.TYPE).isAssigned();
+        return slot.showsAny(false, HybridTime.ZERO)
+                && !slot.get(StringValue.TYPE).isAssigned()
+                && !context.state.strong().covers(key.bucket(), key.key());
     }
 
     /// Removes fragments and makes room, after updates of peers.
@@ -295,6 +297,9 @@ final class Evictor {
                             context.expiryTime(),
                             (key, slot) ->
                                     !spared.contains(key)
+                                            && !context.state
+                                                    .strong()
+                                                    .covers(key.bucket(), key.key())
                                             && (mayLeave
                                                     || slot.isSlowToReset(context.state.level())
                                                     || remains.freesAtOnce(key, slot)));

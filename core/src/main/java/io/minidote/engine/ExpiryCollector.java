@@ -163,7 +163,9 @@ final class ExpiryCollector {
             more = false;
             var then = reached.island();
             var latest = island();
-            if (then.isPresent() && latest.isPresent()) {
+            if (then.isPresent()
+                    && latest.isPresent()
+                    && context.state.strong().group().isEmpty()) {
                 expired =
                         expiredWithin(
                                 latest.get(),

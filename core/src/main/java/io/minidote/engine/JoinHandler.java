@@ -120,7 +120,7 @@ final class JoinHandler {
                 || context.membership().contains(replica)) {
             return;
         }
-        if (context.membership().cutOff(brings).isPresent()) {
+        if (context.membership().cutOff(brings).isPresent() || context.strong().isCutOff(brings)) {
             removalHandler.tellForgotten(replica);
             return;
         }

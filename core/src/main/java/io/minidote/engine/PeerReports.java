@@ -303,7 +303,8 @@ final class PeerReports {
                         membership.completed(abridged.stable()),
                         abridged.time(),
                         abridged.hears());
-        if (context.published().membership().cutOff(report.clock()).isPresent()) {
+        if (context.published().membership().cutOff(report.clock()).isPresent()
+                || context.strong().isCutOff(report.clock())) {
             removalHandler.tellForgotten(
                     from); // the member that let it in was cut off, unknown to all others
             return;

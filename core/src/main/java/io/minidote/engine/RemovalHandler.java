@@ -122,6 +122,9 @@ final class RemovalHandler {
         var behind =
                 removalDecision.behind(
                         leave.needed(), context.membership(), context.antiEntropy().peers());
+        if (behind.isEmpty() && !isForgotten && context.strong().mayVote()) {
+            behind = Optional.of("the group of strong keys has not taken its vote away");
+        }
         var late = !leave.deadline().isAfter(context.now);
         if (isForgotten && behind.isEmpty() && leave.rebuilds()) {
             context.outbox.emit(new Action.Reply(leave.id(), new Response.Left()));
@@ -232,6 +235,8 @@ final class RemovalHandler {
     private void remove(ReplicaId forgotten) {
         if (removed.add(forgotten)) {
             context.broadcast.drop(forgotten);
+            // It may have been the only member with these transactions of a group.
+            context.state.strong().origins().forEach(context.broadcast::drop);
             context.antiEntropy().remove(forgotten);
         }
     }

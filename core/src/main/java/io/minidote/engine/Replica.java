@@ -19,13 +19,13 @@ import io.minidote.replica.Intent;
 import io.minidote.replica.Response;
 import io.minidote.replica.Settings;
 import io.minidote.replica.Status;
-import io.minidote.replica.StrongStatus;
 import io.minidote.state.SavedState;
 import io.minidote.transaction.Transaction;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
@@ -65,6 +65,7 @@ public final class Replica {
     private final RemoteApplier remoteApplier;
     private final ExpiryCollector expiryCollector;
     private final Acknowledgements acknowledgements;
+    private final StrongHandler strongHandler;
 
     private final PushPause pushPause = new PushPause();
     private boolean captureWanted;
@@ -100,6 +101,8 @@ public final class Replica {
         remoteApplier = new RemoteApplier(context, removalHandler, peerReports, writer.evictor);
         expiryCollector = new ExpiryCollector(context, writer);
         acknowledgements = new Acknowledgements(context);
+        strongHandler = new StrongHandler(context, writer, remoteApplier);
+        context.strongHandler = Optional.of(strongHandler);
     }
 
     /// Applies the next frame of this replica's log, before the first [#step].
@@ -178,6 +181,7 @@ public final class Replica {
             some.forEach(this::take);
         }
         writer.endShared();
+        strongHandler.deliver();
         clientRequests.afterDelivery();
         clientRequests.serve();
         writer.endShared();
@@ -185,6 +189,7 @@ public final class Replica {
         removalHandler.step();
         joinHandler.stepIfDue();
         upgradeHandler.announce();
+        strongHandler.step();
         endBatch();
         release();
         return context.outbox.drain();
@@ -265,7 +270,7 @@ public final class Replica {
                 clientRequests.update(updates);
             }
             case Input.Strong strong -> clientRequests.update(strong);
-            case Input.OfGroup _ -> {}
+            case Input.OfGroup ofGroup -> strongHandler.handle(ofGroup);
             case Input.GiveUp(var id) -> clientRequests.giveUp(id);
             case Input.Await await -> clientRequests.await(await);
             case Input.Open begin -> clientRequests.begin(begin);
@@ -334,6 +339,7 @@ public final class Replica {
                 && clientRequests.isIdle(soon)
                 && expiryCollector.isIdle(soon)
                 && writer.evictor.isIdle()
+                && strongHandler.isIdle()
                 && !peerReports.hasNews();
     }
 
@@ -403,6 +409,7 @@ public final class Replica {
                 acknowledgements.answerReady();
             }
             case PeerMessage.Contacts contacts -> peerReports.received(from, contacts);
+            case PeerMessage.Strong strong -> strongHandler.received(from, strong);
             case PeerMessage.Pull pull -> context.antiEntropy().pulled(from, pull);
             case PeerMessage.Pruned pruned -> remoteApplier.pruned(from, pruned);
             case PeerMessage.State chunk -> remoteApplier.state(from, chunk);
@@ -424,7 +431,6 @@ public final class Replica {
             // The node handles these: no data depends on them.
             case PeerMessage.Subscribers _,
                     PeerMessage.Consensus _,
-                    PeerMessage.Strong _,
                     PeerMessage.AskForSubscribers _,
                     PeerMessage.Capacity _ -> {}
             case PeerMessage.Refused(var why) -> context.joinDecision.refused(why);
@@ -436,7 +442,7 @@ public final class Replica {
         writer.endShared();
         peerReports.countOwn();
         context.stabilizeSettled();
-        var stable = context.stability.advance(context.delivered(), context.membership().members());
+        var stable = context.stability.advance(context.delivered(), strongHandler.writers());
         Invariant.check(
                 context.delivered().covers(stable),
                 "%s is stable, but only %s is delivered",
@@ -474,13 +480,16 @@ public final class Replica {
         context.outbox.flush();
         clientRequests.afterPublish();
         push();
+        strongHandler.flush();
         peerReports.reportIfDue();
         comparisonHandler.step();
     }
 
     /// Sends persisted transactions to the peers. A report ends the pause: it is a message anyway.
     private void push() {
-        if (pushPause.isOver(context.steadyTime, context.outbox) || peerReports.isDue()) {
+        if (pushPause.isOver(context.steadyTime, context.outbox)
+                || peerReports.isDue()
+                || strongHandler.isUrgent()) {
             for (var own : context.outbox.takeSendable()) {
                 context.antiEntropy().persisted(own);
                 pushPause.pushed(context.steadyTime);
@@ -535,6 +544,6 @@ public final class Replica {
                         context.donor.bytes()),
                 comparisonHandler.status(),
                 new Status.Lost(context.lostWrites.count(), context.lostWrites.latest()),
-                StrongStatus.NONE);
+                strongHandler.status());
     }
 }

@@ -75,6 +75,9 @@ final class ReplicaContext {
 
     private Optional<Handovers> handovers = Optional.empty();
 
+    /// It is made after the handlers that it uses, and that call it.
+    Optional<StrongHandler> strongHandler = Optional.empty();
+
     /// The phase in the published view: a founding or join counts once it is on disk.
     Phase phase = Phase.EMPTY;
 
@@ -218,6 +221,10 @@ final class ReplicaContext {
         return leave.isPresent() && membership().isForgotten(self);
     }
 
+    StrongHandler strong() {
+        return strongHandler.orElseThrow();
+    }
+
     Handovers handovers() {
         return handovers.orElseThrow();
     }
@@ -329,6 +336,7 @@ final class ReplicaContext {
         keyChangeFeed.after(tagged);
         blockedUpdates.delivered(tagged.payload().effects());
         directDependencies.delivered(tagged);
+        strong().applied(tagged);
         outbox.append(frame);
         changed = true;
     }

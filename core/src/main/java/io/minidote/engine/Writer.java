@@ -23,6 +23,7 @@ import io.minidote.replica.NamedRequest;
 import io.minidote.replica.Response;
 import io.minidote.state.Location;
 import io.minidote.state.View;
+import io.minidote.strong.StrongCommit;
 import io.minidote.transaction.Effect;
 import io.minidote.transaction.RequestRecord;
 import io.minidote.transaction.Transaction;
@@ -70,6 +71,9 @@ final class Writer {
     /// How many updates of clients were refused for want of memory.
     private long outOfMemory;
 
+    /// The objects that the running commit requires to be unchanged.
+    private List<Key<?, ?, ?>> unchanged = List.of();
+
     Writer(ReplicaContext context) {
         this.context = context;
         limit = new FrameLimit(context);
@@ -97,8 +101,10 @@ final class Writer {
             return;
         }
         var before = context.outbox.appended();
+        unchanged = commit.unchanged();
         execute(commit.id(), view, commit.intent())
                 .ifPresent(expects -> replyUpdated(commit.id(), expects.otherwise()));
+        unchanged = List.of();
         if (context.outbox.appended() > before) {
             committing.add(new Committing(context.delivered().get(context.self), view.clock()));
         }
@@ -126,6 +132,18 @@ final class Writer {
             var _ = run(update);
         } else {
             interrupted.add(() -> run(update));
+        }
+    }
+
+    /// Runs a request behind the interrupted updates.
+    void inOrder(Runnable request) {
+        if (interrupted.isEmpty()) {
+            request.run();
+        } else {
+            interrupted.add(() -> {
+                request.run();
+                return true;
+            });
         }
     }
 
@@ -278,6 +296,15 @@ final class Writer {
             CallId id, @Nullable View view, Intent intent, TransactionBuilder builder) {
         var request = intent.request();
         var outcome = intent.on(builder);
+        if (builder.needsGroup() && !(outcome instanceof Intent.Outcome.Expects)) {
+            context.strong()
+                    .run(
+                            id,
+                            view == null
+                                    ? intent
+                                    : StrongCommit.of(intent, builder, view, unchanged));
+            return Optional.empty();
+        }
         if (outcome instanceof Intent.Outcome.Done(var result)) {
             if (!commit(id, builder, request, result)) {
                 return execute(id, view, intent, draftForParts(view));

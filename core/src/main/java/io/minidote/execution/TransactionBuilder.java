@@ -14,7 +14,9 @@ import io.minidote.crdt.Key;
 import io.minidote.crdt.Prepared;
 import io.minidote.crdt.RecursiveResetMap;
 import io.minidote.crdt.ScoredSet;
+import io.minidote.crdt.Sequence;
 import io.minidote.crdt.Stamp;
+import io.minidote.crdt.TwoPhaseSet;
 import io.minidote.membership.Upgrade;
 import io.minidote.replica.ReadMark;
 import io.minidote.replica.Writing;
@@ -97,6 +99,12 @@ public final class TransactionBuilder implements Writing {
 
     /// Whether it has read a whole bucket.
     private boolean scans;
+
+    /// Whether it has to run as a strong transaction.
+    private boolean needsGroup;
+
+    /// See [#decided].
+    private List<Key<?, ?, ?>> decided = List.of();
 
     private boolean forbidsEviction;
     private boolean copies;
@@ -258,8 +266,34 @@ public final class TransactionBuilder implements Writing {
     }
 
     @Override
+    public boolean isStrong() {
+        return strong().isOrigin(keys.start().dot().replica());
+    }
+
+    @Override
+    public void requireStrong() {
+        needsGroup = !strong().isEmpty();
+    }
+
+    public boolean needsGroup() {
+        return needsGroup;
+    }
+
+    /// The strong objects and lists that an interactive transaction changes by more than new
+    /// elements.
+    public List<Key<?, ?, ?>> decided() {
+        return decided;
+    }
+
+    /// Whether it has a deletion that wins over concurrent updates.
+    public boolean deletes() {
+        return deletes;
+    }
+
+    @Override
     public boolean isOnlyWriter() {
-        return base.membership().isOnlyWriter(keys.start().dot().replica());
+        return strong().group().isEmpty()
+                && base.membership().isOnlyWriter(keys.start().dot().replica());
     }
 
     @Override
@@ -309,6 +343,19 @@ public final class TransactionBuilder implements Writing {
         if (Upgrade.isAnnouncement(key)) {
             return Prepared.refused("the bucket " + Upgrade.BUCKET + " is not for clients");
         }
+        if (!strong().isEmpty()) {
+            if (StrongKeys.usesRights(operation) && isStrong()) {
+                return Prepared.refused(
+                        "a transaction on strong keys can't change a "
+                                + key.type().name()
+                                + ": use a request of its own");
+            }
+            if (noteStrong(key, operation)
+                    && key.type() == Deletions.TYPE
+                    && !keys.open(key.bucket(), key.key()).newest.has(TwoPhaseSet.TYPE)) {
+                return (Prepared<E>) resetAll(Location.of(key));
+            }
+        }
         if (sharing != null) {
             var count = steps == null ? 1 : steps.count + 1;
             if (count > MOST_SHARED || sharing.isUsed(key.key())) {
@@ -330,6 +377,33 @@ public final class TransactionBuilder implements Writing {
         return key.type() == Deletions.TYPE
                 ? delete(open, key.type(), operation)
                 : rules.update(open, key.type(), operation);
+    }
+
+    /// @return whether the operation needs the group
+    private boolean noteStrong(Key<?, ?, ?> key, Object operation) {
+        if (StrongKeys.isLocal(operation)) {
+            return false;
+        }
+        var isStrong = strong().covers(key.bucket(), key.key());
+        needsGroup |= isStrong;
+        if (view != null && (isStrong || key.type() == Sequence.TYPE)) {
+            decided = decided.isEmpty() ? new ArrayList<>() : decided;
+            decided.add(key);
+        }
+        return isStrong;
+    }
+
+    /// Replaces the winning deletion of a strong key, which would drop concurrently pushed
+    /// elements.
+    private Prepared<Deletions.Operation> resetAll(Location key) {
+        for (var type : types(key.bucket(), key.key())) {
+            reset(key.object(type));
+        }
+        return Prepared.as(Deletions.Operation.DELETE);
+    }
+
+    private <S extends Crdt<S, O, E>, O, E> void reset(Key<S, O, E> key) {
+        key.type().reset().ifPresent(reset -> update(key, reset));
     }
 
     /// Whether a winning deletion should replace a reset. Without concurrent updates they mean the
@@ -416,6 +490,8 @@ public final class TransactionBuilder implements Writing {
         return switch (again) {
             case Prepared.Refused<O>(var why) -> Optional.of(why);
             case Prepared.Nothing<O> _ -> Optional.empty();
+            case Prepared.Effect<O>(var operation) when noteStrong(effect.key(), operation) ->
+                    Optional.of("the key is strong");
             case Prepared.Effect<O>(var operation) ->
                     update(effect.key(), operation) instanceof Prepared.Refused<E>(var why)
                             ? Optional.of(why)

@@ -257,9 +257,10 @@ public final class WorkingState implements BaseState {
         }
     }
 
-    /// Whether there is no other member. One that joins later has seen all that happened before.
+    /// Whether there is no other member, and no group of strong keys. One that joins later has seen
+    /// all that happened before.
     public boolean isAlone() {
-        return membership.joins().size() == 1;
+        return membership.joins().size() == 1 && strong().group().isEmpty();
     }
 
     void noteFields(Key<?, ?, ?> key, Object effect, Crdt<?, ?, ?> before, Crdt<?, ?, ?> after) {

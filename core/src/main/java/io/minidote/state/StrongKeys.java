@@ -3,9 +3,13 @@ package io.minidote.state;
 import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
 import io.minidote.clock.ReplicaId;
+import io.minidote.crdt.BoundedCounter;
 import io.minidote.crdt.GrowOnlySet;
 import io.minidote.crdt.Key;
+import io.minidote.crdt.Sequence;
+import io.minidote.crdt.StreamOperation;
 import io.minidote.membership.Upgrade;
+import io.minidote.transaction.Transaction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -96,5 +100,29 @@ public record StrongKeys(
     /// Whether a name in a clock is that of a group, and not of a replica.
     public boolean isOrigin(ReplicaId name) {
         return origins.contains(name);
+    }
+
+    /// Whether the messages of a transaction are answers of the group. Clients can't change the
+    /// hidden bucket, so they can't forge them.
+    public static boolean hasAnswers(Transaction transaction) {
+        return !transaction.announced().isEmpty()
+                && transaction.announced().getFirst().channel().equals(ANSWERS)
+                && !transaction.effects().isEmpty()
+                && Upgrade.isAnnouncement(transaction.effects().getFirst().key());
+    }
+
+    /// Whether an operation needs no group even at a strong key. It adds a new element and its
+    /// answer decides nothing, or its type keeps a bound by itself.
+    public static boolean isLocal(Object operation) {
+        return operation instanceof Sequence.Operation.Insert(var index, _)
+                        && (index == 0 || index == -1)
+                || operation instanceof StreamOperation.Add
+                || operation instanceof StreamOperation.Append
+                || usesRights(operation);
+    }
+
+    /// Whether an operation uses the rights of its replica. The group has none.
+    public static boolean usesRights(Object operation) {
+        return operation instanceof BoundedCounter.Operation;
     }
 }

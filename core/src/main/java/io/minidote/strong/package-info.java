@@ -4,5 +4,5 @@
 /// transactions and answers as one entry. A committed entry counts only if it was made on the
 /// result of all earlier ones. So leaders and timers affect only speed.
 ///
-/// Start reading at [io.minidote.strong.GroupEntry].
+/// Start reading at [io.minidote.strong.Participant].
 package io.minidote.strong;

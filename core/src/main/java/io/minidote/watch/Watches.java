@@ -13,6 +13,7 @@ import io.minidote.replica.WatchEvent;
 import io.minidote.replica.WatchLimits;
 import io.minidote.replica.Watched;
 import io.minidote.state.Location;
+import io.minidote.state.StrongKeys;
 import io.minidote.state.View;
 import io.minidote.transaction.Transaction;
 import java.util.ArrayDeque;
@@ -91,7 +92,7 @@ public final class Watches {
     public void delivered(Tagged<Transaction> tagged, ChangedObjects objects) {
         coming.add(new WatchStep.Delivered(tagged.last(), tagged.first().counter() - 1, objects));
         var announced = tagged.payload().announced();
-        if (!announced.isEmpty()) {
+        if (!announced.isEmpty() && !StrongKeys.hasAnswers(tagged.payload())) {
             coming.add(new WatchStep.Announced(tagged.last(), announced));
         }
     }

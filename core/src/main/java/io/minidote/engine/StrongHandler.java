@@ -1,0 +1,365 @@
+package io.minidote.engine;
+
+import io.minidote.broadcast.PeerMessage;
+import io.minidote.broadcast.Tagged;
+import io.minidote.clock.ReplicaId;
+import io.minidote.clock.VectorClock;
+import io.minidote.replica.Action;
+import io.minidote.replica.CallId;
+import io.minidote.replica.Input;
+import io.minidote.replica.Intent;
+import io.minidote.replica.Response;
+import io.minidote.replica.StrongStatus;
+import io.minidote.state.StrongFact;
+import io.minidote.state.StrongKeys;
+import io.minidote.state.StrongRule;
+import io.minidote.strong.Participant;
+import io.minidote.strong.Rules;
+import io.minidote.transaction.Effect;
+import io.minidote.transaction.Transaction;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Handles the inputs about strong keys: changes their rules, follows the group that runs, and
+/// turns requests into calls of its [Participant].
+final class StrongHandler {
+    private final ReplicaContext context;
+    private final Writer writer;
+    private final StrongHost host;
+
+    /// Null while no group runs, or this replica serves no clients.
+    private @Nullable Participant participant;
+
+    /// The plan that the node has; null before the first.
+    private Action.@Nullable Configure configured;
+
+    private Instant nextPlan = Instant.MIN;
+
+    /// The requests without an answer, each with whether it may still wait for objects.
+    private final Map<CallId, Boolean> open = new HashMap<>(); // never iterated
+
+    /// Blocked updates whose object another replica has taken.
+    private final Deque<Input.Update> beaten = new ArrayDeque<>();
+
+    private long done;
+    private long refused;
+    private long unknown;
+
+    StrongHandler(ReplicaContext context, Writer writer, RemoteApplier remoteApplier) {
+        this.context = context;
+        this.writer = writer;
+        host = new StrongHost(context, writer, remoteApplier);
+    }
+
+    /// The participant in the group that the working state names.
+    private @Nullable Participant current() {
+        var group = context.state.strong().group().orElse(null);
+        if (participant != null && (context.hasEnded || !participant.group().equals(group))) {
+            participant.end(
+                    context.hasEnded
+                            ? "this replica has ended"
+                            : "the group of strong keys was ended or restarted");
+            participant = null;
+        }
+        if (participant == null && group != null && context.serves()) {
+            participant = new Participant(host, group);
+            nextPlan = Instant.MIN;
+        }
+        return participant;
+    }
+
+    private Optional<Participant> of(ReplicaId group) {
+        return Optional.ofNullable(current()).filter(it -> it.group().equals(group));
+    }
+
+    void handle(Input.OfGroup input) {
+        switch (input) {
+            case Input.Evaluate(var intents) -> host.intents = intents;
+            case Input.StrongTimeout(var timeout) -> host.timeout = timeout;
+            case Input.Committed(var group, var entry) ->
+                    of(group).ifPresent(it -> it.committed(entry));
+            case Input.GroupChanged(var status) ->
+                    of(status.group()).ifPresent(it -> it.changed(status));
+            case Input.ChangeRule(var id, var rule, var adds) ->
+                    context.reply(id, change(rule, adds));
+            case Input.RestartGroup(var id) ->
+                    context.reply(
+                            id,
+                            context.serves() && context.state.strong().isEmpty()
+                                    ? new Response.Refused("no key is strong, so there is no group")
+                                    : issue(StrongFact.Kind.RESTARTED, StrongFact.NO_RULE));
+        }
+    }
+
+    void received(ReplicaId from, PeerMessage.Strong message) {
+        if (context.membership().contains(from)) {
+            of(message.group()).ifPresent(it -> it.received(from, message.bytes()));
+        }
+    }
+
+    /// A transaction of another origin has been applied.
+    void applied(Tagged<Transaction> tagged) {
+        if (participant != null
+                && participant.group().equals(tagged.first().replica())
+                && StrongKeys.hasAnswers(tagged.payload())) {
+            participant.delivered(tagged.payload().announced());
+        }
+    }
+
+    // --- rules
+
+    private Response change(StrongRule rule, boolean adds) {
+        var keys = context.state.strong();
+        var problem = rule.problem();
+        if (problem.isPresent()) {
+            return new Response.Refused(problem.get());
+        }
+        if (context.serves() && keys.has(rule) == adds) {
+            return new Response.Updated(clock(), false);
+        }
+        if (adds && keys.rules().size() >= Rules.MOST) {
+            return new Response.Refused(
+                    "there are %d patterns of strong keys already: replace some by a common beginning"
+                            .formatted(Rules.MOST));
+        }
+        return issue(adds ? StrongFact.Kind.ADDED : StrongFact.Kind.REMOVED, rule);
+    }
+
+    private Response issue(StrongFact.Kind kind, StrongRule rule) {
+        if (!context.serves() || context.leave.isPresent()) {
+            return new Response.Loading(context.progress());
+        }
+        if (context.state.level() < StrongKeys.LEVEL) {
+            return new Response.Refused(writer.notYet());
+        }
+        var keys = context.state.strong();
+        var first = writer.nextDot();
+        var facts = new ArrayList<Effect<?, ?, ?>>();
+        facts.add(new StrongFact(keys.version() + 1, kind, first, rule).effect(0));
+        if (kind == StrongFact.Kind.ADDED && keys.group().isEmpty()) {
+            facts.add(
+                    new StrongFact(
+                                    keys.version() + 1,
+                                    StrongFact.Kind.FOUNDED,
+                                    first.plus(1),
+                                    StrongFact.NO_RULE)
+                            .effect(1));
+        }
+        return writer.issue(new Transaction.Changes(facts), facts.size())
+                .orElseGet(() -> new Response.Updated(clock(), true));
+    }
+
+    private VectorClock clock() {
+        return context.membership().abridged(context.delivered());
+    }
+
+    // --- requests
+
+    /// The participant for a request, or null if `refuse` has got the reason.
+    private @Nullable Participant admit(CallId id, Consumer<Object> refuse) {
+        writer.endShared();
+        var to = current();
+        var most = context.settings.waitingRequests();
+        Optional<Response> refusal;
+        if (to == null || context.leave.isPresent()) {
+            refusal =
+                    Optional.of(
+                            new Response.NoQuorum(
+                                    to == null
+                                            ? "no group of strong keys runs"
+                                            : "this replica is leaving the cluster"));
+        } else if (open.size() >= most) {
+            refusal =
+                    Optional.of(
+                            new Response.Busy(
+                                    "limit.waiting-requests",
+                                    most + " requests already wait for the group of strong keys"));
+        } else {
+            refusal = to.refusal();
+        }
+        open.put(id, true);
+        refusal.ifPresent(refuse);
+        return refusal.isEmpty() ? to : null;
+    }
+
+    void run(Input.Strong request) {
+        var commands = request.commands();
+        if (commands.isEmpty()) {
+            reply(request.id(), new Response.UpdatedEach(clock(), List.of()));
+            return;
+        }
+        var results = new ArrayList<Object>(commands.size());
+        Consumer<Object> answer =
+                result -> {
+                    count(result);
+                    results.add(result);
+                    if (results.size() == commands.size()) {
+                        reply(request.id(), new Response.UpdatedEach(clock(), results));
+                    }
+                };
+        var to = admit(request.id(), refusal -> commands.forEach(_ -> answer.accept(refusal)));
+        if (to != null) {
+            commands.forEach(command -> to.call(command, answer));
+        }
+    }
+
+    /// Runs an intent that has turned out to need the group.
+    void run(CallId id, Intent intent) {
+        if (id instanceof BatchPart part) { // the later parts would overtake it
+            part.answer(new Response.NoQuorum("a key has just become strong: try again"));
+            return;
+        }
+        var to = admit(id, refusal -> answer(id, refusal));
+        if (to != null) {
+            to.call(intent, result -> answer(id, result));
+        }
+    }
+
+    private void answer(CallId id, Object result) {
+        count(result);
+        switch (result) {
+            case Response response -> reply(id, response);
+            case Intent.Outcome.Expects expects when open.remove(id, true) ->
+                    beaten.add(
+                            new Input.Update(id, VectorClock.EMPTY, context.now, expects.again()));
+            case Intent.Outcome.Expects expects ->
+                    reply(id, new Response.Updated(clock(), expects.otherwise()));
+            default -> reply(id, new Response.Updated(clock(), result));
+        }
+    }
+
+    private void count(Object result) {
+        switch (result) {
+            case Response.NoQuorum _ -> refused++;
+            case Response.Unknown _ -> unknown++;
+            case Response _ -> {}
+            default -> done++;
+        }
+    }
+
+    private void reply(CallId id, Response response) {
+        open.remove(id);
+        if (context.hasEnded) { // held replies never leave
+            context.outbox.emit(
+                    new Action.Reply(id, new Response.Unknown("this replica has ended")));
+        } else {
+            context.reply(id, response);
+        }
+    }
+
+    void giveUp(CallId id) {
+        open.replace(id, false);
+    }
+
+    // --- steps
+
+    /// Delivers the committed entries.
+    void deliver() {
+        var it = current();
+        if (it != null) {
+            it.deliver();
+        }
+        while (!beaten.isEmpty()) {
+            writer.update(beaten.remove());
+        }
+    }
+
+    void step() {
+        var epoch = context.state.strong().epoch();
+        if (epoch.isEmpty()) {
+            return;
+        }
+        Rules.owed(host).ifPresent(kind -> issue(kind, StrongFact.NO_RULE));
+        var it = current();
+        if (it != null) {
+            it.step();
+        }
+        if (context.serves()
+                && !context.steadyTime.isBefore(nextPlan)
+                && context.published().strong().epoch().equals(context.state.strong().epoch())) {
+            nextPlan = context.steadyTime.plus(context.settings.limits().reportEvery());
+            configure(it);
+        }
+    }
+
+    private void configure(@Nullable Participant it) {
+        if (it != null && context.leave.isPresent()) {
+            it.announceLeave();
+        }
+        var next =
+                new Action.Configure(
+                        Optional.ofNullable(it)
+                                .map(running ->
+                                        running.plan(member ->
+                                                member.equals(context.self)
+                                                        || context.joinDecision.isComplete(
+                                                                member))));
+        if (!next.equals(configured)) {
+            configured = next;
+            context.outbox.emit(next);
+        }
+        if (it != null) {
+            it.release();
+        }
+    }
+
+    /// Sends and proposes what has waited for the disk.
+    void flush() {
+        if (participant != null && context.serves()) {
+            participant.flush();
+        }
+    }
+
+    boolean isUrgent() {
+        return participant != null && participant.isUrgent();
+    }
+
+    boolean isIdle() {
+        return participant == null || participant.isIdle();
+    }
+
+    /// Whether the group may need this replica for a majority.
+    boolean mayVote() {
+        return participant != null
+                && (participant.status().voters().isEmpty()
+                        || participant.status().voters().contains(context.self));
+    }
+
+    /// The origins whose reports decide what is stable.
+    Collection<ReplicaId> writers() {
+        return Rules.writers(host);
+    }
+
+    /// Whether a clock has transactions of an earlier group that no member has, and that are
+    /// concurrent with stable ones.
+    boolean isCutOff(VectorClock clock) {
+        var keys = context.state.strong();
+        return keys.epoch()
+                        .filter(epoch -> context.stability.stable().contains(epoch.by()))
+                        .isPresent()
+                && keys.origins().stream()
+                        .anyMatch(origin ->
+                                !keys.group().equals(Optional.of(origin))
+                                        && clock.get(origin) > context.delivered().get(origin));
+    }
+
+    StrongStatus status() {
+        return new StrongStatus(
+                Rules.status(host),
+                Optional.ofNullable(participant).map(Participant::status),
+                participant == null ? 0 : participant.reachable(),
+                open.size(),
+                done,
+                refused,
+                unknown);
+    }
+}

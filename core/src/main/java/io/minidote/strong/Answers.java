@@ -1,0 +1,96 @@
+package io.minidote.strong;
+
+import io.minidote.base.ByteReader;
+import io.minidote.base.ByteWriter;
+import io.minidote.base.Bytes;
+import io.minidote.base.Decoded;
+import io.minidote.replica.Response;
+import io.minidote.state.StrongKeys;
+import io.minidote.transaction.Announcement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// The results of consecutive calls of one process. They travel in the last transaction of their
+/// entry, so the asking node gets them by any way that brings it the entry.
+///
+/// @param results each is [Bytes], a refusal, or [Kept]
+record Answers(long process, long first, List<Object> results) {
+    /// The asking node has run the call itself, and has kept the result of each run.
+    record Kept(int run) {}
+
+    private static final int BYTES = 0;
+    private static final int KEPT = 1;
+    private static final int REFUSED = 2;
+    private static final int OUT_OF_MEMORY = 3;
+    private static final int NO_ROOM = 4;
+
+    /// The maximum length of a result.
+    static int length(Object result) {
+        return 20
+                + switch (result) {
+                    case Bytes bytes -> bytes.length();
+                    case Response.Refused(var why) -> Bytes.of(why).length();
+                    default -> 0;
+                };
+    }
+
+    Announcement announcement() {
+        var out = new ByteWriter();
+        out.writeLong(process);
+        out.writeVarint(first);
+        for (var result : results) {
+            switch (result) {
+                case Bytes bytes -> {
+                    out.writeByte(BYTES);
+                    out.writeBytes(bytes);
+                }
+                case Kept(var run) -> {
+                    out.writeByte(KEPT);
+                    out.writeVarint(run);
+                }
+                case Response.Refused(var why) -> {
+                    out.writeByte(REFUSED);
+                    out.writeBytes(Bytes.of(why));
+                }
+                case Response.OutOfMemory(var used, var max) -> {
+                    out.writeByte(OUT_OF_MEMORY);
+                    out.writeVarint(used);
+                    out.writeVarint(max);
+                }
+                case Response.NoRoom() -> out.writeByte(NO_ROOM);
+                default ->
+                        throw new IllegalArgumentException(
+                                "the result of a command is Bytes, not " + result.getClass());
+            }
+        }
+        return new Announcement(StrongKeys.ANSWERS, out.toBytes());
+    }
+
+    /// Empty if they are for another process, or malformed.
+    static Optional<Answers> read(Announcement message, long process) {
+        var text = message.text();
+        return text.length() > Long.BYTES
+                        && new ByteReader(text).readLong() == process
+                        && Decoded.of(text, Answers::readAll)
+                                instanceof Decoded.Value<Answers>(var answers)
+                ? Optional.of(answers)
+                : Optional.empty();
+    }
+
+    private static Answers readAll(ByteReader in) {
+        var answers = new Answers(in.readLong(), in.readVarint(), new ArrayList<>());
+        while (in.remaining() > 0) {
+            answers.results.add(
+                    switch ((int) in.readVarint(NO_ROOM, "a kind of result")) {
+                        case BYTES -> in.readBytes();
+                        case KEPT -> new Kept((int) in.readVarint(Integer.MAX_VALUE, "a run"));
+                        case REFUSED -> new Response.Refused(in.readBytes().text());
+                        case OUT_OF_MEMORY ->
+                                new Response.OutOfMemory(in.readVarint(), in.readVarint());
+                        default -> new Response.NoRoom();
+                    });
+        }
+        return answers;
+    }
+}

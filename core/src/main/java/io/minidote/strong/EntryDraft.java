@@ -1,0 +1,213 @@
+package io.minidote.strong;
+
+import io.minidote.base.Bytes;
+import io.minidote.broadcast.Frame;
+import io.minidote.broadcast.Head;
+import io.minidote.broadcast.Tagged;
+import io.minidote.clock.CausalWriter;
+import io.minidote.clock.Dot;
+import io.minidote.clock.HybridTime;
+import io.minidote.clock.ReplicaId;
+import io.minidote.clock.VectorClock;
+import io.minidote.codec.ClockText;
+import io.minidote.codec.FrameCodec;
+import io.minidote.codec.GrowingFrame;
+import io.minidote.crdt.Stamp;
+import io.minidote.execution.DraftedState;
+import io.minidote.execution.TransactionBuilder;
+import io.minidote.replica.Intent;
+import io.minidote.replica.NamedRequest;
+import io.minidote.replica.RequestId;
+import io.minidote.replica.Response;
+import io.minidote.state.StrongFact;
+import io.minidote.transaction.Announcement;
+import io.minidote.transaction.Effect;
+import io.minidote.transaction.Transaction;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// The next entry while its calls run. Each call that changes something is a transaction of the
+/// group, and sees those before it. A last transaction has the [Answers] and the [Progress] of each
+/// asking node. The working state is not changed.
+final class EntryDraft {
+    /// An entry of this length takes no further call.
+    private static final int ENOUGH_BYTES = 256 << 10;
+
+    /// The length of the progress of one node and of the frame around its answers, at most.
+    private static final int ASKER_BYTES = 200;
+
+    private final Host host;
+    private final ReplicaId group;
+    private final DraftedState state;
+    private final VectorClock after;
+
+    /// The time that decides which keys have expired for the whole entry.
+    private final HybridTime now;
+
+    private final List<Frame> frames = new ArrayList<>();
+    private final List<Effect<?, ?, ?>> notes = new ArrayList<>();
+    private final List<Announcement> answers = new ArrayList<>();
+    private final Set<RequestId> ids = new TreeSet<>();
+    private Head head;
+    private int bytes;
+    private long growth;
+    private boolean isFull;
+
+    EntryDraft(Host host, ReplicaId group) {
+        this.host = host;
+        this.group = group;
+        state = new DraftedState(host.state());
+        after = host.delivered();
+        head = host.head(group);
+        now = host.expiryTime();
+    }
+
+    /// The maximum length of the transactions and answers of an entry. The rest of a message is
+    /// left to the consensus library.
+    static int mostBytes(Host host) {
+        return host.mostBytes() / 2;
+    }
+
+    static Response tooLong(Host host) {
+        return new Response.Refused(
+                "a request on strong keys takes at most %d bytes with its answer: half of limit.transaction"
+                        .formatted(mostBytes(host)));
+    }
+
+    boolean isEmpty() {
+        return notes.isEmpty();
+    }
+
+    /// Runs a call.
+    ///
+    /// @return its result, a [Response], or [Intent.Outcome.Expects]; null if it has to wait for
+    ///   the next entry
+    @Nullable Object run(Intent intent) {
+        var request = intent.request();
+        if (isFull || request.isPresent() && !ids.add(request.get().id())) {
+            return null;
+        }
+        var builder =
+                new TransactionBuilder(
+                        state,
+                        marks -> state.touched(marks) || host.touched(marks),
+                        null,
+                        stamp(),
+                        now,
+                        host.toldTime().max(head.time()));
+        var known = request.flatMap(named -> named.outcomeIn(host.state().answers()));
+        var result =
+                switch (known.orElseGet(() -> intent.on(builder))) {
+                    case Intent.Outcome.Done(Response response) -> response;
+                    case Intent.Outcome.Done(var done) ->
+                            commit(builder, known.isPresent() ? Optional.empty() : request, done);
+                    case Intent.Outcome.Refused(var why) -> new Response.Refused(why);
+                    case Intent.Outcome.Expects expects -> expects;
+                };
+        bytes += result == null ? 0 : Answers.length(result);
+        isFull |= bytes >= Math.min(ENOUGH_BYTES, mostBytes(host));
+        return result;
+    }
+
+    private Stamp stamp() {
+        var first = new Dot(group, head.counter() + 1);
+        return new Stamp(
+                first,
+                first,
+                after.with(group, head.counter()),
+                host.nextTime().max(head.time().next()));
+    }
+
+    private @Nullable Object commit(
+            TransactionBuilder builder, Optional<NamedRequest> request, Object result) {
+        var effects = builder.end();
+        if (effects.isEmpty() && request.isEmpty() && builder.announced().isEmpty()) {
+            return fits(Answers.length(result)) ? result : exceeds();
+        }
+        var once = request.map(named -> named.record(remembered((Bytes) result, builder)));
+        var out = new CausalWriter(128);
+        out.limit(mostBytes(host));
+        var frame = new GrowingFrame(builder.start(), builder.start().seen(), head, out);
+        var length = frame.add(effects, once, builder.announced(), mostBytes(host));
+        if (!fits((long) length + Answers.length(result))) {
+            return exceeds();
+        }
+        var more = builder.growth();
+        var refusal = host.lacksRoom(builder, more > 0 ? growth + more : more, bytes + length);
+        if (refusal != null) {
+            return refusal;
+        }
+        frames.add(frame.end());
+        head = Head.of(frame.transaction());
+        state.add(builder);
+        bytes += length;
+        growth += more;
+        isFull = builder.deletes();
+        return result;
+    }
+
+    private boolean fits(long length) {
+        return bytes + length <= mostBytes(host);
+    }
+
+    private @Nullable Response exceeds() {
+        return bytes > 0 ? null : tooLong(host);
+    }
+
+    private Bytes remembered(Bytes answer, TransactionBuilder builder) {
+        if (!answer.equals(NamedRequest.CLOCK_AS_ANSWER)) {
+            return answer;
+        }
+        var last =
+                builder.start().first().counter()
+                        + (builder.effects().isEmpty() ? 0 : builder.effects().getLast().offset());
+        return Bytes.of(ClockText.print(state.membership().abridged(after.with(group, last))));
+    }
+
+    /// Records the results of a node's calls, once for each node.
+    void answer(ReplicaId asker, Answers given) {
+        if (given.results().isEmpty()) {
+            return;
+        }
+        var before = Progress.of(host.state(), group, asker);
+        var since = before.process() == given.process() ? before.since() : after.get(group) + 1;
+        var progress =
+                new Progress(given.process(), given.first() + given.results().size() - 1, since);
+        notes.add(progress.effect(notes.size(), group, asker));
+        answers.add(given.announcement());
+        bytes += ASKER_BYTES;
+    }
+
+    /// Records that all members have confirmed a rule, if there is room.
+    void putInForce(StrongFact added) {
+        if (fits(0)) {
+            notes.add(
+                    new StrongFact(
+                                    added.version(),
+                                    StrongFact.Kind.IN_FORCE,
+                                    added.by(),
+                                    added.rule())
+                            .effect(notes.size()));
+            bytes += ASKER_BYTES + added.rule().pattern().length();
+        }
+    }
+
+    GroupEntry end() {
+        var stamp = stamp();
+        frames.add(
+                FrameCodec.write(
+                        new Tagged<>(
+                                stamp.first(),
+                                Math.max(1, notes.size()),
+                                stamp.seen(),
+                                stamp.seen(),
+                                stamp.time(),
+                                new Transaction.Changes(notes, Optional.empty(), answers)),
+                        head));
+        return new GroupEntry(frames, after.cutTo(group, 0));
+    }
+}

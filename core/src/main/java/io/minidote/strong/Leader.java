@@ -1,0 +1,188 @@
+package io.minidote.strong;
+
+import io.minidote.base.Decoded;
+import io.minidote.base.Durations;
+import io.minidote.clock.ReplicaId;
+import io.minidote.replica.Action;
+import io.minidote.state.StrongFact;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// Makes and proposes the entries while this replica leads. One entry is in flight, and the next
+/// has all calls that have come meanwhile.
+///
+/// An intent is a function and can't be sent. So a node with such a call gets a _turn_: it makes
+/// the next entry itself, and the leader waits for that.
+final class Leader {
+    /// The pause before an entry without calls, in report intervals.
+    private static final int PAUSE = 4;
+
+    private final Host host;
+    private final Quorum quorum;
+    private final OwnCalls own;
+
+    /// By the name of the node.
+    private final Map<String, ForwardedCalls> forwarded = new TreeMap<>();
+
+    private @Nullable GroupEntry entry;
+    private Instant made = Instant.MIN;
+    private Instant nextProposal = Instant.MIN;
+    private Instant nextQuestion = Instant.MIN;
+
+    /// The nodes that get a turn before the leader makes its next entry.
+    private final Deque<ReplicaId> turns = new ArrayDeque<>();
+
+    private @Nullable ReplicaId hasTurn;
+    private Instant turnEnds = Instant.MIN;
+
+    /// The number of drafts so far. Each begins with the calls of another node.
+    private int drafts;
+
+    Leader(Host host, Quorum quorum, OwnCalls own) {
+        this.host = host;
+        this.quorum = quorum;
+        this.own = own;
+    }
+
+    boolean isIdle() {
+        return entry == null && forwarded.isEmpty() && !holdsBack();
+    }
+
+    boolean hasEntry() {
+        return entry != null;
+    }
+
+    private long counter() {
+        return host.delivered().get(quorum.group);
+    }
+
+    void received(ReplicaId from, Message.Calls calls) {
+        var known = forwarded.get(from.name());
+        if (known == null || known.process != calls.process()) {
+            known = new ForwardedCalls(host, quorum.group, from, calls.process());
+            forwarded.put(from.name(), known);
+        }
+        known.add(calls);
+    }
+
+    void received(ReplicaId from, Message.Offer offer) {
+        if (from.equals(hasTurn)) {
+            hasTurn = null;
+        }
+        if (offer.entry().length() == 0) {
+            forwarded.remove(from.name());
+        } else if (entry == null
+                && GroupEntry.read(quorum.group, offer.entry())
+                        instanceof Decoded.Value<GroupEntry>(var offered)
+                && offered.base() == counter()) {
+            begin(offered);
+        }
+    }
+
+    private void begin(GroupEntry next) {
+        entry = next;
+        hasTurn = null;
+        made = host.now();
+        nextProposal = Instant.MIN;
+        nextQuestion = Instant.MIN;
+    }
+
+    /// Drops the entry if it has counted or never will, or if its calls were given up.
+    void endEntry() {
+        if (entry != null
+                && (entry.base() != counter() || host.now().isAfter(made.plus(host.timeout())))) {
+            entry = null;
+        }
+    }
+
+    /// Makes the next entry or gives a turn, if nothing is in flight.
+    void step() {
+        if (hasTurn != null && host.now().isAfter(turnEnds)) {
+            forwarded.remove(hasTurn.name());
+            hasTurn = null;
+        }
+        if (entry != null || hasTurn != null) {
+            return;
+        }
+        if (counter() == 0) {
+            // The first entry has no calls. It makes all later ones follow the earlier groups.
+            if (Rules.awaited(host).isEmpty()) {
+                begin(draft().end());
+            }
+            return;
+        }
+        if (turns.isEmpty()) {
+            makeEntry();
+        }
+        if (entry == null && !turns.isEmpty()) {
+            hasTurn = turns.remove();
+            turnEnds = host.now().plus(host.settings().limits().retryAfter());
+            quorum.send(hasTurn, new Message.Turn(counter()));
+        }
+    }
+
+    private EntryDraft draft() {
+        var draft = new EntryDraft(host, quorum.group);
+        for (var fact : host.state().strong().rules()) {
+            if (fact.kind() == StrongFact.Kind.ADDED && Rules.missing(host, fact).isEmpty()) {
+                draft.putInForce(fact);
+            }
+        }
+        return draft;
+    }
+
+    private void makeEntry() {
+        forwarded.values().removeIf(ForwardedCalls::isOver);
+        var draft = draft();
+        var askers = List.copyOf(forwarded.values());
+        drafts++;
+        for (var i = 0; i <= askers.size(); i++) {
+            var index = Math.floorMod(drafts + i, askers.size() + 1);
+            if (index == askers.size()) {
+                own.runOn(draft);
+            } else if (askers.get(index).runOn(draft) && host.reaches(askers.get(index).asker)) {
+                turns.add(askers.get(index).asker);
+            }
+        }
+        var pause = Durations.times(host.settings().limits().reportEvery(), PAUSE);
+        if (!draft.isEmpty() || host.now().isAfter(made.plus(pause)) && holdsBack()) {
+            begin(draft.end());
+        }
+    }
+
+    /// Whether stability, or the removal of expired content, waits for another entry.
+    private boolean holdsBack() {
+        var head = host.head(quorum.group);
+        var expiring = host.state().expiryIndex();
+        var now = host.expiryTime().millis();
+        return !head.after().with(quorum.group, head.counter()).covers(host.delivered())
+                || host.stability().time().compareTo(head.time()) >= 0
+                        && (expiring.keys().isAnyDue(now)
+                                || !expiring.maps().upTo(now, 1).isEmpty());
+    }
+
+    /// Proposes the entry once a majority has everything that it depends on. Otherwise the loss of
+    /// one disk could leave a committed entry that no replica can deliver.
+    void propose() {
+        if (entry == null || host.now().isBefore(nextProposal)) {
+            return;
+        }
+        var again = host.now().plus(host.settings().limits().retryAfter());
+        if (quorum.majorityHas(entry.after())) {
+            nextProposal = again;
+            host.emit(new Action.Propose(quorum.group, entry.bytes()));
+        } else if (!host.now().isBefore(nextQuestion) && host.published().covers(entry.after())) {
+            nextQuestion = again;
+            for (var voter : quorum.status.voters()) {
+                if (!voter.equals(host.self())) {
+                    quorum.send(voter, new Message.Confirm(entry.after()));
+                }
+            }
+        }
+    }
+}

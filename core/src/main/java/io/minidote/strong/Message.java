@@ -1,0 +1,115 @@
+package io.minidote.strong;
+
+import io.minidote.base.Bytes;
+import io.minidote.base.Decoded;
+import io.minidote.clock.CausalReader;
+import io.minidote.clock.CausalWriter;
+import io.minidote.clock.VectorClock;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// A message between a member and the leader. Any may be lost, repeated or overtaken.
+sealed interface Message {
+    int CALLS = 0;
+    int TURN = 1;
+    int OFFER = 2;
+    int CONFIRM = 3;
+    int HAS = 4;
+    int LEAVING = 5;
+
+    /// Calls with consecutive numbers.
+    ///
+    /// @param process see [Progress]
+    /// @param clock the events on the sender's disk; the calls run after them
+    /// @param oldest the sender no longer waits for calls with lower numbers
+    /// @param commands absent for a call that only the sender can run
+    record Calls(
+            long process,
+            VectorClock clock,
+            long oldest,
+            long first,
+            List<Optional<Bytes>> commands)
+            implements Message {}
+
+    /// The leader waits for an [Offer] of the entry after the counter `base`.
+    record Turn(long base) implements Message {}
+
+    /// @param entry empty if the sender has no calls left
+    record Offer(Bytes entry) implements Message {}
+
+    /// Asks for a [Has] as soon as these events are on disk.
+    record Confirm(VectorClock clock) implements Message {}
+
+    record Has(VectorClock clock) implements Message {}
+
+    /// The sender is about to leave the cluster, and gives up its vote.
+    record Leaving() implements Message {}
+
+    default Bytes bytes() {
+        var out = new CausalWriter();
+        switch (this) {
+            case Calls(var process, var clock, var oldest, var first, var commands) -> {
+                out.writeByte(CALLS);
+                out.writeLong(process);
+                out.writeClock(clock);
+                out.writeVarint(oldest);
+                out.writeVarint(first);
+                out.writeVarint(commands.size());
+                for (var command : commands) {
+                    out.writeBoolean(command.isPresent());
+                    command.ifPresent(out::writeBytes);
+                }
+            }
+            case Turn(var base) -> {
+                out.writeByte(TURN);
+                out.writeVarint(base);
+            }
+            case Offer(var entry) -> {
+                out.writeByte(OFFER);
+                out.writeBytes(entry);
+            }
+            case Confirm(var clock) -> {
+                out.writeByte(CONFIRM);
+                out.writeClock(clock);
+            }
+            case Has(var clock) -> {
+                out.writeByte(HAS);
+                out.writeClock(clock);
+            }
+            case Leaving() -> out.writeByte(LEAVING);
+        }
+        return out.toBytes();
+    }
+
+    static Decoded<Message> read(Bytes bytes) {
+        return Decoded.of(new CausalReader(bytes), Message::readKind);
+    }
+
+    private static Message readKind(CausalReader in) {
+        var kind = in.readByte();
+        return switch (kind) {
+            case CALLS ->
+                    new Calls(
+                            in.readLong(),
+                            in.readClock(),
+                            in.readCounter(),
+                            in.readCounter(),
+                            readCommands(in));
+            case TURN -> new Turn(in.readCounter());
+            case OFFER -> new Offer(in.readBytes());
+            case CONFIRM -> new Confirm(in.readClock());
+            case HAS -> new Has(in.readClock());
+            case LEAVING -> new Leaving();
+            default -> throw in.malformed(0, "a kind of message", "kind " + kind);
+        };
+    }
+
+    private static List<Optional<Bytes>> readCommands(CausalReader in) {
+        var commands = new ArrayList<Optional<Bytes>>();
+        for (var left = in.readCount("commands"); left > 0; left--) {
+            commands.add(in.readBoolean() ? Optional.of(in.readBytes()) : Optional.empty());
+        }
+        return commands;
+    }
+}

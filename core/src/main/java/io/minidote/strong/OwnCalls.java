@@ -1,0 +1,207 @@
+package io.minidote.strong;
+
+import io.minidote.base.Bytes;
+import io.minidote.clock.ReplicaId;
+import io.minidote.clock.VectorClock;
+import io.minidote.replica.Intent;
+import io.minidote.replica.Response;
+import io.minidote.transaction.Announcement;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// The calls of this replica that have no answer yet, in the order of their numbers. They are sent
+/// again until `strong.timeout` is over.
+final class OwnCalls {
+    private static final class Call {
+        final long number;
+        final Optional<Bytes> command;
+
+        /// Null if it has a command.
+        final @Nullable Intent intent;
+
+        /// It is sent when these events are on disk.
+        final VectorClock after;
+
+        final Instant until;
+        final Consumer<Object> answer;
+
+        /// The result of each run here. Any of their entries may be the one that counts.
+        final List<Object> results = new ArrayList<>();
+
+        /// Whether an entry may have it.
+        boolean isOut;
+
+        Call(
+                long number,
+                Optional<Bytes> command,
+                @Nullable Intent intent,
+                VectorClock after,
+                Instant until,
+                Consumer<Object> answer) {
+            this.number = number;
+            this.command = command;
+            this.intent = intent;
+            this.after = after;
+            this.until = until;
+            this.answer = answer;
+        }
+    }
+
+    private static final Intent UNREADABLE =
+            _ -> new Intent.Outcome.Refused("this node has no door that reads commands");
+
+    private final Host host;
+    private final ReplicaId group;
+    private final long process;
+    private final NavigableMap<Long, Call> calls = new TreeMap<>();
+    private long last;
+
+    /// The last call that the leader has been sent.
+    private long sent;
+
+    /// The time of the latest answer or repetition.
+    private Instant progressed = Instant.MIN;
+
+    OwnCalls(Host host, ReplicaId group) {
+        this.host = host;
+        this.group = group;
+        process = 31 * host.settings().freshCluster() + host.self().hashCode();
+    }
+
+    boolean isEmpty() {
+        return calls.isEmpty();
+    }
+
+    void add(Optional<Bytes> command, @Nullable Intent intent, Consumer<Object> answer) {
+        if (calls.isEmpty()) {
+            progressed = host.now();
+        }
+        last++;
+        calls.put(
+                last,
+                new Call(
+                        last,
+                        command,
+                        intent,
+                        host.delivered().cutTo(group, 0),
+                        host.now().plus(host.timeout()),
+                        answer));
+    }
+
+    /// Runs as many calls as fit an entry.
+    void runOn(EntryDraft draft) {
+        if (calls.isEmpty()) {
+            return;
+        }
+        var results = new ArrayList<Object>();
+        for (var call : calls.values()) {
+            var intent = call.command.isPresent() ? host.intent(call.command.get()) : call.intent;
+            var result = draft.run(intent == null ? UNREADABLE : intent);
+            if (result == null) {
+                break;
+            }
+            call.isOut = true;
+            results.add(new Answers.Kept(call.results.size()));
+            call.results.add(result);
+        }
+        draft.answer(host.self(), new Answers(process, calls.firstKey(), results));
+    }
+
+    void sendAgain() {
+        sent = 0;
+        progressed = host.now();
+    }
+
+    /// Sends the calls that the leader lacks.
+    void send(Consumer<Message> leader) {
+        if (!host.now().isBefore(progressed.plus(host.settings().limits().retryAfter()))) {
+            sendAgain();
+        }
+        var commands = new ArrayList<Optional<Bytes>>();
+        var bytes = 0;
+        for (var call : calls.tailMap(sent, false).values()) {
+            if (!host.published().covers(call.after)) {
+                break;
+            }
+            var length = 8 + call.command.map(Bytes::length).orElse(0);
+            if (bytes + length > host.settings().limits().messageBytes()) {
+                flush(commands, leader);
+                bytes = 0;
+            }
+            commands.add(call.command);
+            bytes += length;
+            call.isOut |= call.command.isPresent();
+            sent = call.number;
+        }
+        flush(commands, leader);
+    }
+
+    private void flush(List<Optional<Bytes>> commands, Consumer<Message> leader) {
+        if (!commands.isEmpty()) {
+            leader.accept(
+                    new Message.Calls(
+                            process,
+                            host.published(),
+                            calls.firstKey(),
+                            sent - commands.size() + 1,
+                            List.copyOf(commands)));
+            commands.clear();
+        }
+    }
+
+    /// Answers the calls that the group has run.
+    ///
+    /// @param delivered the messages with [Answers] since the last time
+    void answer(List<Announcement> delivered) {
+        if (calls.isEmpty()) {
+            return;
+        }
+        for (var message : delivered) {
+            Answers.read(message, process).ifPresent(this::answerEach);
+        }
+        skipTo(Progress.of(host.state(), group, host.self()).doneOf(process) + 1);
+    }
+
+    private void answerEach(Answers answers) {
+        progressed = host.now();
+        var number = answers.first();
+        skipTo(number);
+        for (var result : answers.results()) {
+            var call = calls.remove(number++);
+            if (call != null) {
+                call.answer.accept(
+                        result instanceof Answers.Kept(var run) ? call.results.get(run) : result);
+            }
+        }
+    }
+
+    /// A merged state has the effects of calls, but not their answers.
+    private void skipTo(long number) {
+        while (!calls.isEmpty() && calls.firstKey() < number) {
+            calls.pollFirstEntry()
+                    .getValue()
+                    .answer
+                    .accept(
+                            new Response.Unknown(
+                                    "the answer was lost while this replica caught up"));
+        }
+    }
+
+    /// Gives up the calls whose time is over by `now`.
+    void giveUp(Instant now, Supplier<String> why) {
+        while (!calls.isEmpty() && !calls.firstEntry().getValue().until.isAfter(now)) {
+            var call = calls.pollFirstEntry().getValue();
+            call.answer.accept(
+                    call.isOut
+                            ? new Response.Unknown(why.get())
+                            : new Response.NoQuorum(why.get()));
+        }
+    }
+}

@@ -1,0 +1,283 @@
+package io.minidote.strong;
+
+import io.minidote.base.Bytes;
+import io.minidote.base.Decoded;
+import io.minidote.broadcast.PeerMessage;
+import io.minidote.clock.ReplicaId;
+import io.minidote.clock.VectorClock;
+import io.minidote.replica.Action;
+import io.minidote.replica.GroupPlan;
+import io.minidote.replica.GroupStatus;
+import io.minidote.replica.Intent;
+import io.minidote.replica.Response;
+import io.minidote.transaction.Announcement;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// The part of one replica in one group: it has its calls run, delivers the committed entries, and
+/// may be the [Leader].
+public final class Participant {
+    private final Host host;
+    private final ReplicaId group;
+    private final Quorum quorum;
+    private final OwnCalls own;
+    private @Nullable Leader leader;
+
+    /// The entries that count and are not delivered, by their last counter.
+    private final NavigableMap<Long, GroupEntry> committed = new TreeMap<>();
+
+    /// The delivered messages with [Answers] that have not been read.
+    private final List<Announcement> answers = new ArrayList<>();
+
+    /// The counter of the group up to which calls are answered.
+    private long answered;
+
+    private long released;
+
+    /// The open [Message.Turn] and [Message.Confirm] of each sender.
+    private final Map<ReplicaId, Long> turns = new TreeMap<>();
+
+    private final Map<ReplicaId, VectorClock> questions = new TreeMap<>();
+
+    /// Members that are about to leave, each with the time until which that is believed.
+    private final Map<ReplicaId, Instant> leaving = new TreeMap<>();
+
+    public Participant(Host host, ReplicaId group) {
+        this.host = host;
+        this.group = group;
+        quorum = new Quorum(host, group);
+        own = new OwnCalls(host, group);
+    }
+
+    public ReplicaId group() {
+        return group;
+    }
+
+    public GroupStatus status() {
+        return quorum.status;
+    }
+
+    public int reachable() {
+        return quorum.reachable();
+    }
+
+    public boolean isIdle() {
+        return own.isEmpty() && committed.isEmpty() && (leader == null || leader.isIdle());
+    }
+
+    /// Whether a call may be waiting for this replica's own transactions to reach its peers.
+    public boolean isUrgent() {
+        return !own.isEmpty() || leader != null && leader.hasEntry();
+    }
+
+    // --- calls
+
+    /// The response to new calls, if they can't succeed now.
+    public Optional<Response> refusal() {
+        return quorum.isLost()
+                ? Optional.of(new Response.NoQuorum(quorum.trouble()))
+                : Optional.empty();
+    }
+
+    /// @param answer gets the result, or a [Response]
+    public void call(Bytes command, Consumer<Object> answer) {
+        if (command.length() > EntryDraft.mostBytes(host)) {
+            call(_ -> new Intent.Outcome.Done(EntryDraft.tooLong(host)), answer);
+        } else {
+            own.add(Optional.of(command), null, answer);
+        }
+    }
+
+    /// @param answer gets the result, a [Response], or [Intent.Outcome.Expects]
+    public void call(Intent intent, Consumer<Object> answer) {
+        own.add(Optional.empty(), intent, answer);
+    }
+
+    /// Gives up all calls: this replica or the group has ended.
+    public void end(String why) {
+        answerCalls();
+        own.giveUp(Instant.MAX, () -> why);
+    }
+
+    // --- inputs
+
+    public void changed(GroupStatus status) {
+        var before = quorum.status;
+        quorum.status = status;
+        if (status.term() != before.term() || !status.leader().equals(before.leader())) {
+            own.sendAgain();
+            leader =
+                    status.leader().filter(host.self()::equals).isPresent()
+                            ? new Leader(host, quorum, own)
+                            : null;
+        }
+    }
+
+    public void committed(Bytes bytes) {
+        if (GroupEntry.read(group, bytes) instanceof Decoded.Value<GroupEntry>(var entry)
+                && entry.last() > counter()) {
+            committed.put(entry.last(), entry);
+        }
+    }
+
+    /// A transaction of the group with [Answers] has been applied.
+    public void delivered(List<Announcement> messages) {
+        answers.addAll(messages);
+    }
+
+    public void received(ReplicaId from, Bytes bytes) {
+        if (!(Message.read(bytes) instanceof Decoded.Value<Message>(var message))) {
+            return;
+        }
+        switch (message) {
+            case Message.Calls calls -> {
+                quorum.told(from, calls.clock());
+                if (leader != null) {
+                    leader.received(from, calls);
+                }
+            }
+            case Message.Offer offer -> {
+                if (leader != null) {
+                    leader.received(from, offer);
+                }
+            }
+            case Message.Turn(var base) -> turns.put(from, base);
+            case Message.Confirm(var clock) -> questions.put(from, clock);
+            case Message.Has(var clock) -> quorum.told(from, clock);
+            case Message.Leaving() -> leaving.put(from, host.now().plus(host.timeout()));
+        }
+    }
+
+    // --- steps
+
+    private long counter() {
+        return host.delivered().get(group);
+    }
+
+    /// Delivers the committed entries whose dependencies are here, and answers their calls.
+    public void deliver() {
+        while (!committed.isEmpty()) {
+            var entry = committed.firstEntry().getValue();
+            if (entry.base() <= counter()
+                    && counter() < entry.last()
+                    && host.delivered().covers(entry.after())) {
+                host.deliver(entry.frames());
+            }
+            if (counter() < entry.last()) {
+                break;
+            }
+            committed.pollFirstEntry();
+            if (leader != null) {
+                for (var member : host.state().membership().remaining()) {
+                    if (!quorum.status.voters().contains(member) && host.reaches(member)) {
+                        host.push(member, entry.frames());
+                    }
+                }
+            }
+        }
+        answerCalls();
+    }
+
+    private void answerCalls() {
+        if (answered < counter()) {
+            answered = counter();
+            own.answer(answers);
+            answers.clear();
+        }
+    }
+
+    /// Runs the calls that this replica has to run.
+    public void step() {
+        own.giveUp(host.now(), this::trouble);
+        turns.entrySet().removeIf(turn -> takeTurn(turn.getKey(), turn.getValue()));
+        if (leader != null) {
+            leader.endEntry();
+            if (quorum.status.isReady()
+                    && committed.isEmpty()
+                    && counter() >= released
+                    && !quorum.isLost()) {
+                leader.step();
+            }
+        }
+    }
+
+    private String trouble() {
+        var awaited = counter() == 0 ? Rules.awaited(host) : List.<ReplicaId>of();
+        return awaited.isEmpty()
+                ? quorum.trouble()
+                : "the group of strong keys begins when these members know it: " + awaited;
+    }
+
+    /// @return whether the turn is over
+    private boolean takeTurn(ReplicaId from, long base) {
+        if (base == counter()) {
+            var draft = new EntryDraft(host, group);
+            own.runOn(draft);
+            var offer = draft.isEmpty() ? Bytes.EMPTY : draft.end().bytes();
+            host.sendPersisted(
+                    from, new PeerMessage.Strong(group, new Message.Offer(offer).bytes()));
+        }
+        return base <= counter();
+    }
+
+    /// Sends and proposes what has waited for the disk.
+    public void flush() {
+        questions
+                .entrySet()
+                .removeIf(question -> {
+                    var has = host.published().covers(question.getValue());
+                    if (has) {
+                        quorum.send(question.getKey(), new Message.Has(host.published()));
+                    }
+                    return has;
+                });
+        if (leader != null) {
+            leader.propose();
+        } else if (!own.isEmpty() && counter() > 0) {
+            quorum.otherLeader().ifPresent(to -> own.send(message -> quorum.send(to, message)));
+        }
+    }
+
+    /// Lets the group drop the entries that anti-entropy can bring from a majority.
+    public void release() {
+        var upTo = quorum.withMajority();
+        if (upTo > released) {
+            committed.headMap(released, true).clear();
+            released = upTo;
+            host.emit(new Action.ReleaseEntries(group, upTo));
+        }
+    }
+
+    /// Asks all members to take this replica's vote away.
+    public void announceLeave() {
+        for (var member : host.state().membership().remaining()) {
+            if (!member.equals(host.self())) {
+                quorum.send(member, new Message.Leaving());
+            }
+        }
+        leaving.put(host.self(), host.now().plus(host.timeout()));
+    }
+
+    /// @param isComplete whether a member has all data
+    public GroupPlan plan(Predicate<ReplicaId> isComplete) {
+        leaving.values().removeIf(host.now()::isAfter);
+        var members = new TreeSet<>(host.state().membership().remaining());
+        members.removeAll(leaving.keySet());
+        var reachable = new TreeSet<>(members);
+        reachable.removeIf(member -> !host.reaches(member) || !isComplete.test(member));
+        return new GroupPlan(
+                group,
+                host.state().strong().epoch().orElseThrow().by().replica(),
+                members,
+                reachable);
+    }
+}

@@ -1,0 +1,95 @@
+package io.minidote.strong;
+
+import io.minidote.broadcast.PeerMessage;
+import io.minidote.clock.ReplicaId;
+import io.minidote.clock.VectorClock;
+import io.minidote.replica.GroupStatus;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+
+/// The members of one group as this replica sees them: the leader, the voters, and the events on
+/// their disks.
+final class Quorum {
+    private final Host host;
+    final ReplicaId group;
+    GroupStatus status;
+
+    /// The clocks in [Message]s, which come sooner than the regular reports.
+    private final Map<ReplicaId, VectorClock> told = new TreeMap<>();
+
+    Quorum(Host host, ReplicaId group) {
+        this.host = host;
+        this.group = group;
+        status = new GroupStatus(group, 0, Optional.empty(), new TreeSet<>(), false);
+    }
+
+    void send(ReplicaId to, Message message) {
+        host.send(to, new PeerMessage.Strong(group, message.bytes()));
+    }
+
+    void told(ReplicaId by, VectorClock clock) {
+        told.merge(by, clock, VectorClock::join);
+    }
+
+    VectorClock onDisk(ReplicaId member) {
+        return member.equals(host.self())
+                ? host.published()
+                : host.reported(member).join(told.getOrDefault(member, VectorClock.EMPTY));
+    }
+
+    private int count(Predicate<ReplicaId> which) {
+        var count = 0;
+        for (var voter : status.voters()) {
+            count += host.state().membership().remains(voter) && which.test(voter) ? 1 : 0;
+        }
+        return count;
+    }
+
+    boolean majorityHas(VectorClock clock) {
+        return 2 * count(voter -> onDisk(voter).covers(clock)) > status.voters().size();
+    }
+
+    /// The last counter of the group that a majority has on disk.
+    long withMajority() {
+        return status.voters().stream()
+                .mapToLong(voter -> onDisk(voter).get(group))
+                .filter(counter -> majorityHas(VectorClock.EMPTY.with(group, counter)))
+                .max()
+                .orElse(0);
+    }
+
+    int reachable() {
+        return count(host::reaches);
+    }
+
+    /// The leader, if it is another replica and reachable.
+    Optional<ReplicaId> otherLeader() {
+        return status.leader()
+                .filter(leader -> !leader.equals(host.self()) && host.reaches(leader));
+    }
+
+    /// Whether a call has no chance, not even after an election.
+    boolean isLost() {
+        return otherLeader().isEmpty() && isMinority();
+    }
+
+    private boolean isMinority() {
+        return !status.voters().isEmpty() && 2 * reachable() <= status.voters().size();
+    }
+
+    /// The likely reason why a call has no result.
+    String trouble() {
+        if (isMinority()) {
+            return "%d of %d voters reachable".formatted(reachable(), status.voters().size());
+        }
+        return status.leader()
+                .filter(host::reaches)
+                .map(leader ->
+                        "no result from the leader %s within strong.timeout"
+                                .formatted(leader.name()))
+                .orElse("no leader is reachable");
+    }
+}

@@ -1,0 +1,137 @@
+package io.minidote.engine;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.minidote.base.Bytes;
+import io.minidote.crdt.Deletions;
+import io.minidote.crdt.Sequence;
+import io.minidote.replica.Action;
+import io.minidote.replica.Change;
+import io.minidote.replica.GroupPlan;
+import io.minidote.replica.Input;
+import io.minidote.replica.StrongStatus;
+import io.minidote.state.Location;
+import io.minidote.state.StrongRule;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+
+class StrongRulesTest extends StrongScenario {
+    @Test
+    void patternMatchesKeyOrHashTag() {
+        var keys = List.of("s:", "s:1", "q:{s:1}:x", "s", "q:s:1", "{}s:", "{s:1", "{x}{s:1}");
+        assertEquals(
+                keys.subList(0, 3),
+                keys.stream()
+                        .filter(key -> c.view.strong().covers(BUCKET, Bytes.of(key)))
+                        .toList());
+        assertFalse(RULE.covers(Bytes.of("1"), Bytes.of("s:1")));
+        assertFalse(new StrongRule(BUCKET, Bytes.of("s")).covers(BUCKET, Bytes.of("s:1")));
+        assertEquals(
+                "Refused",
+                ask(
+                                a,
+                                id ->
+                                        new Input.ChangeRule(
+                                                id, new StrongRule(BUCKET, Bytes.of("*:x")), true))
+                        .get());
+    }
+
+    @Test
+    void ruleIsInForceWhenAllMembersHaveIt() {
+        var rule = new StrongRule(BUCKET, Bytes.of("t"));
+        cluster.isolate("c");
+        a.ask(id -> new Input.ChangeRule(id, rule, true));
+        pass(500);
+        assertEquals(
+                new StrongStatus.Rule(rule, false, List.of(c.id)),
+                status(b).strong().rules().getLast());
+        cluster.heal("c");
+        pass(3_000);
+        assertTrue(status(b).strong().rules().getLast().isInForce());
+    }
+
+    @Test
+    void stabilityWaitsForTheGroup() {
+        var _ = update(b, count("causal"));
+        var written = b.view.clock();
+        cluster.settle();
+        assertFalse(status(a).stable().covers(written));
+        pass(1_000);
+        assertEquals(a.view.clock(), status(a).stable());
+        cluster.settle();
+        assertTrue(proposed.isEmpty());
+    }
+
+    @Test
+    void groupEndsWithTheLastRule() {
+        b.ask(id -> new Input.ChangeRule(id, RULE, false));
+        assertEquals("1", update(c, count("s:n")).get());
+        cluster.settle();
+        assertTrue(c.wanted.contains(new Action.Configure(Optional.empty())));
+        assertEquals(a.view.clock(), status(a).stable());
+    }
+
+    @Test
+    void restartedGroupContinuesAloneAndIgnoresTheEarlierOne() {
+        var _ = send(b, "s:n");
+        commitAll();
+        var open = send(b, "s:n");
+        var late = proposed.remove();
+        cluster.isolate("b");
+        b.ask(Input.RestartGroup::new);
+        elect(b, b);
+        assertEquals("Unknown", open.get());
+        var _ = commit(late);
+        var next = send(b, "s:n");
+        pass(4_000);
+        assertEquals("2", next.get());
+    }
+
+    @Test
+    void winningDeletionSparesAConcurrentPush() {
+        var list = new Location(BUCKET, Bytes.of("s:list"));
+        var _ =
+                a.update(
+                        new Change<>(
+                                list.object(Sequence.TYPE),
+                                Sequence.Operation.Insert.text(-1, "x")));
+        var _ =
+                update(
+                        a,
+                        Change.all(
+                                List.of(
+                                        new Change<>(
+                                                list.deletions(), Deletions.Operation.DELETE))));
+        var _ =
+                b.update(
+                        new Change<>(
+                                list.object(Sequence.TYPE),
+                                Sequence.Operation.Insert.text(-1, "y")));
+        commitAll();
+        assertEquals(List.of(Bytes.of("y")), c.value(list.object(Sequence.TYPE)));
+    }
+
+    @Test
+    void voterLeavesOnlyWithoutItsVote() {
+        var left = ask(c, id -> new Input.Leave(id, cluster.now.plusSeconds(60)));
+        pass(1_000);
+        assertEquals("waits", left.get());
+        var others = new TreeSet<>(List.of(a.id, b.id));
+        assertTrue(
+                a.wanted.contains(
+                        new Action.Configure(
+                                Optional.of(
+                                        new GroupPlan(
+                                                a.view.strong().group().orElseThrow(),
+                                                a.id,
+                                                others,
+                                                others)))));
+        elect(a, a, b);
+        pass(1_000);
+        assertEquals("Left", left.get());
+    }
+}
