@@ -60,6 +60,7 @@
         <minidote.missing-programs>${maven.multiModuleProjectDirectory}/target/missing-programs.txt</minidote.missing-programs>
 
         <jgroups.version>5.5.7.Final</jgroups.version>
+        <microraft.version>0.9</microraft.version>
         <netty.version>4.2.18.Final</netty.version>
         <picocli.version>4.7.7</picocli.version>
         <hash4j.version>0.31.0</hash4j.version>
@@ -175,6 +176,11 @@
                 <groupId>org.jgroups</groupId>
                 <artifactId>jgroups</artifactId>
                 <version>${jgroups.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.microraft</groupId>
+                <artifactId>microraft</artifactId>
+                <version>${microraft.version}</version>
             </dependency>
             <dependency>
                 <groupId>io.netty</groupId>

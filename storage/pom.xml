@@ -17,6 +17,15 @@
             <groupId>io.minidote</groupId>
             <artifactId>minidote-core</artifactId>
         </dependency>
+        <dependency>
+            <!-- Raft, for strong keys. -->
+            <groupId>io.microraft</groupId>
+            <artifactId>microraft</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>org.slf4j</groupId>
+            <artifactId>slf4j-api</artifactId>
+        </dependency>
     </dependencies>
 
     <build>

@@ -141,3 +141,38 @@ tests:
             exp_annotations:
               summary: 'a has seen no comparison of the data for a day'
               description: 'Run minidote verify: it compares now, or names the obstacle.'
+
+  - interval: 1m
+    input_series:
+      - {series: 'minidote_strong_patterns{instance="a"}', values: '1x10'}
+      - {series: 'minidote_strong_patterns_waiting{instance="a"}', values: '1x10'}
+      - {series: 'minidote_strong_quorum{instance="a"}', values: '0x10'}
+      - {series: 'minidote_strong_voters{instance="a"}', values: '3x10'}
+      - {series: 'minidote_strong_voters_reachable{instance="a"}', values: '1x10'}
+      - {series: 'minidote_strong_patterns{instance="b"}', values: '0x10'}
+      - {series: 'minidote_strong_patterns_waiting{instance="b"}', values: '0x10'}
+      - {series: 'minidote_strong_quorum{instance="b"}', values: '0x10'}
+      - {series: 'minidote_strong_voters{instance="b"}', values: '0x10'}
+      - {series: 'minidote_strong_voters_reachable{instance="b"}', values: '0x10'}
+    alert_rule_test:
+      - eval_time: 6m
+        alertname: MinidoteStrongNoQuorum
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: a}
+            exp_annotations:
+              summary: 'a refuses strong writes'
+              description: 'It reaches no majority of the voters. Start them, or repair the network. If they are lost: minidote strong restart.'
+      - eval_time: 6m
+        alertname: MinidoteStrongVoterMissing
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a}
+            exp_annotations:
+              summary: 'a does not reach all voters'
+              description: 'A further failure can stop strong writes. Start the voter, or remove it by minidote forget.'
+      - eval_time: 6m
+        alertname: MinidoteStrongPatternWaits
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a}
+            exp_annotations:
+              summary: 'A pattern of strong keys is not in force at a'
+              description: 'Every member has to confirm it. minidote strong list names the missing ones.'

@@ -38,6 +38,30 @@ groups:
           summary: '{{ $labels.instance }} has seen no comparison of the data for a day'
           description: 'Run minidote verify: it compares now, or names the obstacle.'
 
+      - alert: MinidoteStrongNoQuorum
+        expr: minidote_strong_quorum == 0 and minidote_strong_patterns > 0
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: '{{ $labels.instance }} refuses strong writes'
+          description: 'It reaches no majority of the voters. Start them, or repair the network. If they are lost: minidote strong restart.'
+
+      - alert: MinidoteStrongVoterMissing
+        expr: minidote_strong_voters_reachable < minidote_strong_voters
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.instance }} does not reach all voters'
+          description: 'A further failure can stop strong writes. Start the voter, or remove it by minidote forget.'
+
+      - alert: MinidoteStrongPatternWaits
+        expr: minidote_strong_patterns_waiting > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: 'A pattern of strong keys is not in force at {{ $labels.instance }}'
+          description: 'Every member has to confirm it. minidote strong list names the missing ones.'
+
       - alert: MinidoteDiskFull
         expr: minidote_disk_full == 1
         labels: {severity: critical}

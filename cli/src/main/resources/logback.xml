@@ -26,4 +26,6 @@
     <!-- The node reports problems between peers itself, so warnings are enough here. -->
     <logger name="org.jgroups" level="WARN"/>
     <logger name="io.netty" level="WARN"/>
+    <!-- MicroRaft warns of ordinary events. The node reports leaders and voters itself. -->
+    <logger name="io.microraft" level="ERROR"/>
 </configuration>

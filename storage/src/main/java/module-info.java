@@ -3,6 +3,9 @@
 module io.minidote.storage {
     requires static org.jspecify;
     requires transitive io.minidote.core;
+    requires microraft;
+    requires org.slf4j; // for MicroRaft, which declares no module
 
+    exports io.minidote.consensus;
     exports io.minidote.storage;
 }

@@ -24,6 +24,7 @@ import picocli.CommandLine.Spec;
             "  save               writes a snapshot",
             "  leave              leaves the cluster and stops: see minidote leave",
             "  forget MEMBER      removes a member that will not return",
+            "  strong ...         the strong keys: see minidote strong",
             "  found              founds a cluster, or continues with this node's data. Only",
             "                     if the nodes it waits for have none or never return",
             "  shutdown           stops the node",

@@ -43,6 +43,7 @@ import picocli.CommandLine.Spec;
             "  memory      resident memory of a node in use, with millions of entries",
             "  latency     sessions and a queue at half of the rate of the fastest peer",
             "  bullmq      BullMQ adds jobs and works them off (needs node and npm)",
+            "  strong      conditional writes of strong keys at three nodes, beside etcd",
             "  sweep       processor time of every data command at three sizes, worst first",
             "  throughput  SET, GET, INCR, SADD by redis-benchmark, 50 clients, -P 1, 16, 64",
             "  http        GET and INCR at the HTTP port, beside the Redis port of the same node",

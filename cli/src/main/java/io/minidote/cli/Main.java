@@ -50,6 +50,7 @@ public final class Main implements Runnable {
                     RebuildCommand.class,
                     LeaveCommand.class,
                     ForgetCommand.class,
+                    StrongCommand.class,
                     AdminCommand.class,
                     BackupCommand.class,
                     RestoreCommand.class,

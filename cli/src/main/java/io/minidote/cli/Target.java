@@ -26,7 +26,7 @@ final class Target {
     /// Requests of `MINIDOTE.ADMIN` whose duration depends on their own timeout or on the size of
     /// the data.
     private static final Set<String> LASTING =
-            Set.of("digest", "heal", "leave", "rebuild", "verify");
+            Set.of("digest", "heal", "leave", "rebuild", "strong", "verify");
 
     private static final String LOOPBACK = "127.0.0.1";
 

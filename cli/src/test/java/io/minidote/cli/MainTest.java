@@ -63,6 +63,7 @@ class MainTest {
                     "rebuild",
                     "leave",
                     "forget",
+                    "strong",
                     "admin",
                     "inspect",
                     "simulate",

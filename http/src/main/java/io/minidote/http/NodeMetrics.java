@@ -8,7 +8,9 @@ import io.minidote.link.LinkStatus;
 import io.minidote.membership.Member;
 import io.minidote.membership.Member.Standing;
 import io.minidote.node.NodeStatistics;
+import io.minidote.replica.GroupStatus;
 import io.minidote.replica.ReplicaAccess.Serving;
+import io.minidote.replica.Status;
 import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.snapshots.Labels;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
@@ -45,6 +47,7 @@ final class NodeMetrics implements MultiCollector {
                     identity(node, metrics);
                     updates(node, metrics);
                     members(node, metrics);
+                    strong(node.replica(), metrics);
                     links(node, metrics);
                     disk(node, metrics);
                     memory(node, metrics);
@@ -128,6 +131,49 @@ final class NodeMetrics implements MultiCollector {
                 "minidote_comparison_sent_bytes",
                 "Messages that this node has sent for comparisons.",
                 comparison.sentBytes());
+    }
+
+    private static void strong(Status replica, Snapshots metrics) {
+        var strong = replica.strong();
+        var group = strong.group();
+        metrics.gauge(
+                "minidote_strong_patterns", "Patterns of strong keys.", strong.rules().size());
+        metrics.gauge(
+                "minidote_strong_patterns_waiting",
+                "Patterns of strong keys that are not in force yet.",
+                strong.rules().stream().filter(rule -> !rule.isInForce()).count());
+        metrics.gauge(
+                "minidote_strong_quorum",
+                "1 while this node knows a leader and reaches a majority of the voters, else 0.",
+                strong.hasQuorum());
+        metrics.gauge(
+                "minidote_strong_leader",
+                "1 while this node leads the voters, else 0.",
+                group.flatMap(GroupStatus::leader).filter(replica.self()::equals).isPresent());
+        metrics.gauge(
+                "minidote_strong_term",
+                "The Raft term, which grows with each election.",
+                group.map(GroupStatus::term).orElse(0L));
+        metrics.gauge(
+                "minidote_strong_voters",
+                "Members that vote on strong writes.",
+                group.map(it -> it.voters().size()).orElse(0));
+        metrics.gauge(
+                "minidote_strong_voters_reachable",
+                "Voters that this node reaches.",
+                strong.reachable());
+        metrics.counter(
+                "minidote_strong_requests",
+                "Strong requests of this node, by result: done, refused or unknown.",
+                "result",
+                new TreeMap<>(
+                        Map.of(
+                                "done",
+                                strong.done(),
+                                "refused",
+                                strong.refused(),
+                                "unknown",
+                                strong.unknown())));
     }
 
     private static void members(NodeStatistics node, Snapshots metrics) {

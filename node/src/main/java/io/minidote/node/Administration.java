@@ -41,7 +41,7 @@ public final class Administration {
             "status [--json], members [--json], lost [--json], digest [stable-clock], save,"
                     + " verify [--json], rebuild [--timeout DURATION],"
                     + " leave [--timeout DURATION], forget NAME|ID [--force] [--disk-destroyed], cut NAME,"
-                    + " heal NAME|all [--timeout DURATION], found";
+                    + " heal NAME|all [--timeout DURATION], found, strong add|remove|list|restart";
 
     private static final String FORCE = "--force";
     private static final String DISK_DESTROYED = "--disk-destroyed";
@@ -96,6 +96,10 @@ public final class Administration {
             case "save" -> answer.accept(save(more));
             case "leave" -> leave(more, answer);
             case "forget" -> forget(more, answer);
+            case "strong" ->
+                    Thread.ofVirtual()
+                            .name("minidote-strong")
+                            .start(() -> answer.accept(new StrongAdministration(node).run(more)));
             case "cut" -> answer.accept(cut(more));
             case "heal" -> heal(more, answer);
             case "found" -> answer.accept(found(more));
@@ -258,7 +262,7 @@ public final class Administration {
     }
 
     /// The answer to a request that was not carried out.
-    private static Answer failed(String word, Response response) {
+    static Answer.Refused failed(String word, Response response) {
         return switch (response) {
             case Response.Refused(var why) -> refused("%s", why);
             case Response.Stopped(var why) -> refused("%s", why);
@@ -377,7 +381,7 @@ public final class Administration {
         return String.join(" ", words);
     }
 
-    private static Answer refused(String why, Object... values) {
+    private static Answer.Refused refused(String why, Object... values) {
         return new Answer.Refused(why.formatted(values));
     }
 }

@@ -4,7 +4,12 @@ import java.util.List;
 
 /// The list of all settings, by topic in the interfaces that this one extends.
 interface AllSettings
-        extends DoorSettings, PeerSettings, DataSettings, LimitSettings, NodeSettings {
+        extends DoorSettings,
+                PeerSettings,
+                DataSettings,
+                LimitSettings,
+                StrongSettings,
+                NodeSettings {
 
     /// All of them, in the order in which they are shown.
     List<Setting<?>> ALL =
@@ -43,6 +48,9 @@ interface AllSettings
                     JOIN,
                     JOIN_EXPECT,
                     COMPARE_EVERY,
+                    STRONG_KEYS,
+                    STRONG_VOTERS,
+                    STRONG_TIMEOUT,
                     LOG_SYNC,
                     LOG_SEGMENT_BYTES,
                     SNAPSHOT_LOG_BYTES,

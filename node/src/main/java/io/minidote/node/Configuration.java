@@ -2,6 +2,7 @@ package io.minidote.node;
 
 import io.minidote.base.Excerpt;
 import io.minidote.broadcast.Limits;
+import io.minidote.consensus.GroupOptions;
 import io.minidote.eviction.Eviction;
 import io.minidote.link.LinkOptions;
 import io.minidote.link.PeerAddress;
@@ -547,6 +548,8 @@ public final class Configuration {
                 earlierView(),
                 get(Setting.LIMIT_QUEUE_BYTES),
                 get(Setting.SHUTDOWN_TIMEOUT),
+                get(Setting.STRONG_TIMEOUT),
+                GroupOptions.of(get(Setting.STRONG_VOTERS)),
                 fresh -> replica(fresh, eviction),
                 this::logOptions);
     }

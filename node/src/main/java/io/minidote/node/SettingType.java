@@ -1,9 +1,11 @@
 package io.minidote.node;
 
+import io.minidote.base.Bytes;
 import io.minidote.clock.ReplicaId;
 import io.minidote.link.PeerAddress;
 import io.minidote.link.Place;
 import io.minidote.state.KeyPrefix;
+import io.minidote.state.StrongRule;
 import java.math.BigInteger;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -123,6 +125,18 @@ record SettingType<T>(String right, Function<String, T> parse, Function<T, Strin
                                     .map(KeyPrefix::toString)
                                     .collect(Collectors.joining(",")));
 
+    static final SettingType<List<String>> NAMES =
+            list("names of nodes with commas between, such as n1,n2,n3", ReplicaId::isName);
+
+    static final SettingType<List<StrongRule>> STRONG_RULES =
+            new SettingType<>(
+                    "a list of databases and patterns, such as 0/lock:*,2/jobs",
+                    text -> WORDS.parse().apply(text).stream().map(SettingType::parseRule).toList(),
+                    rules ->
+                            rules.stream()
+                                    .map(StrongRule::toString)
+                                    .collect(Collectors.joining(",")));
+
     static final SettingType<Optional<Place>> PLACE =
             new SettingType<>(
                     "an address such as 10.0.0.1:7800",
@@ -143,6 +157,20 @@ record SettingType<T>(String right, Function<String, T> parse, Function<T, Strin
             }
         }
         return nodes;
+    }
+
+    /// A pattern without a slash is of database 0.
+    private static StrongRule parseRule(String text) {
+        var slash = text.indexOf('/');
+        require(slash != 0);
+        var rule =
+                new StrongRule(
+                        Bytes.of(slash < 0 ? "0" : text.substring(0, slash)),
+                        Bytes.of(text.substring(slash + 1)));
+        if (rule.problem().isPresent()) {
+            throw new IllegalArgumentException(rule.problem().get());
+        }
+        return rule;
     }
 
     static SettingType<Integer> count(int least) {

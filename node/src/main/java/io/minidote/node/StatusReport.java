@@ -333,6 +333,7 @@ record StatusReport(
         var values = identity();
         values.put("members", cluster().members());
         values.put("upgrade", upgrade());
+        values.put("strong", new StrongReport(replica.strong()).values());
         values.putAll(clocks());
         values.put("log", logged());
         values.put("snapshot", snapshot());

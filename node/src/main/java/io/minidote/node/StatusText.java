@@ -142,6 +142,9 @@ final class StatusText {
         if (!report.unprotected().isEmpty()) {
             facts.put("ports", "UNPROTECTED: " + String.join("; ", report.unprotected()));
         }
+        if (!replica.strong().rules().isEmpty()) {
+            facts.put("strong", new StrongReport(replica.strong()).line());
+        }
         facts.put("stability", stabilityText());
         if (replica.membership().remaining().size() > 1) {
             facts.put("compared", report.comparison().line());

@@ -30,6 +30,9 @@ final class Lifecycle {
     final FlightRecorder recorder = new FlightRecorder();
     final CompletableFuture<Void> ended = new CompletableFuture<>();
 
+    /// Of the current incarnation.
+    GroupHost strong;
+
     private volatile Incarnation incarnation;
     private volatile Optional<Throwable> failure = Optional.empty();
     private volatile boolean closing;
@@ -56,6 +59,7 @@ final class Lifecycle {
                 new LogWriter(
                         options, clock, archive, gateway, () -> incarnation, this::failUnlessOver);
         reader = new TransferReader(options, mailbox, this::failUnlessOver);
+        strong = new GroupHost(this);
     }
 
     // --- asked by any thread
@@ -106,12 +110,14 @@ final class Lifecycle {
         over = incarnation.number();
         archive.giveUp();
         reader.endStates();
+        strong.group().close();
         incarnation.log().close();
     }
 
     /// Reads the next incarnation from the disk.
     void recover() throws IOException {
         incarnation = Incarnation.recover(incarnation.number() + 1, storage, options, LOG::info);
+        strong = new GroupHost(this);
     }
 
     /// Begins a clean stop: answers all waiting callers, and leaves the peers.
@@ -126,6 +132,7 @@ final class Lifecycle {
         over = incarnation.number();
         endThreads();
         writer.awaitEnd();
+        strong.group().close();
         incarnation.log().close();
         if (incarnation.log().failure().isPresent()) {
             throw incarnation.log().failure().get();
@@ -166,6 +173,7 @@ final class Lifecycle {
         link.ifPresent(Link::close);
         archive.giveUp();
         endThreads();
+        quietly(strong.group()::close);
         quietly(incarnation.log()::close);
         quietly(storage::close);
         gateway.served().completeExceptionally(cause);

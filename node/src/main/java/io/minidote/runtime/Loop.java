@@ -199,6 +199,7 @@ public final class Loop implements Runnable {
 
     private boolean mayRest() {
         return !pacing.expectsClients(System.nanoTime())
+                && !node.strong.group().isRunning()
                 && node.incarnation().replica().isIdle(REST);
     }
 

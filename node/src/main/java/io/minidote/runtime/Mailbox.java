@@ -148,7 +148,11 @@ public final class Mailbox {
     /// The thread that reads from a peer may carry out only these: merging a state takes seconds.
     private static boolean isBrief(Input.Received message) {
         return switch (message.envelope().message()) {
-            case PeerMessage.Updates _, PeerMessage.Brief _, PeerMessage.Delivered _ -> true;
+            case PeerMessage.Updates _,
+                    PeerMessage.Brief _,
+                    PeerMessage.Delivered _,
+                    PeerMessage.Consensus _ ->
+                    true;
             default -> false;
         };
     }

@@ -1,5 +1,6 @@
 package io.minidote.runtime;
 
+import io.minidote.consensus.GroupOptions;
 import io.minidote.replica.Settings;
 import io.minidote.storage.LogOptions;
 import io.minidote.storage.Retention;
@@ -21,6 +22,7 @@ import java.util.function.LongFunction;
 /// @param earlierView `limit.earlier-view`, in bytes
 /// @param queueBytes `limit.queue-bytes`
 /// @param shutdownTimeout `shutdown.timeout`
+/// @param strongTimeout `strong.timeout`
 /// @param replica the settings of a replica, by a random number that names a cluster it founds
 /// @param log the options of an operation log, by the salt of its checksums
 public record RuntimeOptions(
@@ -38,6 +40,8 @@ public record RuntimeOptions(
         long earlierView,
         long queueBytes,
         Duration shutdownTimeout,
+        Duration strongTimeout,
+        GroupOptions group,
         LongFunction<Settings> replica,
         LongFunction<LogOptions> log) {
 

@@ -90,6 +90,7 @@ final class Turns {
         inputs.add(new Input.Room(node.incarnation().log().room()));
         inputs.add(new Input.Tick(node.clock.now(), Instant.now()));
         inputs.add(new Input.Notify(node.gateway.isNoticing()));
+        inputs.add(new Input.StrongTimeout(node.options.strongTimeout()));
         if (node.link.isPresent()) {
             inputs.add(new Input.CheckIdentity(IDENTITY_CHECK));
             inputs.add(new Input.Compare(ComparisonSettings.usual(node.options.compareEvery())));
@@ -126,7 +127,11 @@ final class Turns {
         for (var mail : mails) {
             switch (mail) {
                 case Mailbox.Mail.Request(var request, _, _) -> inputs.add(admit(request));
-                case Mailbox.Mail.Message message -> inputs.add(message.now());
+                case Mailbox.Mail.Message message -> {
+                    if (!node.strong.receive(message.input().envelope())) {
+                        inputs.add(message.now());
+                    }
+                }
                 case Mailbox.Mail.Event(var number, var input) -> {
                     // the request that is given up may have reached a later incarnation
                     if (number == node.incarnation().number() || input instanceof Input.GiveUp) {
@@ -135,6 +140,8 @@ final class Turns {
                 }
             }
         }
+        node.strong.group().tick();
+        node.strong.moveInputsTo(inputs);
         statusReader.inspect(now, inputs);
         if (node.archive.due(node.writer.appendedBytes(), now)) {
             inputs.add(new Input.Capture());
@@ -203,16 +210,22 @@ final class Turns {
                     perform(action, frames);
                 }
             }
-            if (frames.isEmpty() && !adopted) {
+            var appends = !frames.isEmpty() || adopted;
+            if (!appends && !node.strong.hasInputs()) {
                 return;
             }
-            node.writer.append(frames);
-            var persisted = new Input.Persisted(node.incarnation().log().persisted());
-            actions = step(List.of(persisted, node.writer.roomInput(node.writer.room())));
+            var inputs = new ArrayList<Input>(2);
+            if (appends) {
+                node.writer.append(frames);
+                inputs.add(new Input.Persisted(node.incarnation().log().persisted()));
+                inputs.add(node.writer.roomInput(node.writer.room()));
+            }
+            node.strong.moveInputsTo(inputs);
+            actions = step(inputs);
         }
     }
 
-    private void perform(Action action, List<Frame> frames) {
+    private void perform(Action action, List<Frame> frames) throws IOException {
         switch (action) {
             case Action.Append(var frame) -> frames.add(frame);
             case Action.Publish(var newest) -> publish(newest);
@@ -233,7 +246,7 @@ final class Turns {
             case Action.Draft(var slice, var objects) ->
                     node.archive.draft(
                             node.incarnation(), objects, () -> node.tell(new Input.Drafted(slice)));
-            case Action.ToGroup _ -> {}
+            case Action.ToGroup request -> node.strong.group().perform(request);
             case Action.DropDraft() -> node.archive.dropDraft();
             case Action.Note(var text) -> LOG.info(text);
             case Action.Renew(var why) -> renewing = Optional.of(why);

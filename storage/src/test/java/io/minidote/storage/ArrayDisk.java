@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /// A folder whose files are arrays, each with given content. It keeps everything.
-final class ArrayDisk implements Disk {
+public final class ArrayDisk implements Disk {
 
     private final Map<String, byte[]> files = new TreeMap<>();
 
@@ -22,14 +22,14 @@ final class ArrayDisk implements Disk {
     boolean quotaReached;
 
     /// So many writes find no room, until something else gives its room back.
-    int refusedWrites;
+    public int refusedWrites;
 
     /// Puts a file there, with any content.
-    void put(String name, byte[] content) {
+    public void put(String name, byte[] content) {
         files.put(name, content.clone());
     }
 
-    byte[] content(String name) {
+    public byte[] content(String name) {
         return files.get(name).clone();
     }
 

@@ -38,6 +38,13 @@ function* troubles(status) {
   if (status.log.disk_full) {
     yield ['bad', 'The disk is full: updates are refused', 'Remove data, which still works, or give the disk more room.'];
   }
+  if (status.strong?.quorum === false) {
+    yield ['bad', `Strong writes are refused: no quorum, ${status.strong.reachable_voters} of ${status.strong.voters.length} voters reachable`,
+      'Other keys work as before. Start the voters, or check the network. If they never return: minidote strong restart'];
+  }
+  for (const key of status.strong?.keys.filter(each => !each.in_force) ?? []) {
+    yield ['warn', `${key.pattern} is not strong yet`, `It waits for ${key.waits_for.map(short).join(', ') || 'the voters'}.`];
+  }
   const share = status.memory.used / status.memory.max;
   if (status.memory.holds_back_peers) {
     yield ['bad', 'There is no memory for the updates of peers', 'Remove data here, raise memory.max, or set maxmemory-policy.'];

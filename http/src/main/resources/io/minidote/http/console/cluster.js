@@ -26,6 +26,7 @@ export function clusterView(state) {
       h('div', { class: 'head' }, h('h2', {}, 'Members'),
         h('span', { class: 'quiet small' }, `cluster ${status.cluster}`)),
       h('div', { class: 'scroll' }, table(state, members))),
+    strongKeys(status.strong),
     matrix(status, members),
     resources(status),
   ];
@@ -247,6 +248,17 @@ function compared(comparison) {
     + (absent.length ? `, without ${absent.map(short).join(', ')}` : '');
 }
 
+function strongKeys(strong) {
+  if (!strong?.voters) return null;
+  return card('strong', 'Strong keys', [
+    ['Patterns', strong.keys.map(key => `${key.database}/${key.pattern}`).join(', ')],
+    ['Leader', strong.leader ? short(strong.leader) : 'none'],
+    ['Voters', strong.voters.map(short).join(', ')],
+    ['Quorum', `${strong.quorum ? 'yes' : 'no'}, ${strong.reachable_voters} of ${strong.voters.length} voters reachable`],
+    ['Requests', `${count(strong.done)} done, ${count(strong.refused)} refused, ${count(strong.unknown)} unknown`],
+  ]);
+}
+
 function resources(status) {
   const { memory, log, snapshot } = status;
   const share = memory.used / memory.max;
@@ -260,6 +272,10 @@ function resources(status) {
     ['Last comparison', compared(status.comparison)],
     ['Running for', duration(status.up_seconds)],
   ];
-  return h('section', { class: 'card', 'data-key': 'resources' }, h('div', { class: 'head' }, h('h2', {}, `Resources of ${short(status.replica)}`)),
+  return card('resources', `Resources of ${short(status.replica)}`, facts);
+}
+
+function card(key, title, facts) {
+  return h('section', { class: 'card', 'data-key': key }, h('div', { class: 'head' }, h('h2', {}, title)),
     h('dl', { class: 'facts' }, facts.map(([name, value]) => h('div', {}, h('dt', {}, name), h('dd', {}, value)))));
 }

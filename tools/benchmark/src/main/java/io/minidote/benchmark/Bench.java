@@ -18,6 +18,7 @@ import io.minidote.benchmark.measurement.Parts;
 import io.minidote.benchmark.measurement.Security;
 import io.minidote.benchmark.measurement.Sets;
 import io.minidote.benchmark.measurement.StartUp;
+import io.minidote.benchmark.measurement.StrongWrites;
 import io.minidote.benchmark.measurement.Sweep;
 import io.minidote.benchmark.measurement.Texts;
 import io.minidote.benchmark.measurement.Throughput;
@@ -54,6 +55,7 @@ public final class Bench {
                     new Memory(),
                     new PacedLatency(),
                     new BullMq(),
+                    new StrongWrites(),
                     new Sweep(),
                     new Throughput(),
                     new HttpPort(),

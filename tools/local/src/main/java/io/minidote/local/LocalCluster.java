@@ -61,9 +61,16 @@ public final class LocalCluster implements AutoCloseable {
     ///   the like, and all nodes have stopped
     public static LocalCluster start(
             List<NodePlace> places, List<String> settings, Runnable afterwards) throws IOException {
+        return start(places, places.stream().map(NodePlace::peer).toList(), settings, afterwards);
+    }
+
+    /// The same for nodes that reach each other at the addresses in `peers`.
+    public static LocalCluster start(
+            List<NodePlace> places, List<String> peers, List<String> settings, Runnable afterwards)
+            throws IOException {
         var cluster = new LocalCluster(settings, afterwards);
         Runtime.getRuntime().addShutdownHook(cluster.last);
-        var nodes = String.join(",", places.stream().map(NodePlace::peer).toList());
+        var nodes = String.join(",", peers);
         try {
             for (var place : places) {
                 cluster.start(place, List.of("--nodes", nodes), places.size());

@@ -60,4 +60,17 @@ public sealed interface Target {
             return String.format(Locale.ROOT, "≤ %.0f", bound);
         }
     }
+
+    /// Our own figure is at least `bound`.
+    record From(double bound) implements Target {
+        @Override
+        public boolean isMetBy(double number) {
+            return number >= bound;
+        }
+
+        @Override
+        public String text() {
+            return String.format(Locale.ROOT, "≥ %.0f", bound);
+        }
+    }
 }

@@ -1,0 +1,94 @@
+package io.minidote.cli;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/// `minidote strong`: chooses the strong keys, and restarts their group.
+@Command(
+        name = "strong",
+        description = {
+            "Chooses the keys whose writes a majority of the nodes puts in one order, such as locks"
+                    + " and job queues.",
+            "",
+            "  add PATTERN      makes keys strong, and waits until that is in force",
+            "  remove PATTERN   makes them causal again",
+            "  list             the patterns, the leader and the voters",
+            "  restart          continues with the reachable nodes after the loss of",
+            "                   the majority; see docs/strong.md first",
+            "",
+            "Examples:",
+            "  minidote strong add 'lock:*'",
+            "  minidote strong add 'bull:mail:*' --database 2 --at 6382",
+            "  minidote strong list --json"
+        })
+final class StrongCommand implements Callable<Integer> {
+    @Spec private CommandSpec spec;
+
+    @Mixin private Target target = new Target();
+
+    @Parameters(index = "0", paramLabel = "ACTION", description = "add, remove, list or restart.")
+    private String action = "";
+
+    @Parameters(
+            index = "1",
+            arity = "0..1",
+            paramLabel = "PATTERN",
+            description = "A key, or the beginning of keys and *. It also matches a hash tag.")
+    private Optional<String> pattern = Optional.empty();
+
+    @Option(
+            names = "--database",
+            paramLabel = "N",
+            description = "The database of the keys, or the name of a bucket (default: 0).")
+    private Optional<String> database = Optional.empty();
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "DURATION",
+            converter = DurationConverter.class,
+            description = "Maximum time for which add waits (default: 30s).")
+    private Optional<Duration> timeout = Optional.empty();
+
+    @Option(names = "--json", description = "Print the list as JSON.")
+    private boolean json;
+
+    @Option(
+            names = "--force",
+            description = "Confirm a restart: the unreachable voters have stopped.")
+    private boolean force;
+
+    @Override
+    public Integer call() {
+        var words = new ArrayList<>(List.of(action));
+        pattern.ifPresent(words::add);
+        if (!(pattern.isPresent() ? Set.of("add", "remove") : Set.of("list", "restart"))
+                .contains(action)) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "strong takes add PATTERN, remove PATTERN, list or restart, not '%s'"
+                            .formatted(String.join(" ", words)));
+        }
+        words.addFirst("strong");
+        database.ifPresent(it -> words.addAll(List.of("--database", it)));
+        timeout.ifPresent(it -> words.addAll(List.of("--timeout", it.toMillis() + "ms")));
+        if (json) {
+            words.add("--json");
+        }
+        if (force) {
+            words.add("--force");
+        }
+        spec.commandLine().getOut().println(target.administer(words));
+        return ExitCode.OK.number();
+    }
+}

@@ -1,0 +1,101 @@
+package io.minidote.runtime;
+
+import io.minidote.base.Bytes;
+import io.minidote.broadcast.Envelope;
+import io.minidote.broadcast.PeerMessage;
+import io.minidote.clock.ReplicaId;
+import io.minidote.codec.PeerCodec;
+import io.minidote.consensus.Group;
+import io.minidote.replica.Input;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Connects the consensus group of one incarnation to the node's link, disk and clock.
+///
+/// Only the thread that takes a turn uses it.
+final class GroupHost implements Group.Host {
+    private static final Logger LOG = LoggerFactory.getLogger("io.minidote.node.Node");
+
+    private final Lifecycle node;
+    private final Group group;
+    private final long began = System.nanoTime();
+    private final List<Input> told = new ArrayList<>();
+    private String logged = "";
+
+    GroupHost(Lifecycle node) {
+        this.node = node;
+        group =
+                new Group(
+                        node.storage.replica(),
+                        node.storage.log(),
+                        node.options.group(),
+                        Incarnation.nonZero(),
+                        this);
+    }
+
+    Group group() {
+        return group;
+    }
+
+    /// Returns false if the message is not for the group.
+    boolean receive(Envelope envelope) throws IOException {
+        if (envelope.message() instanceof PeerMessage.Consensus(var bytes)) {
+            group.receive(envelope.from(), bytes);
+            return true;
+        }
+        return false;
+    }
+
+    boolean hasInputs() {
+        return !told.isEmpty();
+    }
+
+    void moveInputsTo(List<Input> inputs) {
+        if (hasInputs()) {
+            inputs.addAll(told);
+            told.clear();
+        }
+    }
+
+    @Override
+    public long millis() {
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began);
+    }
+
+    @Override
+    public void send(ReplicaId to, Bytes message) {
+        var cluster = node.gateway.view().membership().cluster();
+        var envelope =
+                new Envelope(node.storage.replica(), cluster, new PeerMessage.Consensus(message));
+        node.link.ifPresent(link -> link.send(to.name(), PeerCodec.write(envelope)));
+    }
+
+    @Override
+    public void tell(Input.OfGroup input) {
+        told.add(input);
+        if (input instanceof Input.GroupChanged(var status)) {
+            var text =
+                    status.leader().map(it -> it + " leads").orElse("no leader")
+                            + ", voters "
+                            + status.voters();
+            if (!text.equals(logged)) {
+                logged = text;
+                LOG.info("strong keys: {}", text);
+            }
+        }
+    }
+
+    @Override
+    public void warn(String problem) {
+        LOG.warn("strong keys: {}", problem);
+    }
+
+    @Override
+    public boolean hasBegun(ReplicaId origin) {
+        return node.gateway.view().clock().get(origin) > 0;
+    }
+}

@@ -1,0 +1,125 @@
+package io.minidote.consensus;
+
+import io.minidote.clock.ReplicaId;
+import io.minidote.replica.GroupPlan;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/// The leader's rules for making the voters follow the members, one change at a time.
+///
+/// @param present the members that have been heard lately, including the leader
+/// @param isCurrent whether a seat has nearly all of the log
+record VoterDecision(
+        Seat leader,
+        Seats seats,
+        GroupPlan plan,
+        GroupOptions options,
+        Map<ReplicaId, GroupMessage.Presence> present,
+        Predicate<Seat> isCurrent) {
+    sealed interface Change {
+        record Admit(ReplicaId replica) implements Change {}
+
+        record Promote(Seat learner) implements Change {}
+
+        record Remove(Seat seat) implements Change {}
+
+        record HandOver(Seat voter) implements Change {}
+    }
+
+    /// The number of voters among a number of candidates. A fourth would survive no more failures
+    /// than three. A second keeps the entries when a disk is lost.
+    static long wanted(long candidates) {
+        return candidates == 4 ? 3 : Math.min(candidates, 5);
+    }
+
+    /// A lost voter is removed before its successor is added, or the majority would grow beyond the
+    /// living voters.
+    Optional<Change> next() {
+        return removal(seat -> !stays(seat)).or(this::handOver).or(this::resize);
+    }
+
+    private Optional<Change> resize() {
+        var staying = seats.voters().stream().filter(this::stays).count();
+        var learners = seats.all().stream().filter(seat -> !votes(seat)).toList();
+        var candidates =
+                plan.reachable().stream()
+                        .filter(it ->
+                                present.containsKey(it) && mayVote(it) && !seats.hasName(it.name()))
+                        .toList();
+        var wanted = wanted(staying + learners.size() + candidates.size());
+        if (!learners.isEmpty()) {
+            return staying < wanted
+                    ? learners.stream()
+                            .filter(isCurrent)
+                            .filter(this::isPresent)
+                            .findFirst()
+                            .map(Change.Promote::new)
+                    : removal(learners::contains);
+        }
+        if (staying < wanted) {
+            return candidates.stream()
+                    .max(Comparator.comparing(this::mayLead))
+                    .map(Change.Admit::new);
+        }
+        return staying > wanted
+                ? removal(seat -> !isPresent(seat)).or(() -> removal(_ -> true))
+                : Optional.empty();
+    }
+
+    /// The leader is never removed: in MicroRaft it could then count its own vote. Nor is a voter
+    /// without which no majority is present.
+    private Optional<Change> removal(Predicate<Seat> isUnwanted) {
+        return others().filter(isUnwanted)
+                .filter(this::isDispensable)
+                .findFirst()
+                .map(Change.Remove::new);
+    }
+
+    private boolean isDispensable(Seat seat) {
+        var rest = seats.voters().stream().filter(other -> !other.equals(seat)).toList();
+        return 2 * rest.stream().filter(this::isPresent).count() > rest.size();
+    }
+
+    private Optional<Change> handOver() {
+        return others().filter(seat ->
+                        votes(seat) && stays(seat) && isPresent(seat) && isCurrent.test(seat))
+                .filter(seat ->
+                        !stays(leader) || !mayLead(leader.replica()) && mayLead(seat.replica()))
+                .findFirst()
+                .map(Change.HandOver::new);
+    }
+
+    private Stream<Seat> others() {
+        return seats.all().stream().filter(seat -> !seat.equals(leader));
+    }
+
+    private boolean votes(Seat seat) {
+        return seats.voters().contains(seat);
+    }
+
+    /// A silent voter keeps its seat. A voter without its log loses it, as does a silent learner.
+    private boolean stays(Seat seat) {
+        var isHeard = present.containsKey(seat.replica());
+        return mayVote(seat.replica()) && (votes(seat) ? !isHeard || isPresent(seat) : isHeard);
+    }
+
+    private boolean isPresent(Seat seat) {
+        var presence = present.get(seat.replica());
+        return presence != null && presence.seat() == seat.number();
+    }
+
+    private boolean mayVote(ReplicaId replica) {
+        var presence = present.get(replica);
+        return plan.members().contains(replica)
+                && options.admits(replica)
+                && (presence == null || presence.mayVote());
+    }
+
+    private boolean mayLead(ReplicaId replica) {
+        var presence = present.get(replica);
+        return presence != null && presence.mayLead();
+    }
+}

@@ -1,0 +1,130 @@
+package io.minidote.consensus;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class GroupTest {
+    private static final int SEEDS = System.getProperty("minidote.long") == null ? 6 : 300;
+
+    private final Groups groups = new Groups(1);
+
+    @Test
+    void votersFollowJoinsUpToFiveAndAllMembersKnowTheLeader() throws IOException {
+        var counts = new ArrayList<Integer>();
+        for (var name : List.of("a", "b", "c", "d", "e", "f", "g")) {
+            counts.add(groups.join(name).settledVoters().length());
+        }
+        assertThat(counts).containsExactly(1, 2, 3, 3, 5, 5, 5);
+        assertThat(groups.node("g").status.leader()).contains(groups.leader().id);
+        assertThat(groups.node("g").disk.list()).isEmpty();
+    }
+
+    @Test
+    void leaderThatLeavesHandsOverFirstSoThatWritesContinue() throws IOException {
+        groups.join("abc").settledVoters();
+        for (var left = 2; left > 0; left--) {
+            var leaver = groups.leader();
+            leaver.isMember = false;
+            groups.plan();
+            groups.run(40);
+            assertThat(leaver.status.isReady()).as("it hands over").isFalse();
+            assertThat(groups.run(1500)).isPositive();
+            assertThat(groups.settledVoters()).hasSize(left);
+            assertThat(leaver.status.voters()).doesNotContain(leaver.id);
+        }
+    }
+
+    @Test
+    void onlyNamedNodesVote() throws IOException {
+        groups.options = new GroupOptions(List.of("b"), 16, 2048);
+        assertThat(groups.join("abc").settledVoters()).isEqualTo("b");
+        groups.node("b").isCut = true;
+        assertThat(groups.run(5000)).isEqualTo(50);
+    }
+
+    @Test
+    void nodeWithoutItsDiskOrItsFileGetsANewSeat() throws IOException {
+        groups.join("abc").settledVoters();
+        groups.node("a").disk.delete(RecordFile.NAME);
+        groups.node("a").restart();
+        assertThat(groups.settledVoters()).isEqualTo("abc");
+        assertThat(groups.join("b").settledVoters()).isEqualTo("abc");
+        groups.node("c").isCut = true;
+        groups.run(4000);
+        assertThat(groups.run(1000)).isPositive();
+    }
+
+    @Test
+    void voterWithAFullDiskAcknowledgesNothingAndReturns() throws IOException {
+        groups.join("ab").settledVoters();
+        groups.node("b").disk.refusedWrites = 2;
+        groups.run(200);
+        assertThat(groups.run(5000)).isZero();
+        assertThat(groups.run(5000)).isPositive();
+    }
+
+    @Test
+    void newVoterFindsTheEndOfALongLogInAFewRoundTrips() throws IOException {
+        groups.options = new GroupOptions(List.of(), 4096, 16 << 10);
+        groups.join("a").run(50_000);
+        assertThat(groups.join("b").settledVoters()).isEqualTo("ab");
+    }
+
+    @Test
+    void logIsPruned() throws IOException {
+        assertThat(groups.join("a").run(100_000)).isEqualTo(1000);
+        assertThat(groups.node("a").disk.content(RecordFile.NAME)).hasSizeLessThan(4096);
+    }
+
+    @Test
+    void majorityContinuesWithinFiveSeconds() throws IOException {
+        for (var seed = 0; seed < SEEDS; seed++) {
+            var cluster = new Groups(seed).join(seed % 2 == 0 ? "abc" : "abcde");
+            cluster.settledVoters();
+            var lost = cluster.leader();
+            lost.isCut = true;
+            cluster.run(500);
+            assertThat(cluster.run(4500)).as("seed %d", seed).isPositive();
+            assertThat(lost.status.leader()).isEmpty();
+        }
+    }
+
+    @Test
+    void nodesAgreeAndRecoverUnderFaultsAndChangesOfVoters() throws IOException {
+        for (var seed = 0; seed < SEEDS; seed++) {
+            disturb(seed);
+        }
+        assertThat(disturb(0)).as("the messages of one seed").isEqualTo(disturb(0));
+    }
+
+    private static long disturb(int seed) throws IOException {
+        var cluster = new Groups(seed).join("abcde");
+        cluster.lossPercent = seed % 15;
+        cluster.jitter = 200;
+        for (var round = 0; round < 40; round++) {
+            var node = List.copyOf(cluster.nodes.values()).get(cluster.random.nextInt(5));
+            switch (cluster.random.nextInt(4)) {
+                case 0 -> node.isCut = true;
+                case 1 -> cluster.nodes.values().forEach(each -> each.isCut = false);
+                case 2 -> node.isMember = !node.isMember;
+                default -> node.restart();
+            }
+            cluster.plan();
+            cluster.run(cluster.random.nextInt(3000));
+        }
+        cluster.lossPercent = 0;
+        cluster.jitter = 1;
+        for (var node : cluster.nodes.values()) {
+            node.isCut = false;
+            node.isMember = true;
+        }
+        cluster.plan();
+        assertThat(cluster.run(10_000)).as("seed %d", seed).isPositive();
+        assertThat(cluster.settledVoters()).as("seed %d", seed).isEqualTo("abcde");
+        return cluster.trace;
+    }
+}

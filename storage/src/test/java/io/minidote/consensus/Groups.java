@@ -1,0 +1,167 @@
+package io.minidote.consensus;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.minidote.base.ByteReader;
+import io.minidote.base.ByteWriter;
+import io.minidote.base.Bytes;
+import io.minidote.clock.ReplicaId;
+import io.minidote.replica.Action;
+import io.minidote.replica.GroupPlan;
+import io.minidote.replica.GroupStatus;
+import io.minidote.replica.Input;
+import io.minidote.storage.ArrayDisk;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/// The groups of several nodes on one thread, over a network that a test controls. It checks that
+/// all nodes count the same entries.
+final class Groups {
+    static final ReplicaId GROUP = new ReplicaId("strong", 1);
+    private static final int STEP = 20;
+
+    private record Message(long due, Node from, String to, Bytes bytes) {}
+
+    final Map<String, Node> nodes = new TreeMap<>();
+    final TreeMap<Long, Bytes> counted = new TreeMap<>();
+    final Random random;
+    GroupOptions options = new GroupOptions(List.of(), 16, 2048);
+    int lossPercent;
+    int jitter = 1;
+    long trace;
+    private final List<Message> messages = new ArrayList<>();
+    private final ReplicaId founder = new ReplicaId("a", 1);
+    private long now;
+
+    final class Node implements Group.Host {
+        final ReplicaId id;
+        final ArrayDisk disk = new ArrayDisk();
+        Group group;
+        GroupStatus status = new GroupStatus(GROUP, 0, Optional.empty(), new TreeSet<>(), false);
+        boolean isCut;
+        boolean isMember = true;
+        long last;
+
+        Node(ReplicaId id) {
+            this.id = id;
+            group = new Group(id, disk, options, random.nextLong(), this);
+        }
+
+        void restart() throws IOException {
+            group = new Group(id, disk, options, random.nextLong(), this);
+            plan();
+        }
+
+        @Override
+        public long millis() {
+            return now;
+        }
+
+        @Override
+        public void send(ReplicaId to, Bytes bytes) {
+            trace = 31 * trace + bytes.hashCode();
+            if (!isCut && random.nextInt(100) >= lossPercent) {
+                messages.add(
+                        new Message(now + 50 + random.nextInt(jitter), this, to.name(), bytes));
+            }
+        }
+
+        @Override
+        public void tell(Input.OfGroup input) {
+            if (input instanceof Input.GroupChanged(var changed)) {
+                status = changed;
+            } else if (input instanceof Input.Committed(_, var entry)) {
+                var number = new ByteReader(entry).readVarint() + 1;
+                last = Math.max(last, number);
+                // MicroRaft would catch a failed assertion here.
+                counted.merge(number, entry, (one, other) -> one.equals(other) ? one : Bytes.EMPTY);
+            }
+        }
+
+        @Override
+        public boolean hasBegun(ReplicaId group) {
+            return last > 0;
+        }
+    }
+
+    Groups(long seed) {
+        random = new Random(seed);
+    }
+
+    /// Starts a node with an empty disk for each letter.
+    Groups join(String names) throws IOException {
+        for (var letter : names.chars().mapToObj(Character::toString).toList()) {
+            nodes.compute(
+                    letter,
+                    (name, old) ->
+                            new Node(
+                                    new ReplicaId(
+                                            name, old == null ? 1 : old.id.incarnation() + 1)));
+        }
+        plan();
+        return this;
+    }
+
+    Node node(String name) {
+        return Objects.requireNonNull(nodes.get(name));
+    }
+
+    void plan() throws IOException {
+        var members = new TreeSet<ReplicaId>();
+        nodes.values().stream().filter(it -> it.isMember).forEach(it -> members.add(it.id));
+        for (var node : nodes.values()) {
+            node.group.perform(
+                    new Action.Configure(
+                            Optional.of(new GroupPlan(GROUP, founder, members, members))));
+        }
+    }
+
+    /// Lets time pass while each leader proposes. Returns the number of entries that counted.
+    int run(int millis) throws IOException {
+        var before = counted.size();
+        for (var end = now + millis; now < end; now += STEP) {
+            var due = messages.stream().filter(it -> it.due() <= now).toList();
+            messages.removeIf(it -> it.due() <= now);
+            for (var message : due) {
+                if (!node(message.to()).isCut) {
+                    node(message.to()).group.receive(message.from().id, message.bytes());
+                }
+            }
+            for (var node : nodes.values()) {
+                node.group.tick();
+                node.group.perform(new Action.ReleaseEntries(GROUP, node.last - 3));
+                if (node.status.isReady() && now % 100 == 0) {
+                    var entry = new ByteWriter();
+                    entry.writeVarint(node.last);
+                    entry.writeVarint(node.last + 1);
+                    entry.writeLong(random.nextLong());
+                    node.group.perform(new Action.Propose(GROUP, entry.toBytes()));
+                }
+            }
+        }
+        assertThat(counted).as("entries in which nodes differ").doesNotContainValue(Bytes.EMPTY);
+        return counted.size() - before;
+    }
+
+    Node leader() {
+        return nodes.values().stream()
+                .filter(it -> it.status.isReady() && !it.isCut)
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /// The names of the voters after the group has had time to change them.
+    String settledVoters() throws IOException {
+        plan();
+        run(8000);
+        return leader().status.voters().stream().map(ReplicaId::name).collect(Collectors.joining());
+    }
+}
