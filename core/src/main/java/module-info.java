@@ -14,6 +14,7 @@ module io.minidote.core {
     exports io.minidote.execution;
     exports io.minidote.membership;
     exports io.minidote.replica;
+    exports io.minidote.shard;
     exports io.minidote.state;
     exports io.minidote.store;
     exports io.minidote.strong;

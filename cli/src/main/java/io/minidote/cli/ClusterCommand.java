@@ -39,6 +39,7 @@ import picocli.CommandLine.Spec;
             "Examples:",
             "  minidote cluster",
             "  minidote cluster --nodes 5 --redis-port 7001",
+            "  minidote cluster --shards 3                   three shards of three nodes",
             "  minidote cluster --data-dir ./my-cluster      keeps its data"
         })
 final class ClusterCommand implements Callable<Integer> {
@@ -53,8 +54,15 @@ final class ClusterCommand implements Callable<Integer> {
             names = "--nodes",
             paramLabel = "N",
             defaultValue = "3",
-            description = "Number of nodes (default: ${DEFAULT-VALUE}).")
+            description =
+                    "Number of nodes, in each shard if there are shards (default: ${DEFAULT-VALUE}).")
     private int nodes;
+
+    @Option(
+            names = "--shards",
+            paramLabel = "N",
+            description = "Divide the keys among this number of shards, for Redis Cluster clients.")
+    private @Nullable Integer shards;
 
     @Option(
             names = "--redis-port",
@@ -106,15 +114,21 @@ final class ClusterCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         check("--nodes", nodes, MOST_NODES);
-        check("--redis-port", redisPort, MOST_PORT - nodes + 1);
-        check("--peer-port", peerPort, MOST_PORT - nodes + 1);
+        if (shards != null && (shards < 1 || shards > MOST_NODES / nodes)) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "--shards is %d, but must be 1 to %d with --nodes %d"
+                            .formatted(shards, MOST_NODES / nodes, nodes));
+        }
+        check("--redis-port", redisPort, MOST_PORT - allNodes() + 1);
+        check("--peer-port", peerPort, MOST_PORT - allNodes() + 1);
         if (data != null) {
             demandUnused(data.toAbsolutePath());
         }
         demandFree("--redis-port", redisPort);
         demandFree("--peer-port", peerPort);
         if (httpPort != null) {
-            check("--http-port", httpPort, MOST_PORT - nodes + 1);
+            check("--http-port", httpPort, MOST_PORT - allNodes() + 1);
             demandFree("--http-port", httpPort);
         }
         if (data != null) {
@@ -142,7 +156,10 @@ final class ClusterCommand implements Callable<Integer> {
                     // signal.
                     Runtime.getRuntime().halt(ExitCode.OK.number());
                 };
-        try (var cluster = LocalCluster.start(places, settings, stopped)) {
+        try (var cluster =
+                shards == null
+                        ? LocalCluster.start(places, settings, stopped)
+                        : LocalCluster.startShards(places, nodes, settings, stopped)) {
             cluster.awaitServing();
             print(cluster, out);
             // Continues with the remaining nodes until none is left.
@@ -190,7 +207,7 @@ final class ClusterCommand implements Callable<Integer> {
         return settings;
     }
 
-    private static void print(LocalCluster cluster, PrintWriter out) {
+    private void print(LocalCluster cluster, PrintWriter out) {
         out.printf(
                 "%-6s %-22s %-28s %-22s %-8s %s%n",
                 "node", "redis", "console and HTTP", "peers", "pid", "data");
@@ -207,9 +224,23 @@ final class ClusterCommand implements Callable<Integer> {
                     node.pid(),
                     place.data());
         }
+        for (var i = 0; shards != null && i < shards; i++) {
+            var members = cluster.nodes().subList(i * nodes, (i + 1) * nodes);
+            out.printf(
+                    "Shard s%d is at %s:%d, with the nodes %s.%n",
+                    i + 1,
+                    NodePlace.HOST,
+                    members.getFirst().place().redisPort(),
+                    members.stream()
+                            .map(node -> node.place().name())
+                            .collect(Collectors.joining(", ")));
+        }
+        var client = shards == null ? "redis-cli" : "redis-cli -c";
         out.printf(
-                "Try: redis-cli -p %d set greeting hello, then redis-cli -p %d get greeting%n",
+                "Try: %s -p %d set greeting hello, then %s -p %d get greeting%n",
+                client,
                 cluster.node(0).place().redisPort(),
+                client,
                 cluster.node(cluster.size() - 1).place().redisPort());
         out.println("The logs are beside the data, as n1.log and so on. Ctrl-C stops all.");
         out.flush();
@@ -228,8 +259,12 @@ final class ClusterCommand implements Callable<Integer> {
                 });
     }
 
+    private int allNodes() {
+        return shards == null ? nodes : shards * nodes;
+    }
+
     private List<Integer> ports(int first) {
-        return IntStream.range(first, first + nodes).boxed().toList();
+        return IntStream.range(first, first + allNodes()).boxed().toList();
     }
 
     private void check(String option, int value, int most) {
@@ -239,7 +274,7 @@ final class ClusterCommand implements Callable<Integer> {
                     option.equals("--nodes")
                             ? "%s is %d, but must be 1 to %d".formatted(option, value, most)
                             : "%s is %d, but must be 1 to %d with %d nodes"
-                                    .formatted(option, value, most, nodes));
+                                    .formatted(option, value, most, allNodes()));
         }
     }
 

@@ -83,7 +83,9 @@ final class Server implements AutoCloseable {
         var disk = FileDisk.size(wanted.get(Setting.DATA_DIR)).orElse(Long.MAX_VALUE);
         var configuration = wanted.within(heap).onDisk(disk).withClientLimits(heap);
         var security = DoorSecurity.of(configuration);
+        var login = ShardLogin.of(configuration);
         var node = new Node();
+        node.expectShardReports();
         var administration = new ServerAdministration(configuration, node);
         var door = door(configuration, node, administration, security);
         var http = new Http(Optional.empty(), "");
@@ -92,6 +94,11 @@ final class Server implements AutoCloseable {
             var unjoinable = start(node, configuration);
             var server = new Server(node, door, http, unjoinable, security);
             security.renew(door);
+            node.shard()
+                    .ifPresent(shard -> {
+                        var links = ShardLinks.open(shard, login, door);
+                        var _ = node.ended().whenComplete((_, _) -> links.close());
+                    });
             if (configuration.get(Setting.RESET_USERS)) {
                 new UserReset(node, door.users()).begin();
             }
@@ -303,7 +310,9 @@ final class Server implements AutoCloseable {
                                 configuration.get(Setting.LIMIT_INPUT)))
                 .withDeleteWins(configuration.get(Setting.REDIS_DELETE_WINS))
                 .withMemory(configuration.memory().max())
-                .withCluster(configuration.get(Setting.CLUSTER_ENABLED))
+                .withCluster(
+                        configuration.get(Setting.CLUSTER_ENABLED)
+                                || configuration.shards().isPresent())
                 .withScripts(
                         new ScriptOptions(
                                 configuration.get(Setting.SCRIPT_TIMEOUT),
@@ -317,6 +326,10 @@ final class Server implements AutoCloseable {
         node.inspect(status -> replica.complete(Optional.of(status.self())));
         var _ = node.ended().whenComplete((_, _) -> replica.complete(Optional.empty()));
         return replica.join();
+    }
+
+    Node node() {
+        return node;
     }
 
     InetSocketAddress redis() {

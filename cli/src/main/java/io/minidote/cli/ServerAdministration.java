@@ -8,9 +8,12 @@ import io.minidote.node.Administration;
 import io.minidote.node.Configuration;
 import io.minidote.node.Node;
 import io.minidote.node.Setting;
+import io.minidote.node.ShardReport;
 import io.minidote.replica.ReplicaAccess.Serving;
+import io.minidote.shard.Shard;
+import io.minidote.shard.ShardMap;
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -64,9 +67,27 @@ final class ServerAdministration implements Admin, NodeInfo {
 
     @Override
     public SequencedMap<String, String> section(String name) {
-        return node.isStarted()
-                ? node.administration().section(name)
-                : Collections.emptyNavigableMap();
+        var lines = new LinkedHashMap<String, String>();
+        if (name.equals("cluster")) {
+            shards().map(ShardReport::settings).ifPresent(lines::putAll);
+        }
+        if (node.isStarted()) {
+            lines.putAll(node.administration().section(name));
+        }
+        return lines;
+    }
+
+    @Override
+    public Optional<ShardMap> shards() {
+        return configuration.shards();
+    }
+
+    @Override
+    public boolean isDown(Shard shard) {
+        return node.shard()
+                .filter(own -> !shard.equals(own.map().own()))
+                .flatMap(own -> own.report(shard).failure())
+                .isPresent();
     }
 
     @Override

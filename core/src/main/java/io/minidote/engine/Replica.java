@@ -19,6 +19,7 @@ import io.minidote.replica.Intent;
 import io.minidote.replica.Response;
 import io.minidote.replica.Settings;
 import io.minidote.replica.Status;
+import io.minidote.state.Objects;
 import io.minidote.state.SavedState;
 import io.minidote.transaction.Transaction;
 import java.time.Duration;
@@ -145,6 +146,11 @@ public final class Replica {
             replayed = replayed.max(tagged.time());
         }
         context.outbox.replayed();
+    }
+
+    /// The objects after the last [#replay], for checks before the first step.
+    public Objects recovered() {
+        return context.state.objects();
     }
 
     /// The maximum size in the log of the transactions that wait for others.

@@ -406,6 +406,13 @@ public final class TransactionBuilder implements Writing {
         key.type().reset().ifPresent(reset -> update(key, reset));
     }
 
+    /// Changes an object of the node itself, in the bucket that is closed to clients.
+    public <S extends Crdt<S, O, E>, O, E> Prepared<E> updateReserved(
+            Key<S, O, E> key, O operation) {
+        separate();
+        return rules.update(keys.open(key.bucket(), key.key()), key.type(), operation);
+    }
+
     /// Whether a winning deletion should replace a reset. Without concurrent updates they mean the
     /// same.
     private boolean isDeletedFaster(OpenKey key) {

@@ -4,6 +4,7 @@ import io.minidote.broadcast.Topic;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Key;
 import io.minidote.eviction.Eviction;
+import io.minidote.shard.ShardMap;
 import io.minidote.state.PointInTime;
 import io.minidote.state.Scope;
 import io.minidote.state.View;
@@ -12,6 +13,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.ObjIntConsumer;
+import org.jspecify.annotations.Nullable;
 
 /// A replica as a door sees it: reads use the view on the caller's thread, all other requests take
 /// a callback for the response.
@@ -29,6 +31,11 @@ public interface ReplicaAccess {
 
     /// The eviction settings. A door reports there the keys that its clients read.
     Eviction eviction();
+
+    /// The shards of the database; null if it has none, and until the data has been read.
+    default @Nullable ShardMap shards() {
+        return null;
+    }
 
     /// Whether clients are served; if not, the progress in words.
     Serving serving();

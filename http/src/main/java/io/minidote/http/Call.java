@@ -3,9 +3,10 @@ package io.minidote.http;
 import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
 import io.minidote.clock.VectorClock;
-import io.minidote.codec.ClockText;
+import io.minidote.codec.SessionToken;
 import io.minidote.doors.users.Identity;
 import io.minidote.replica.RequestId;
+import io.minidote.shard.ShardMap;
 import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.http.HttpHeaders;
 import java.nio.charset.StandardCharsets;
@@ -17,6 +18,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /// One complete request.
@@ -142,7 +144,12 @@ record Call(
 
     /// @param what the name of the clock in an error
     static VectorClock clock(String text, String what) {
-        return switch (ClockText.parse(text)) {
+        return clock(null, text, what);
+    }
+
+    /// The same for a text that may be a session token.
+    static VectorClock clock(@Nullable ShardMap shards, String text, String what) {
+        return switch (SessionToken.parse(shards, text)) {
             case Decoded.Value<VectorClock>(var clock) -> clock;
             case Decoded.Malformed<VectorClock> malformed ->
                     throw new Problem(ProblemType.MALFORMED, "%s is no clock: %s", what, malformed);

@@ -52,7 +52,11 @@ final class ChangeRoutes {
         try {
             var from =
                     resumed.or(() -> call.parameter("from"))
-                            .map(clock -> Call.clock(clock, "the clock to resume from"));
+                            .map(clock ->
+                                    Call.clock(
+                                            replica.gate().shards(),
+                                            clock,
+                                            "the clock to resume from"));
             Gate.demandOpen(call.variable(BUCKET));
             var view = replica.view(call, Gate.WATCH, uses(call));
             return follow(call, from.orElseGet(view::clock));

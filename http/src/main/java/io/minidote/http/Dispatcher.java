@@ -79,9 +79,12 @@ final class Dispatcher {
     private Answer answer(Router.Found found) {
         found.route().demandKnown(found.call());
         var needsUser = found.route().right() != Right.NONE;
-        return found.route()
-                .handler()
-                .answer(needsUser ? found.call().as(gate.login(found.call())) : found.call());
+        var call = needsUser ? found.call().as(gate.login(found.call())) : found.call();
+        var handler = found.route().handler();
+        var shards = gate.shards();
+        return shards == null
+                ? handler.answer(call)
+                : new ShardRouting(shards).answer(call, handler::answer);
     }
 
     /// The console has a form for the password. The challenge `Basic` would open the browser's own

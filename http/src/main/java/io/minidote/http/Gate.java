@@ -8,12 +8,14 @@ import io.minidote.doors.users.Identity;
 import io.minidote.doors.users.UserData;
 import io.minidote.doors.users.Users;
 import io.minidote.replica.ReplicaAccess;
+import io.minidote.shard.ShardMap;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /// Checks the user of a request and its rights. Users and their rights are those of the Redis door:
 /// each request counts as the Redis command that does the same.
@@ -35,6 +37,11 @@ final class Gate {
     Gate(ReplicaAccess replica, Optional<Users> users) {
         this.replica = replica;
         this.users = users;
+    }
+
+    /// Null without shards.
+    @Nullable ShardMap shards() {
+        return replica.shards();
     }
 
     /// The user that a request names in its header `Authorization`, or `default`.
@@ -94,8 +101,17 @@ final class Gate {
                 });
     }
 
-    /// The reason why the user lacks a right, according to `data`; empty if it has all rights.
+    /// The reason why the user lacks a right according to `data`, or why this shard does not serve
+    /// the keys.
     Optional<Problem> refusal(Call call, UserData data, Access access) {
+        var denial = denial(call, data, access);
+        var shards = shards();
+        return denial.isPresent() || shards == null
+                ? denial
+                : new ShardRouting(shards).refusal(access);
+    }
+
+    private Optional<Problem> denial(Call call, UserData data, Access access) {
         if (users.isEmpty()) {
             return Optional.empty();
         }

@@ -6,6 +6,7 @@ import io.minidote.http.Route.Right;
 import io.minidote.node.Administration;
 import io.minidote.node.ComparisonReport;
 import io.minidote.node.Node;
+import io.minidote.node.OwnShard;
 import io.minidote.node.Setting;
 import io.minidote.replica.ReplicaAccess.Serving;
 import java.nio.charset.StandardCharsets;
@@ -100,6 +101,9 @@ final class NodeRoutes {
     }
 
     private Reply ready() {
+        if (backend.node().flatMap(Node::shard).filter(OwnShard::onlyAwaitsOthers).isPresent()) {
+            return Reply.text(200, "ready for the other shards\n");
+        }
         var trouble =
                 backend.node()
                         .flatMap(Node::status)

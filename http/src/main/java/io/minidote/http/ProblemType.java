@@ -10,6 +10,11 @@ enum ProblemType {
             "The request is invalid",
             "A part of the request cannot be read; `detail` names it and what would be right.",
             "Correct the request."),
+    CROSS_SLOT(
+            400,
+            "The keys are in different slots",
+            "In a database with shards, all keys of a request must share a slot. Nothing has happened.",
+            "Give the keys the same hash tag, or send several requests."),
     UNKNOWN_USER(
             401,
             "The request has no valid login",
@@ -64,6 +69,11 @@ enum ProblemType {
             "The request is too large",
             "The body, a value in it, or the line and headers before it, exceed a limit; or the request needs more heap than is free. Nothing has happened.",
             "Send smaller requests, or raise the limit that `detail` names."),
+    OTHER_SHARD(
+            421,
+            "The key belongs to another shard",
+            "`slot` is the key's slot, `shard` its owner, and `address` the owner's Redis port. Nothing has happened.",
+            "Send the request to a node of that shard."),
     ID_USED(
             422,
             "The request id was used for another request",

@@ -99,10 +99,11 @@ final class ReplicaRequests {
         return covered(ask(answer -> replica.earlier(then, keys, deadline(call), answer)));
     }
 
-    private static PointInTime then(String moment) {
+    private PointInTime then(String moment) {
         if (!TIME.matcher(moment).matches()) {
             return new PointInTime.Had(
                     Call.clock(
+                            gate.shards(),
                             moment,
                             "the parameter %s, which is no time such as 2026-01-31T08:30:00Z,"
                                     .formatted(AT)));

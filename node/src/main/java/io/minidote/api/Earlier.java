@@ -12,8 +12,10 @@ import java.util.List;
 public final class Earlier extends Database {
 
     private final View view;
+    private final SlotCheck slots;
 
-    Earlier(View view) {
+    Earlier(View view, SlotCheck slots) {
+        this.slots = slots;
         this.view = view;
     }
 
@@ -24,6 +26,7 @@ public final class Earlier extends Database {
 
     @Override
     public <S extends Crdt<S, O, E>, O, E> S read(Key<S, O, E> key) {
+        slots.demand(key);
         return view.read(key);
     }
 

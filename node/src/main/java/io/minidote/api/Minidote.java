@@ -52,9 +52,11 @@ public final class Minidote extends Database implements AutoCloseable {
     private final Node node;
     private final Duration timeout;
     private final Admission admission;
+    final SlotCheck slots;
 
     private Minidote(Node node) {
         this.node = node;
+        slots = new SlotCheck(node.shards());
         timeout = node.configuration().get(Setting.SESSION_TIMEOUT);
         admission =
                 new Admission(
@@ -161,7 +163,7 @@ public final class Minidote extends Database implements AutoCloseable {
     ///
     /// @return a clock that covers `clock` and these changes
     public VectorClock updateObjects(List<Change<?, ?, ?>> changes, VectorClock clock) {
-        return updated(askToUpdate(admission.intent(changes), clock).join()).join(clock);
+        return updated(askToUpdate(intent(changes), clock).join()).join(clock);
     }
 
     /// The same, once: a replica that has the changes of this request does not repeat them. A
@@ -177,7 +179,7 @@ public final class Minidote extends Database implements AutoCloseable {
     /// Makes all changes from left to right, or none of them, without waiting for it.
     public CompletableFuture<VectorClock> updateObjectsAsync(
             List<Change<?, ?, ?>> changes, VectorClock clock) {
-        return updateAsync(admission.intent(changes), clock);
+        return updateAsync(intent(changes), clock);
     }
 
     /// The same, once.
@@ -191,8 +193,18 @@ public final class Minidote extends Database implements AutoCloseable {
                 .thenApplyAsync(response -> updated(response).join(clock), ELSEWHERE);
     }
 
+    private Intent intent(List<Change<?, ?, ?>> changes) {
+        try {
+            slots.demand(changes, Change::key);
+        } catch (NotDone.Refused refused) {
+            // Asynchronous callers get it through their future.
+            return _ -> new Intent.Outcome.Refused(String.valueOf(refused.getMessage()));
+        }
+        return admission.intent(changes);
+    }
+
     private Intent once(List<Change<?, ?, ?>> changes, RequestId request) {
-        return once(admission.intent(changes), request, changes);
+        return once(intent(changes), request, changes);
     }
 
     /// @param content the changes or keys by which a repetition is recognized
@@ -241,6 +253,7 @@ public final class Minidote extends Database implements AutoCloseable {
     }
 
     private Values values(List<Key<?, ?, ?>> keys, View view, VectorClock clock) {
+        slots.demand(keys, key -> key);
         var values = new ArrayList<Object>();
         keys.forEach(this::used);
         keys.forEach(key -> values.add(value(key, view)));
@@ -259,13 +272,13 @@ public final class Minidote extends Database implements AutoCloseable {
     ///
     /// @throws NotDone.TooEarly where it does not reach so far; it says how far
     public Earlier at(VectorClock clock) {
-        return new Earlier(view(new PointInTime.Had(clock), Scope.ALL));
+        return new Earlier(view(new PointInTime.Had(clock), Scope.ALL), slots);
     }
 
     /// All there was at the last moment at which nothing had happened here that was done later than
     /// `time`.
     public Earlier at(Instant time) {
-        return new Earlier(view(new PointInTime.At(time, false), Scope.ALL));
+        return new Earlier(view(new PointInTime.At(time, false), Scope.ALL), slots);
     }
 
     /// The values of all keys when exactly what `clock` covers had happened.
@@ -298,6 +311,7 @@ public final class Minidote extends Database implements AutoCloseable {
     /// Watches what happens to some objects, and has happened beyond `from`: goes on with a watch
     /// of this replica or another from its clock, once all of that is here.
     public Watch watch(List<Watched> what, VectorClock from) {
+        what.forEach(slots::demand);
         var watch = new Watch(node, from);
         var response =
                 ask(answer -> node.watch(what, from, deadline(), watch.watcher(), answer)).join();
@@ -312,6 +326,7 @@ public final class Minidote extends Database implements AutoCloseable {
 
     @Override
     public <S extends Crdt<S, O, E>, O, E> S read(Key<S, O, E> key) {
+        slots.demand(key);
         return view(VectorClock.EMPTY).read(key);
     }
 

@@ -32,6 +32,7 @@ public final class Session extends Database {
 
     @Override
     public <S extends Crdt<S, O, E>, O, E> S read(Key<S, O, E> key) {
+        database.slots.demand(key);
         var view = database.view(clock());
         saw(view.clock());
         database.used(key);

@@ -9,6 +9,7 @@ import io.minidote.replica.Change;
 import io.minidote.replica.ChangeSize;
 import io.minidote.replica.Intent;
 import io.minidote.replica.RequestId;
+import io.minidote.shard.Slots;
 import io.minidote.state.TakenBack;
 import java.util.List;
 import java.util.Optional;
@@ -43,6 +44,9 @@ public final class Transaction extends Database implements AutoCloseable {
     /// The heap for its changes, which are made twice: here, and by the commit.
     private long heap;
 
+    /// The slot of its keys so far, in a database with shards.
+    private int slot = Slots.NONE;
+
     Transaction(
             Minidote database, Admission admission, long number, InteractiveTransaction sketch) {
         this.database = database;
@@ -71,6 +75,7 @@ public final class Transaction extends Database implements AutoCloseable {
     @Override
     public <S extends Crdt<S, O, E>, O, E> S read(Key<S, O, E> key) {
         requireOpen();
+        slot = database.slots.add(slot, key);
         firstStep = firstStep.or(() -> Optional.of(key));
         try {
             return sketch.read(key);
@@ -92,6 +97,7 @@ public final class Transaction extends Database implements AutoCloseable {
     }
 
     private <S extends Crdt<S, O, E>, O, E> void update(Change<S, O, E> change) {
+        slot = database.slots.add(slot, change.key());
         firstStep = firstStep.or(() -> Optional.of(change));
         var size = ChangeSize.of(List.of(change));
         var refusal = admission.refusal(size, heap + size.heap());

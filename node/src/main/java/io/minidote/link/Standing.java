@@ -8,9 +8,14 @@ import java.util.TreeSet;
 ///
 /// @param cluster what its data belongs to, 0 while it has none
 /// @param members the names of the cluster's members, as far as they are known
-public record Standing(long cluster, SortedSet<String> members) {
+/// @param shard the identity of its shard, which all its peers share; empty without shards
+public record Standing(long cluster, SortedSet<String> members, String shard) {
 
     public static final Standing NONE = new Standing(0, new TreeSet<>());
+
+    public Standing(long cluster, SortedSet<String> members) {
+        this(cluster, members, "");
+    }
 
     public Standing {
         members = Collections.unmodifiableSortedSet(new TreeSet<>(members));

@@ -357,6 +357,12 @@ public final class Administration {
     /// A section of INFO, from the latest status.
     public SequencedMap<String, String> section(String name) {
         var lines = new LinkedHashMap<String, String>();
+        if (name.equals("cluster")) {
+            return node.shard()
+                    .flatMap(_ -> node.status())
+                    .map(status -> ShardReport.state(node, status))
+                    .orElse(lines);
+        }
         if (name.equals("minidote")) {
             lines.put(
                     "data_dir",

@@ -9,7 +9,8 @@ interface AllSettings
                 DataSettings,
                 LimitSettings,
                 StrongSettings,
-                NodeSettings {
+                NodeSettings,
+                ShardSettings {
 
     /// All of them, in the order in which they are shown.
     List<Setting<?>> ALL =
@@ -51,6 +52,11 @@ interface AllSettings
                     STRONG_KEYS,
                     STRONG_VOTERS,
                     STRONG_TIMEOUT,
+                    SHARD_NAME,
+                    SHARD_MAP,
+                    SHARD_USER,
+                    SHARD_PASSWORD_FILE,
+                    SHARD_TLS_CA,
                     LOG_SYNC,
                     LOG_SEGMENT_BYTES,
                     SNAPSHOT_LOG_BYTES,

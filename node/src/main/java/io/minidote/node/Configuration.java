@@ -14,6 +14,7 @@ import io.minidote.replica.ExpirySettings;
 import io.minidote.replica.Settings;
 import io.minidote.replica.WatchLimits;
 import io.minidote.runtime.RuntimeOptions;
+import io.minidote.shard.ShardMap;
 import io.minidote.state.DedupWindow;
 import io.minidote.state.MemoryLimit;
 import io.minidote.storage.LogOptions;
@@ -111,6 +112,7 @@ public final class Configuration {
         });
         var configuration = new Configuration(chosen);
         configuration.demandPlace();
+        var _ = configuration.shards();
         return configuration;
     }
 
@@ -307,6 +309,11 @@ public final class Configuration {
                     "%s is '%s' (%s), but %s is not set: the Redis port speaks TLS with both"
                             .formatted(setting, text(setting), source(setting), other));
         }
+    }
+
+    /// The map of `shard.name` and `shard.map`; empty without shards.
+    public Optional<ShardMap> shards() {
+        return ShardList.of(this);
     }
 
     /// The other nodes.

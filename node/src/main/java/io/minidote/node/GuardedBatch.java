@@ -2,9 +2,11 @@ package io.minidote.node;
 
 import io.minidote.replica.Batch;
 import io.minidote.replica.Intent;
+import io.minidote.shard.ShardMap;
+import org.jspecify.annotations.Nullable;
 
 /// A batch whose intents are [guarded][GuardedIntent].
-record GuardedBatch(Batch batch) implements Batch {
+record GuardedBatch(Batch batch, @Nullable ShardMap shards) implements Batch {
 
     @Override
     public int size() {
@@ -23,7 +25,7 @@ record GuardedBatch(Batch batch) implements Batch {
 
     @Override
     public Intent intent(int index) {
-        return new GuardedIntent(batch.intent(index));
+        return new GuardedIntent(batch.intent(index), shards);
     }
 
     @Override

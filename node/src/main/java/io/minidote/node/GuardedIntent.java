@@ -1,16 +1,21 @@
 package io.minidote.node;
 
 import io.minidote.base.Invariant.InvariantBroken;
+import io.minidote.execution.TransactionBuilder;
 import io.minidote.replica.Intent;
 import io.minidote.replica.NamedRequest;
 import io.minidote.replica.Writing;
+import io.minidote.shard.ShardMap;
+import io.minidote.shard.Slots;
 import io.minidote.state.Location;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// An intent that can throw without harm to the replica: then nothing has happened.
-record GuardedIntent(Intent intent) implements Intent {
+/// An intent that can throw without harm to the replica: then nothing has happened. It is refused
+/// if it uses a key of another shard.
+record GuardedIntent(Intent intent, @Nullable ShardMap shards) implements Intent {
 
     private static final Logger LOG = LoggerFactory.getLogger(Node.class);
 
@@ -18,8 +23,18 @@ record GuardedIntent(Intent intent) implements Intent {
     public Outcome on(Writing writing) {
         try {
             var outcome = intent.on(writing);
+            if (shards != null) {
+                for (var key = ((TransactionBuilder) writing).firstKey();
+                        key != null;
+                        key = key.next()) {
+                    var slot = Slots.of(key.location().bucket(), key.location().key());
+                    if (!shards.serves(slot)) {
+                        return new Outcome.Refused(shards.refusal(slot));
+                    }
+                }
+            }
             return outcome instanceof Outcome.Expects expects
-                    ? expects.with(GuardedIntent::new)
+                    ? expects.with(again -> new GuardedIntent(again, shards))
                     : outcome;
         } catch (InvariantBroken broken) {
             throw broken;

@@ -27,6 +27,7 @@ import io.minidote.runtime.NodeStorage;
 import io.minidote.runtime.PendingCall;
 import io.minidote.runtime.SteadyClock;
 import io.minidote.runtime.Subscribers;
+import io.minidote.shard.ShardMap;
 import io.minidote.state.PointInTime;
 import io.minidote.state.Scope;
 import io.minidote.state.View;
@@ -78,6 +79,8 @@ public final class Node implements ReplicaAccess, AutoCloseable {
 
     /// Absent until the data has been read.
     private volatile @Nullable NodeRuntime runtime;
+
+    private volatile boolean getsShardReports;
 
     /// A node that has not read its data yet: see [#start].
     public Node() {}
@@ -179,6 +182,32 @@ public final class Node implements ReplicaAccess, AutoCloseable {
         return here;
     }
 
+    /// Declares, before the start, that the caller will pass the reports of other shards to
+    /// [#shard].
+    public void expectShardReports() {
+        getsShardReports = true;
+    }
+
+    boolean getsShardReports() {
+        return getsShardReports;
+    }
+
+    /// Empty without shards, and until the data has been read.
+    public Optional<OwnShard> shard() {
+        var here = runtime;
+        return here == null ? Optional.empty() : here.shard();
+    }
+
+    @Override
+    public @Nullable ShardMap shards() {
+        var shard = shard();
+        return shard.isPresent() ? shard.get().map() : null;
+    }
+
+    Instant deadline(Duration patience) {
+        return clock.now().plus(patience);
+    }
+
     // --- what clients ask
 
     @Override
@@ -216,7 +245,9 @@ public final class Node implements ReplicaAccess, AutoCloseable {
                             refusals.append("; not welcome at %s: %s".formatted(place, why)));
             return new Serving.NotYet(refusals.toString());
         }
-        return serving;
+        return serving instanceof Serving.Yes && here.awaitsShards()
+                ? new Serving.NotYet(here.shard().orElseThrow().progress())
+                : serving;
     }
 
     @Override
@@ -267,7 +298,10 @@ public final class Node implements ReplicaAccess, AutoCloseable {
                 call,
                 answer,
                 new Input.Update(
-                        call, atLeast, clock.deadline(deadline), new GuardedIntent(intent)));
+                        call,
+                        atLeast,
+                        clock.deadline(deadline),
+                        new GuardedIntent(intent, shards())));
     }
 
     @Override
@@ -278,7 +312,10 @@ public final class Node implements ReplicaAccess, AutoCloseable {
                 call,
                 answer,
                 new Input.Update(
-                        call, atLeast, clock.deadline(deadline), new GuardedIntent(intent)));
+                        call,
+                        atLeast,
+                        clock.deadline(deadline),
+                        new GuardedIntent(intent, shards())));
         return () -> tell(new Input.GiveUp(call));
     }
 
@@ -375,7 +412,8 @@ public final class Node implements ReplicaAccess, AutoCloseable {
         offerWithinBudget(
                 call,
                 answer,
-                new Input.Commit(call, transaction, unchanged, new GuardedIntent(intent)));
+                new Input.Commit(
+                        call, transaction, unchanged, new GuardedIntent(intent, shards())));
         flush();
     }
 
@@ -419,7 +457,7 @@ public final class Node implements ReplicaAccess, AutoCloseable {
     public void updateEach(
             VectorClock atLeast, Instant deadline, Batch batch, Consumer<Response> answer) {
         var call = new PendingCall(answer, batch.bytes(), System.nanoTime());
-        var guarded = new GuardedBatch(batch);
+        var guarded = new GuardedBatch(batch, shards());
         offerWithinBudget(
                 call, answer, new Input.Updates(call, atLeast, clock.deadline(deadline), guarded));
     }
@@ -429,6 +467,10 @@ public final class Node implements ReplicaAccess, AutoCloseable {
         var here = runtime;
         if (here == null) {
             answer.accept(new Response.Loading(LOADING));
+            return;
+        }
+        if (here.awaitsShards()) {
+            answer.accept(new Response.Loading(here.shard().orElseThrow().progress()));
             return;
         }
         var unanswered = here.loop().gateway().unanswered();

@@ -17,6 +17,7 @@ import io.minidote.runtime.RuntimeOptions;
 import io.minidote.runtime.SteadyClock;
 import io.minidote.runtime.Subscribers;
 import io.minidote.state.View;
+import io.minidote.storage.UnusableDirectory;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.function.Function;
@@ -40,6 +41,7 @@ final class NodeRuntime implements AutoCloseable {
     /// The same link, where `test.faults` allows cutting it.
     private final Optional<CuttableLink> cuttable;
 
+    private final Optional<OwnShard> shard;
     private final Subscribers subscribers;
     private final Mailbox mailbox;
     private final UpdateReissuer reissuer;
@@ -65,6 +67,7 @@ final class NodeRuntime implements AutoCloseable {
         this.configuration = configuration;
         this.storage = storage;
         this.subscribers = subscribers;
+        shard = configuration.shards().map(map -> new OwnShard(map, node, node.getsShardReports()));
         var knownPeers = new KnownPeers(storage.folder());
         var network =
                 configuration.linked()
@@ -83,6 +86,12 @@ final class NodeRuntime implements AutoCloseable {
         eviction.cover(Eviction.databases(configuration.get(Setting.DATABASES)));
         var options = configuration.runtime(eviction);
         var first = Incarnation.recover(1, storage, options, LOG::info);
+        var refusal = OwnShard.refusal(configuration.shards(), first.replica().recovered());
+        if (refusal.isPresent()) {
+            first.log().close();
+            storage.stoppedCleanly();
+            throw new UnusableDirectory(configuration.get(Setting.DATA_DIR), refusal.get());
+        }
         reissuer = new UpdateReissuer(storage, node);
         loop = new Loop(options, storage, link, clock, mailbox, first, reissuer::begin);
         earlierViews = new EarlierViews(options, loop);
@@ -122,6 +131,14 @@ final class NodeRuntime implements AutoCloseable {
 
     Configuration configuration() {
         return configuration;
+    }
+
+    Optional<OwnShard> shard() {
+        return shard;
+    }
+
+    boolean awaitsShards() {
+        return shard.isPresent() && !shard.get().isConfirmed();
     }
 
     NodeStorage storage() {

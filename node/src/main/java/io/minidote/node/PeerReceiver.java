@@ -130,7 +130,8 @@ final class PeerReceiver implements Link.Receiver {
                 membership.cluster(),
                 membership.members().stream()
                         .map(ReplicaId::name)
-                        .collect(Collectors.toCollection(TreeSet::new)));
+                        .collect(Collectors.toCollection(TreeSet::new)),
+                node.shard().map(OwnShard::identity).orElse(""));
     }
 
     @Override

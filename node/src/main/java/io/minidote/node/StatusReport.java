@@ -49,6 +49,7 @@ import java.util.stream.Collectors;
 record StatusReport(
         Status replica,
         Serving serving,
+        List<ShardStatus> shards,
         Duration up,
         long peakMemory,
         Map<ReplicaId, LagTracker.Lag> lags,
@@ -76,6 +77,7 @@ record StatusReport(
         return new StatusReport(
                 replica,
                 node.serving(),
+                ShardStatus.of(node, replica),
                 node.age(),
                 loop.statusReader().peakMemory(),
                 lags,
@@ -347,6 +349,9 @@ record StatusReport(
         values.put("trouble", trouble());
         values.put("refusals", refusals());
         values.put("unprotected", unprotected);
+        if (!shards.isEmpty()) {
+            values.put("shards", shards.stream().map(ShardStatus::values).toList());
+        }
         return values;
     }
 

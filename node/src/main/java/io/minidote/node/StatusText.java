@@ -34,6 +34,10 @@ final class StatusText {
         var lines = new ArrayList<String>();
         lines.add(heading());
         lines.add("");
+        if (!report.shards().isEmpty()) {
+            lines.add(ShardStatus.text(report.shards()));
+            lines.add("");
+        }
         lines.add(members());
         lines.add("");
         facts().forEach((name, fact) -> lines.add("%-9s %s".formatted(name, fact)));

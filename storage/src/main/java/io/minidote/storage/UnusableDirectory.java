@@ -7,7 +7,7 @@ import java.nio.file.Path;
 public final class UnusableDirectory extends IOException {
     private static final long serialVersionUID = 1;
 
-    UnusableDirectory(Path folder, String why) {
+    public UnusableDirectory(Path folder, String why) {
         super("data.dir %s %s".formatted(folder, why));
     }
 }

@@ -13,6 +13,7 @@ import io.minidote.doors.redis.control.ControlCommands;
 import io.minidote.doors.redis.control.DiagnosticCommands;
 import io.minidote.doors.redis.control.FlushCommands;
 import io.minidote.doors.redis.control.PubSubCommands;
+import io.minidote.doors.redis.control.Relay;
 import io.minidote.doors.redis.control.ServerCommands;
 import io.minidote.doors.redis.control.Topology;
 import io.minidote.doors.redis.control.UnsupportedCommands;
@@ -113,6 +114,7 @@ public final class Commands {
                             UnsupportedCommands.COMMANDS,
                             AnyTypeCommands.COMMANDS,
                             List.of(ControlCommands.EXPORT, WriteSwitch.COMMAND),
+                            List.of(Relay.COMMAND),
                             Replication.COMMANDS,
                             Ingest.COMMANDS,
                             Imports.COMMANDS)

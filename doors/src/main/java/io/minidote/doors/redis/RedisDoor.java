@@ -1,5 +1,6 @@
 package io.minidote.doors.redis;
 
+import io.minidote.base.Bytes;
 import io.minidote.doors.redis.backpressure.Wakeup;
 import io.minidote.doors.redis.connection.Connected;
 import io.minidote.doors.redis.connection.Connection;
@@ -15,6 +16,7 @@ import io.minidote.doors.redis.statistics.SlowLog;
 import io.minidote.doors.sockets.Transport;
 import io.minidote.doors.users.Users;
 import io.minidote.replica.ReplicaAccess;
+import io.minidote.transaction.Announcement;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
@@ -125,6 +127,11 @@ public final class RedisDoor implements AutoCloseable {
                     throw new IllegalArgumentException(name + ": " + why);
                 });
         tunable.set().accept(context, value);
+    }
+
+    /// Delivers a message of another shard to the subscribers at this door.
+    public void deliver(Bytes channel, Bytes text) {
+        context.subscriptions().announce(new Announcement(channel, text));
     }
 
     /// Measurements for monitoring.

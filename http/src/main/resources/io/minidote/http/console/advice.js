@@ -35,6 +35,10 @@ function* troubles(status) {
       contradicted.length ? `The majority contradicts ${contradicted.map(short).join(', ')}. Run minidote rebuild there.`
         : 'Read these keys at each member. Write them again, or run minidote rebuild at the wrong member.'];
   }
+  const troubled = (status.shards ?? []).filter(shard => shard.trouble);
+  if (troubled.length > 0) {
+    yield ['bad', `Of the other shards, ${names(troubled)} not available`, troubled.map(shard => shard.trouble).join('; ')];
+  }
   if (status.log.disk_full) {
     yield ['bad', 'The disk is full: updates are refused', 'Remove data, which still works, or give the disk more room.'];
   }

@@ -5,6 +5,7 @@ import { administer } from './api.js';
 import { advice } from './advice.js';
 import { bytes, count, duration } from './numbers.js';
 import { replicasOfKey } from './replicas.js';
+import { shards } from './shards.js';
 
 // Above this number of members, they are shown only in a table.
 const ON_MAP = 9;
@@ -18,6 +19,7 @@ export function clusterView(state) {
   const members = status.members.filter(member => member.state !== 'retired' && member.state !== 'left').sort(byName);
   return [
     h('div', { class: 'advice', 'data-key': 'advice' }, advice(status)),
+    status.shards && shards(status.shards),
     h('div', { class: 'columns', 'data-key': 'map' },
       members.length > 1 && members.length <= ON_MAP ? map(state, members) : wall(members),
       replicasOfKey(state)),

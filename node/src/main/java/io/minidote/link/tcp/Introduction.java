@@ -7,7 +7,16 @@ import io.minidote.link.PeerAddress;
 /// @param process random, another one for each run of a node: two that have one name differ in this
 /// @param cluster what its data belongs to, 0 while it has none
 /// @param address its name, and where others reach it
-record Introduction(long process, long cluster, PeerAddress address) {
+/// @param shard the identity of its shard; empty without shards
+record Introduction(long process, long cluster, PeerAddress address, String shard) {
+
+    Introduction(long process, long cluster, PeerAddress address) {
+        this(process, cluster, address, "");
+    }
+
+    Introduction inShard(String identity) {
+        return new Introduction(process, cluster, address, identity);
+    }
 
     String name() {
         return address.name();

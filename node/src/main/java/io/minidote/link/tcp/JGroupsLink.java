@@ -245,6 +245,18 @@ public final class JGroupsLink implements Link {
                                         + "peer.advertise to an address that they can reach")
                                 .formatted(introduction.address(), from.getHostAddress()));
             }
+            var shard = relay.standing().shard();
+            if (!introduction.shard().equals(shard)) {
+                throw new Inbound.Refused(
+                        "%s belongs to %s, %s to %s; members of a cluster need the same shard.name and shard.map"
+                                .formatted(
+                                        introduction.name(),
+                                        introduction.shard().isEmpty()
+                                                ? "no shard"
+                                                : introduction.shard(),
+                                        self.name(),
+                                        shard.isEmpty() ? "no shard" : shard));
+            }
             var mine = relay.standing().cluster();
             if (mine != 0 && introduction.cluster() != 0 && introduction.cluster() != mine) {
                 throw new Inbound.Refused(

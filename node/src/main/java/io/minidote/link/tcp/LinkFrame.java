@@ -90,6 +90,9 @@ public sealed interface LinkFrame {
                 begin(out, 1, VERSION);
                 write(out, from);
                 out.writeText(to);
+                if (!from.shard().isEmpty()) {
+                    out.writeText(from.shard());
+                }
             }
             case Foreign(var version) -> begin(out, 1, version);
             case Welcome(var from) -> {
@@ -156,7 +159,7 @@ public sealed interface LinkFrame {
         }
         var kind = in.readByte();
         return switch (kind) {
-            case 1 -> readVersioned(in, () -> new Hello(readIntroduction(in), readExpected(in)));
+            case 1 -> readVersioned(in, () -> readHello(in));
             case 2 -> new Beat(in.readBoolean());
             case 3 -> readMessages(in);
             case 4 -> {
@@ -195,6 +198,20 @@ public sealed interface LinkFrame {
                     in.position(), "a reason of at most " + MAX_WHY, "" + in.remaining());
         }
         return in.readRaw(in.remaining()).text().replaceAll("[^\\x20-\\x7E]", "?");
+    }
+
+    private static Hello readHello(ByteReader in) {
+        var from = readIntroduction(in);
+        var to = readExpected(in);
+        if (in.remaining() == 0) {
+            return new Hello(from, to);
+        }
+        var at = in.position();
+        var shard = in.readText();
+        if (!shard.matches("[ -~]{1,128}")) {
+            throw in.malformed(at, "the end, or the identity of a shard", "'" + shard + "'");
+        }
+        return new Hello(from.inShard(shard), to);
     }
 
     private static Introduction readIntroduction(ByteReader in) {

@@ -27,7 +27,9 @@ record LocalPeer(
         if (place.isAnywhere() && local instanceof IpAddress here) {
             place = new Place(here.getIpAddress().getHostAddress(), place.port());
         }
-        return new Introduction(process, standing.get().cluster(), new PeerAddress(name(), place));
+        var now = standing.get();
+        return new Introduction(
+                process, now.cluster(), new PeerAddress(name(), place), now.shard());
     }
 
     /// Whether this introduction is our own, returned by any route.

@@ -1,11 +1,13 @@
 package io.minidote.local;
 
+import java.util.stream.Gatherers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
 /// Nodes that know each other, each a child process of this one, each with a folder of its own.
@@ -68,12 +70,39 @@ public final class LocalCluster implements AutoCloseable {
     public static LocalCluster start(
             List<NodePlace> places, List<String> peers, List<String> settings, Runnable afterwards)
             throws IOException {
+        return start(places, _ -> List.of("--nodes", String.join(",", peers)), settings, afterwards);
+    }
+
+    /// The same for shards `s1`, `s2`, …, each with the next `replicas` places. The address of a
+    /// shard is that of its first node.
+    public static LocalCluster startShards(
+            List<NodePlace> places, int replicas, List<String> settings, Runnable afterwards)
+            throws IOException {
+        var map = new ArrayList<String>();
+        for (var i = 0; i < places.size(); i += replicas) {
+            map.add(
+                    "s%d@%s:%d"
+                            .formatted(
+                                    i / replicas + 1,
+                                    places.get(i).host(),
+                                    places.get(i).redisPort()));
+        }
+        var peers = places.stream().map(NodePlace::peer).gather(Gatherers.windowFixed(replicas)).toList();
+IntFunction<List<String>> arguments = index -> List.of("--nodes", String.join(",", peers.get(index / replicas)), "--shard-name", "s" + (index / replicas + 1), "--shard-map", String.join(",", map));
+return start(places, arguments, settings, afterwards);
+}
+
+    private static LocalCluster start(
+            List<NodePlace> places,
+            IntFunction<List<String>> arguments,
+            List<String> settings,
+            Runnable afterwards)
+            throws IOException {
         var cluster = new LocalCluster(settings, afterwards);
         Runtime.getRuntime().addShutdownHook(cluster.last);
-        var nodes = String.join(",", peers);
         try {
-            for (var place : places) {
-                cluster.start(place, List.of("--nodes", nodes), places.size());
+            for (var i = 0; i < places.size(); i++) {
+                cluster.start(places.get(i), arguments.apply(i), places.size());
             }
             return cluster;
         } catch (IOException | RuntimeException failed) {

@@ -77,6 +77,7 @@ public record RequestAccess(Command asked, Request request) implements Access {
             case "publish", "spublish" -> List.of(new ChannelUse(request.word(1), false));
             case "subscribe", "ssubscribe" -> channels(false);
             case "psubscribe" -> channels(true);
+            case "minidote.relay" -> List.of(new ChannelUse(Bytes.of("*"), true));
             default -> List.of();
         };
     }

@@ -3,7 +3,9 @@ package io.minidote.doors.redis.command;
 import io.minidote.base.Bytes;
 import io.minidote.clock.ReplicaId;
 import io.minidote.crdt.StreamReaders;
+import io.minidote.shard.ShardMap;
 import java.util.Collection;
+import org.jspecify.annotations.Nullable;
 
 /// What a command may ask of the door that its request came in by.
 public interface RequestContext {
@@ -37,6 +39,11 @@ public interface RequestContext {
 
     /// The present and former members of the cluster.
     Collection<ReplicaId> knownReplicas();
+
+    /// The shards of the database; null if it has none.
+    default @Nullable ShardMap shards() {
+        return null;
+    }
 
     /// All commands of the door.
     CommandTable commands();

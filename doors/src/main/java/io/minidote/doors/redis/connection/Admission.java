@@ -4,6 +4,7 @@ import io.minidote.doors.heap.FreeHeap;
 import io.minidote.doors.heap.HeapFull;
 import io.minidote.doors.redis.access.Login;
 import io.minidote.doors.redis.access.RequestAccess;
+import io.minidote.doors.redis.access.RequestSlots;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Command.Action;
 import io.minidote.doors.redis.command.Errors;
@@ -93,7 +94,7 @@ final class Admission {
         if (!isChecked) {
             check();
         }
-        if (cleared.isEmpty()) {
+        if (cleared.isEmpty() || RequestSlots.redirection(route.command(), request).isPresent()) {
             return false;
         }
         var user = cleared.get();
@@ -140,6 +141,7 @@ final class Admission {
         if (refused.isPresent()) {
             return refused;
         }
+
         if (door.pause().refusesWrites() && changesData(command, request)) {
             return Optional.of(Errors.READ_ONLY);
         }
@@ -151,7 +153,7 @@ final class Admission {
         return door.replica().serving() instanceof ReplicaAccess.Serving.NotYet(var progress)
                         && command.waitsForData()
                 ? Optional.of(Errors.loading(progress))
-                : Optional.empty();
+                : RequestSlots.redirection(command, request);
     }
 
     /// The error if the client has to log in, or if its user lacks a right. An update is checked

@@ -3,7 +3,7 @@ package io.minidote.doors.redis.connection;
 import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
 import io.minidote.clock.VectorClock;
-import io.minidote.codec.ClockText;
+import io.minidote.codec.SessionToken;
 import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.protocol.Answer;
@@ -126,7 +126,7 @@ public final class BlockingRequests {
             }
             patience = Duration.ofMillis(millis.getAsLong());
         }
-        return switch (ClockText.parse(request.word(1).text())) {
+        return switch (SessionToken.parse(request.door().shards(), request.word(1).text())) {
             case Decoded.Malformed<VectorClock> malformed -> {
                 replyQueue.reply(Answer.error("this is no clock: " + malformed));
                 yield Optional.empty();

@@ -1,6 +1,7 @@
 package io.minidote.doors.redis.connection;
 
 import io.minidote.clock.HybridTime;
+import io.minidote.doors.redis.access.RequestSlots;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.command.Request;
@@ -196,6 +197,8 @@ public final class ClientTransaction {
         var looks = end();
         if (said.spoilt()) {
             replyQueue.reply(Errors.TRANSACTION_ABORTED);
+        } else if (said.crossesSlots()) {
+            replyQueue.reply(RequestSlots.CROSS_SLOT);
         } else if (kept.isPresent() && said.talks()) {
             replyQueue.reply(Errors.ONLY_DATA_IS_KEPT);
         } else {

@@ -30,6 +30,7 @@ import io.minidote.doors.redis.statistics.Rates;
 import io.minidote.doors.users.Users;
 import io.minidote.eviction.Eviction;
 import io.minidote.replica.ReplicaAccess;
+import io.minidote.shard.ShardMap;
 import io.netty.channel.Channel;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -44,6 +45,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /// Everything that the connections of one door share.
 public final class DoorContext implements ScriptContext {
@@ -61,6 +63,7 @@ public final class DoorContext implements ScriptContext {
     private final ReplicaAccess replica;
     private final Admin admin;
     private final NodeInfo nodeInfo;
+    private final @Nullable ShardMap shards;
     private final CommandTable commands;
     private final Counters counters = new Counters();
     private final Rates rates = new Rates(counters);
@@ -114,6 +117,7 @@ public final class DoorContext implements ScriptContext {
         use = new KeyUse(System.nanoTime(), eviction);
         this.admin = admin;
         this.nodeInfo = nodeInfo;
+        shards = nodeInfo.shards().orElse(null);
         this.commands = commands;
         largestValue = options.limits().bulk();
         longReads = new LongReads(options.threads());
@@ -219,6 +223,11 @@ public final class DoorContext implements ScriptContext {
     @Override
     public CommandTable commands() {
         return commands;
+    }
+
+    @Override
+    public @Nullable ShardMap shards() {
+        return shards;
     }
 
     public Users users() {

@@ -4,6 +4,7 @@ import io.minidote.doors.heap.FreeHeap;
 import io.minidote.doors.heap.HeapFull;
 import io.minidote.doors.heap.HeapMeter;
 import io.minidote.doors.heap.HeldResults;
+import io.minidote.doors.redis.access.RequestSlots;
 import io.minidote.doors.redis.command.Attempt;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Errors;
@@ -14,6 +15,7 @@ import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.protocol.Limits;
 import io.minidote.doors.users.User;
 import io.minidote.replica.Writing;
+import io.minidote.shard.Slots;
 import io.minidote.state.Location;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,6 +51,7 @@ final class Multi extends Call {
     private boolean isBrief = true;
     private boolean isSmall = true;
     private int database;
+    private int slot = Slots.NONE;
 
     /// Whether CLIENT CACHING preceded MULTI.
     private final boolean choseCaching;
@@ -82,6 +85,10 @@ final class Multi extends Call {
         weight = 0;
     }
 
+    boolean crossesSlots() {
+        return slot == Slots.SEVERAL;
+    }
+
     boolean spoilt() {
         return spoilt;
     }
@@ -106,6 +113,7 @@ final class Multi extends Call {
         }
         if (!spoilt) {
             queue.add(new Queued(route, request));
+            slot = RequestSlots.add(slot, command, request);
             changes |= route.isOnData() && !route.isRead();
             talks |= route.talking().isPresent();
             changesUsers |= route.changesUsers();

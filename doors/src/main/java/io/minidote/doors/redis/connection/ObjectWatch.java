@@ -4,6 +4,7 @@ import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
 import io.minidote.clock.VectorClock;
 import io.minidote.codec.ClockText;
+import io.minidote.codec.SessionToken;
 import io.minidote.doors.redis.access.Login;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Errors;
@@ -183,7 +184,7 @@ public final class ObjectWatch {
         var from = Optional.<VectorClock>empty();
         var at = 1;
         if (request.size() > 2 && request.keyword(1).equals("FROM")) {
-            switch (ClockText.parse(request.word(2).text())) {
+            switch (SessionToken.parse(request.door().shards(), request.word(2).text())) {
                 case Decoded.Malformed<VectorClock>(var offset, var expected, var found) -> {
                     return new Decoded.Malformed<>(offset, expected, found);
                 }

@@ -3,6 +3,7 @@ package io.minidote.doors.redis.connection;
 import io.minidote.crdt.Key;
 import io.minidote.doors.heap.HeapFull;
 import io.minidote.doors.heap.HeldResults;
+import io.minidote.doors.redis.access.RequestSlots;
 import io.minidote.doors.redis.command.Attempt;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.ReadContext;
@@ -11,6 +12,7 @@ import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.protocol.Limits;
 import io.minidote.execution.InteractiveTransaction;
 import io.minidote.replica.Intent;
+import io.minidote.shard.Slots;
 import io.minidote.state.TakenBack;
 import java.util.List;
 import java.util.Optional;
@@ -30,6 +32,7 @@ final class OpenTransaction {
 
     private String over = "";
     private long bytes;
+    private int slot = Slots.NONE;
     private Optional<Request> first = Optional.empty();
 
     /// @param number the replica's number of the transaction
@@ -62,6 +65,11 @@ final class OpenTransaction {
 
     /// Runs a command that reads or changes data.
     Answer answer(Command command, Request request) {
+        var common = RequestSlots.add(slot, command, request);
+        if (common == Slots.SEVERAL) {
+            return RequestSlots.CROSS_SLOT;
+        }
+        slot = common;
         first = first.or(() -> Optional.of(request));
         bytes += request.weight();
         if (bytes > limits.query()) {

@@ -4,6 +4,7 @@ import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
 import io.minidote.clock.VectorClock;
 import io.minidote.codec.ClockText;
+import io.minidote.codec.SessionToken;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Command.Action;
 import io.minidote.doors.redis.command.Errors;
@@ -11,6 +12,7 @@ import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.data.RequestKeys;
 import io.minidote.doors.redis.protocol.Answer;
+import io.minidote.shard.ShardMap;
 import io.minidote.state.PointInTime;
 import io.minidote.state.Scope;
 import io.minidote.state.View;
@@ -18,6 +20,7 @@ import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// The arguments of MINIDOTE.AT: an earlier moment, and a command that reads it.
 sealed interface PointInTimeRead {
@@ -33,7 +36,7 @@ sealed interface PointInTimeRead {
     record Wrong(Answer why) implements PointInTimeRead {}
 
     static PointInTimeRead of(Request request, Exports exports) {
-        return switch (moment(request.word(1))) {
+        return switch (moment(request.word(1), request.door().shards())) {
             case Decoded.Malformed<PointInTime> nonsense ->
                     new Wrong(Answer.error("this is no moment: " + nonsense));
             case Decoded.Value<PointInTime>(var then) ->
@@ -45,10 +48,10 @@ sealed interface PointInTimeRead {
 
     /// Parses a clock or a time. The text of a clock begins with a letter, except that of the empty
     /// clock.
-    static Decoded<PointInTime> moment(Bytes word) {
+    static Decoded<PointInTime> moment(Bytes word, @Nullable ShardMap shards) {
         var text = word.text();
         if (text.equals("0") || text.isEmpty() || text.charAt(0) < '0' || text.charAt(0) > '9') {
-            return switch (ClockText.parse(text)) {
+            return switch (SessionToken.parse(shards, text)) {
                 case Decoded.Value<VectorClock>(var clock) ->
                         new Decoded.Value<>(new PointInTime.Had(clock));
                 case Decoded.Malformed<VectorClock>(var offset, var expected, var found) ->

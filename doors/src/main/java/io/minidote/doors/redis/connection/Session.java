@@ -1,8 +1,10 @@
 package io.minidote.doors.redis.connection;
 
 import io.minidote.clock.VectorClock;
-import io.minidote.codec.ClockText;
+import io.minidote.codec.SessionToken;
+import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.command.ReadContext;
+import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.replica.ReplicaAccess;
 import io.minidote.state.View;
@@ -47,9 +49,16 @@ public final class Session {
         seen = seen.join(clock);
     }
 
-    /// The client's clock as text, which it can present at another replica.
-    public Answer clock() {
-        return Answer.bulk(ClockText.print(replica.view().membership().abridged(seen)));
+    /// MINIDOTE.CLOCK: the client's clock as text, which it can present at another replica. With
+    /// NODE it covers the replies to all clients of this node.
+    public Answer clock(Request request) {
+        if (request.size() == 2 && request.keyword(1).equals("NODE")) {
+            saw(replica.view().clock());
+        } else if (request.size() > 1) {
+            return Errors.wrongArity("minidote.clock");
+        }
+        return Answer.bulk(
+                SessionToken.print(replica.shards(), replica.view().membership().abridged(seen)));
     }
 
     /// The newest view without expired content. It becomes a part of the client's clock.

@@ -107,16 +107,18 @@ public final class ControlCommands {
                                             })
                                     .anywhere()),
                     MINIDOTE.flow(
-                            "minidote.clock",
+                            "minidote.clock [NODE]",
                             Manner.READS_AT_ONCE,
                             "Returns the clock of everything this connection has seen and done, for "
-                                    + "use at another replica.",
-                            ConnectionStep.of((connection, _) ->
+                                    + "use at another replica. NODE includes all other connections to this node.",
+                            ConnectionStep.of((connection, request) ->
                                             connection
                                                     .replyQueue()
-                                                    .replyInTurn(connection.session()::clock))
+                                                    .replyInTurn(() ->
+                                                            connection.session().clock(request)))
                                     .withData()
-                                    .queued((connection, _) -> connection.session().clock())),
+                                    .queued((connection, request) ->
+                                            connection.session().clock(request))),
                     MINIDOTE.flow(
                             "minidote.after clock [timeout-ms]",
                             Manner.READS,

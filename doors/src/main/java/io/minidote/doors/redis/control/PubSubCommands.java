@@ -62,8 +62,8 @@ public final class PubSubCommands {
                             "spublish shardchannel message",
                             Manner.PUBLISHES,
                             Keys.NONE,
-                            "Like PUBLISH, for the subscribers of SSUBSCRIBE: every replica has all "
-                                    + "channels.",
+                            "Like PUBLISH, for the subscribers of SSUBSCRIBE. It stays in the shard "
+                                    + "of its channel.",
                             "as PUBLISH",
                             (writing, request) ->
                                     publish(

@@ -6,16 +6,20 @@ import io.minidote.doors.redis.command.Command.Manner;
 import io.minidote.doors.redis.command.Databases;
 import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.command.Request;
+import io.minidote.doors.redis.command.ScriptHash;
 import io.minidote.doors.redis.connection.Connection;
 import io.minidote.doors.redis.connection.ConnectionGroup;
 import io.minidote.doors.redis.protocol.Answer;
+import io.minidote.shard.Shard;
+import io.minidote.shard.ShardMap;
+import io.minidote.shard.Slots;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.stream.IntStream;
 
 /// The questions of clients that look for the right server: CLUSTER, SENTINEL and the like. Every
-/// replica takes reads and writes of all keys, so the answer is always the node that was asked.
+/// replica takes reads and writes of all keys of its cluster, so without shards the answer is the
+/// node that was asked.
 public final class Topology {
 
     private static final ConnectionGroup CLUSTER = new ConnectionGroup("cluster");
@@ -24,8 +28,6 @@ public final class Topology {
     private static final ConnectionGroup SENTINEL = new ConnectionGroup("sentinel");
 
     private static final ConnectionGroup SERVER = new ConnectionGroup("server");
-
-    private static final int SLOTS = 16_384;
 
     /// Clients compare it word by word.
     private static final Answer DISABLED =
@@ -71,7 +73,7 @@ public final class Topology {
                     CLUSTER.talk(
                             "cluster subcommand [argument …]",
                             Manner.CONTAINS,
-                            "With cluster-enabled this replica as a cluster of one: SLOTS, SHARDS,"
+                            "The shards, or with cluster-enabled a cluster of one: SLOTS, SHARDS,"
                                     + " NODES, INFO, MYID, KEYSLOT, … Else that there is none.",
                             Topology::cluster),
                     slotMode("readonly", Manner.TALKS),
@@ -99,7 +101,7 @@ public final class Topology {
         return CLUSTER.talk(
                 name,
                 manner,
-                "OK with cluster-enabled: every key is here.",
+                "OK with shards or cluster-enabled, and without effect.",
                 (connection, _) -> isCluster(connection) ? Answer.OK : DISABLED);
     }
 
@@ -131,17 +133,13 @@ public final class Topology {
                 Answer.bulk(local.substring(0, colon)), Answer.bulk(local.substring(colon + 1)));
     }
 
-    private static Answer port(Connection connection) {
-        return Answer.number(connection.door().address().getPort());
-    }
-
     /// Forty digits, as in Redis, that follow from where the door listens.
     private static String id(Connection connection) {
         var seed = connection.clientInfo().local().hashCode() & 0xffffffffL;
         return String.format(Locale.ROOT, "%08x", seed).repeat(5);
     }
 
-    // --- a cluster of one
+    // --- CLUSTER
 
     private static Answer cluster(Connection connection, Request request) {
         var asked = request.keyword(1);
@@ -152,73 +150,44 @@ public final class Topology {
             return DISABLED;
         }
         return switch (asked) {
-            case "SLOTS" ->
-                    new Answer.Many(
-                            List.of(
-                                    new Answer.Many(
-                                            List.of(
-                                                    Answer.ZERO,
-                                                    Answer.number(SLOTS - 1L),
-                                                    node(connection)))));
-            case "SHARDS" -> new Answer.Many(List.of(shard(connection)));
-            case "NODES" -> new Answer.Text(line(connection) + "\n");
-            case "INFO" -> new Answer.Text(info());
-            case "MYID", "MYSHARDID" -> Answer.bulk(id(connection));
+            case "SLOTS" -> masters(connection).slots();
+            case "SHARDS" -> masters(connection).shards();
+            case "NODES" -> masters(connection).nodes();
+            case "INFO" -> masters(connection).info();
+            case "MYID", "MYSHARDID" -> masters(connection).ownId();
             case "LINKS", "REPLICAS", "SLAVES" -> Answer.NOTHING;
             case "KEYSLOT" ->
                     request.size() == 3
-                            ? Answer.number(slot(request.word(2)))
+                            ? Answer.number(Slots.of(request.word(2)))
                             : Errors.wrongArity("cluster|keyslot");
             case "COUNTKEYSINSLOT", "GETKEYSINSLOT" -> inSlot(connection, request);
             default ->
                     Errors.notThere(
                             "cluster|" + asked.toLowerCase(Locale.ROOT),
-                            "this replica is a cluster of one, with all slots");
+                            connection.door().shards() == null
+                                    ? "this replica is a cluster of one, with all slots"
+                                    : "shard.map fixes the shards and their slots");
         };
     }
 
-    private static Answer node(Connection connection) {
-        return new Answer.Many(
-                List.of(
-                        address(connection).getFirst(),
-                        port(connection),
-                        Answer.bulk(id(connection)),
-                        Answer.NOTHING));
-    }
-
-    private static Answer shard(Connection connection) {
-        var node = new LinkedHashMap<String, Answer>();
-        node.put("id", Answer.bulk(id(connection)));
-        node.put("port", port(connection));
-        node.put("ip", address(connection).getFirst());
-        node.put("endpoint", address(connection).getFirst());
-        node.put("role", Answer.bulk("master"));
-        node.put("replication-offset", Answer.ZERO);
-        node.put("health", Answer.bulk("online"));
-        var shard = new LinkedHashMap<String, Answer>();
-        shard.put("slots", new Answer.Many(List.of(Answer.ZERO, Answer.number(SLOTS - 1L))));
-        shard.put("nodes", new Answer.Many(List.of(Answer.pairs(node))));
-        return Answer.pairs(shard);
-    }
-
-    private static String line(Connection connection) {
-        return "%s %s@0 myself,master - 0 0 1 connected 0-%d"
-                .formatted(id(connection), connection.clientInfo().local(), SLOTS - 1);
-    }
-
-    private static String info() {
-        return """
-        cluster_state:ok
-        cluster_slots_assigned:16384
-        cluster_slots_ok:16384
-        cluster_slots_pfail:0
-        cluster_slots_fail:0
-        cluster_known_nodes:1
-        cluster_size:1
-        cluster_current_epoch:1
-        cluster_my_epoch:1
-        """
-                .replace("\n", "\r\n");
+    private static Masters masters(Connection connection) {
+        var door = connection.door();
+        var shards = door.shards();
+        if (shards != null) {
+            return new Masters(
+                    shards,
+                    shard -> ScriptHash.of(Bytes.of(shard.name())).text(),
+                    door.nodeInfo()::isDown);
+        }
+        var local = connection.clientInfo().local();
+        var only =
+                new Shard(
+                        "all",
+                        local.substring(0, local.lastIndexOf(':')),
+                        door.address().getPort(),
+                        0,
+                        Slots.COUNT - 1);
+        return new Masters(new ShardMap(List.of(only), only), _ -> id(connection), _ -> false);
     }
 
     private static Answer inSlot(Connection connection, Request request) {
@@ -231,41 +200,16 @@ public final class Topology {
         if (slot.isEmpty() || most.isEmpty()) {
             return Errors.NOT_AN_INTEGER;
         }
-        if (slot.getAsLong() < 0 || slot.getAsLong() >= SLOTS || most.getAsLong() < 0) {
+        if (slot.getAsLong() < 0 || slot.getAsLong() >= Slots.COUNT || most.getAsLong() < 0) {
             return Answer.error("Invalid slot" + (lists ? " or number of keys" : ""));
         }
         var keys =
                 Databases.keys(connection.session().readContext().bucket(request.bucket())).stream()
-                        .filter(key -> slot(key) == slot.getAsLong());
+                        .filter(key -> Slots.of(key) == slot.getAsLong());
         return lists
                 ? new Answer.Many(
                         keys.limit(most.getAsLong()).<Answer>map(Answer.Bulk::new).toList())
                 : Answer.number(keys.count());
-    }
-
-    /// The slot of a key: of what stands between its first braces, if anything does.
-    static int slot(Bytes key) {
-        var open = indexOf(key, '{', 0);
-        var close = open < 0 ? -1 : indexOf(key, '}', open + 1);
-        var hashed = close > open + 1 ? key.slice(open + 1, close) : key;
-        var checksum = 0; // CRC16 with the polynomial 0x1021
-        for (var i = 0; i < hashed.length(); i++) {
-            checksum ^= (hashed.at(i) & 0xff) << 8;
-            for (var bit = 0; bit < 8; bit++) {
-                checksum =
-                        (checksum & 0x8000) == 0
-                                ? checksum << 1
-                                : (checksum << 1 ^ 0x1021) & 0xffff;
-            }
-        }
-        return (checksum & 0xffff) % SLOTS;
-    }
-
-    private static int indexOf(Bytes key, char letter, int from) {
-        return IntStream.range(from, key.length())
-                .filter(i -> key.at(i) == letter)
-                .findFirst()
-                .orElse(-1);
     }
 
     // --- a sentinel that knows this replica

@@ -26,6 +26,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalDouble;
+import java.util.stream.Stream;
 
 /// SORT: returns the elements of a list, set or sorted set in numeric or alphabetic order, or in
 /// the order of other keys' values.
@@ -70,6 +71,16 @@ public final class Sorting {
                 && read(request, true) instanceof Asked.Order order
                 && (order.by().isPresent() && !order.asTheyAre()
                         || order.get().stream().anyMatch(pattern -> star(pattern) >= 0));
+    }
+
+    /// The prefixes of the keys that a SORT reads by its patterns.
+    public static List<Bytes> prefixes(Request request) {
+        return read(request, true) instanceof Asked.Order order
+                ? Stream.concat(order.by().stream(), order.get().stream())
+                        .filter(pattern -> star(pattern) >= 0)
+                        .map(pattern -> pattern.slice(0, star(pattern)))
+                        .toList()
+                : List.of();
     }
 
     /// Whether a request is a SORT without STORE.

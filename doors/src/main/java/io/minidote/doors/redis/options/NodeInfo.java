@@ -1,6 +1,9 @@
 package io.minidote.doors.redis.options;
 
+import io.minidote.shard.Shard;
+import io.minidote.shard.ShardMap;
 import java.util.Collections;
+import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.SortedMap;
 
@@ -13,6 +16,16 @@ public interface NodeInfo {
 
     /// Every setting in force by its name in the configuration; nothing secret.
     SortedMap<String, String> settings();
+
+    /// The shards of the database, also before the node has read its data.
+    default Optional<ShardMap> shards() {
+        return Optional.empty();
+    }
+
+    /// Whether another shard has failed to answer this node.
+    default boolean isDown(Shard shard) {
+        return false;
+    }
 
     static NodeInfo none() {
         return new NodeInfo() {

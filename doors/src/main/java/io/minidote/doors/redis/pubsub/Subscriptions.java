@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 
 /// The subscriptions of a door's connections, and the number of subscribers at the doors of other
 /// members. From any thread.
@@ -45,11 +46,16 @@ public final class Subscriptions {
 
     private final Map<Bytes, Integer> channelsElsewhere = new ConcurrentHashMap<>();
     private final Map<Bytes, Others> patternsElsewhere = new ConcurrentHashMap<>();
+
+    /// The connections of other shards' nodes, which get every message that is published in this
+    /// shard.
+    private final Map<Object, Consumer<Announcement>> relays = new ConcurrentHashMap<>();
+
     private final ReplicaAccess replica;
 
     public Subscriptions(ReplicaAccess replica) {
         this.replica = replica;
-        replica.listen(this::announce);
+        replica.listen(this::published);
         replica.listenForSubscribers(this::changed);
     }
 
@@ -179,8 +185,28 @@ public final class Subscriptions {
                 });
     }
 
-    /// Delivers a message to all subscribers.
-    void announce(Announcement message) {
+    /// Passes the messages of PUBLISH in this shard to a connection.
+    ///
+    /// @return false if it gets them already
+    public boolean beginRelay(Object connection, Consumer<Announcement> relay) {
+        return relays.putIfAbsent(connection, relay) == null;
+    }
+
+    public void endRelay(Object connection) {
+        relays.remove(connection);
+    }
+
+    private void published(Announcement message) {
+        announce(message);
+        if (!relays.isEmpty()
+                && !isShard(message.channel())
+                && !message.channel().equals(EvictedKeys.CHANNEL)) {
+            relays.values().forEach(relay -> relay.accept(message));
+        }
+    }
+
+    /// Delivers a message to all subscribers at this door.
+    public void announce(Announcement message) {
         if (isEmpty() || message.channel().equals(EvictedKeys.CHANNEL)) {
             return;
         }

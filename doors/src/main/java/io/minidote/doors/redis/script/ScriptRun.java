@@ -3,6 +3,7 @@ package io.minidote.doors.redis.script;
 import io.minidote.base.Bytes;
 import io.minidote.doors.heap.HeapMeter;
 import io.minidote.doors.redis.access.Login;
+import io.minidote.doors.redis.access.RequestSlots;
 import io.minidote.doors.redis.command.Attempt;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Command.Action;
@@ -17,6 +18,7 @@ import io.minidote.lua.LuaString;
 import io.minidote.lua.Run;
 import io.minidote.lua.ScriptStopped;
 import io.minidote.replica.Writing;
+import io.minidote.shard.Slots;
 import java.util.Optional;
 
 /// The context of a script's commands: one transaction in the making, and the database that the
@@ -40,6 +42,9 @@ final class ScriptRun {
 
     private int calls;
 
+    /// The slot of its declared keys and of those that it has used, in a database with shards.
+    private int slot;
+
     /// @param request the EVAL that runs it
     /// @param writes whether its commands may write
     ScriptRun(Writing writing, Request request, boolean writes) {
@@ -48,6 +53,7 @@ final class ScriptRun {
         this.request = request;
         this.writes = writes;
         bucket = request.bucket();
+        slot = request.door().shards() == null ? Slots.NONE : RequestSlots.ofScript(request);
         writer = new RespWriter(ScriptContext.of(request).options().limits().clientOutput());
     }
 
@@ -141,6 +147,19 @@ final class ScriptRun {
     }
 
     private Optional<Answer> refusal(Command command, Request asked) {
+        var shards = request.door().shards();
+        if (shards != null) {
+            var common = RequestSlots.add(slot, command, asked);
+            if (!shards.serves(common)) {
+                var alone = RequestSlots.add(Slots.NONE, command, asked);
+                return Optional.of(
+                        Answer.error(
+                                alone == Slots.SEVERAL || shards.serves(alone)
+                                        ? "Script attempted to access keys that do not hash to the same slot"
+                                        : "Script attempted to access a non local key in a cluster node"));
+            }
+            slot = common;
+        }
         // Minidote's own commands can name the bucket of the users, which no right opens.
         if (request.mayEverything() && !command.group().equals("minidote")) {
             return Optional.empty();

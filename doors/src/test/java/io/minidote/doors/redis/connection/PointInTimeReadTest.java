@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class PointInTimeReadTest {
 
     private static void means(String moment, String instant) {
-        assertThat(PointInTimeRead.moment(Bytes.of(moment)))
+        assertThat(PointInTimeRead.moment(Bytes.of(moment), null))
                 .isEqualTo(new Decoded.Value<>(new PointInTime.At(Instant.parse(instant))));
     }
 

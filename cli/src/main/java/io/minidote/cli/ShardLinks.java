@@ -1,0 +1,134 @@
+package io.minidote.cli;
+
+import io.minidote.base.Bytes;
+import io.minidote.doors.redis.RedisDoor;
+import io.minidote.local.Reply;
+import io.minidote.local.RespConnection;
+import io.minidote.node.OwnShard;
+import io.minidote.node.ShardReport;
+import io.minidote.shard.Shard;
+import java.io.EOFException;
+import java.io.IOException;
+import java.net.SocketException;
+import java.net.UnknownHostException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import javax.net.ssl.SSLException;
+
+/// A node's connections to the other shards, as their Redis client. Each brings the messages of
+/// PUBLISH there, and a report every second. No data passes.
+final class ShardLinks implements AutoCloseable {
+
+    private static final Duration REPORT_EVERY = Duration.ofSeconds(1);
+
+    /// The pause between attempts to connect. Messages of that time are lost.
+    private static final Duration RETRY = Duration.ofMillis(100);
+
+    private final OwnShard own;
+    private final ShardLogin login;
+    private final RedisDoor door;
+
+    /// An interrupt closes the socket of a virtual thread.
+    private final ExecutorService threads =
+            Executors.newThreadPerTaskExecutor(
+                    Thread.ofVirtual().name("minidote-shards").factory());
+
+    private ShardLinks(OwnShard own, ShardLogin login, RedisDoor door) {
+        this.own = own;
+        this.login = login;
+        this.door = door;
+    }
+
+    static ShardLinks open(OwnShard own, ShardLogin login, RedisDoor door) {
+        var links = new ShardLinks(own, login, door);
+        own.map().others().forEach(shard -> links.threads.execute(() -> links.follow(shard)));
+        links.threads.execute(links::confirm);
+        return links;
+    }
+
+    private void confirm() {
+        do {
+            own.confirm();
+        } while (pause(own.isConfirmed() ? REPORT_EVERY : RETRY));
+    }
+
+    private void follow(Shard shard) {
+        Duration wait;
+        do {
+            try (var connection = login.connect(shard)) {
+                login.logIn(connection);
+                listen(shard, connection.inBytes());
+                return;
+            } catch (IOException | RuntimeException failed) {
+                if (threads.isShutdown()) {
+                    return;
+                }
+                own.heard(shard, ShardReport.failed(why(failed)));
+                // A refused login or certificate won't be accepted a moment later.
+                wait =
+                        failed instanceof SocketException || failed instanceof EOFException
+                                ? RETRY
+                                : REPORT_EVERY;
+            }
+        } while (pause(wait));
+    }
+
+    private static String why(Exception failed) {
+        return switch (failed) {
+            case UnknownHostException _ -> "there is no host of that name";
+            case SSLException _ -> "TLS failed, see shard.tls.ca: " + failed.getMessage();
+            default -> String.valueOf(failed.getMessage());
+        };
+    }
+
+    private void listen(Shard shard, RespConnection connection) throws IOException {
+        connection.send("MINIDOTE.RELAY");
+        var asking =
+                threads.submit(() -> {
+                    do {
+                        connection.send("INFO", "cluster");
+                        connection.flush();
+                    } while (pause(REPORT_EVERY));
+                    return null;
+                });
+        try {
+            while (!threads.isShutdown()) {
+                switch (connection.receive()) {
+                    case Reply.Many(var message) ->
+                            door.deliver(bytes(message.getFirst()), bytes(message.getLast()));
+                    case Reply.Text(var info) when !info.equals("OK") ->
+                            own.heard(shard, ShardReport.parse(info));
+                    case Reply.Failure(var error) ->
+                            throw new IOException(
+                                    error.matches("(NOAUTH|NOPERM).*")
+                                            ? "it refuses shard.user or its password: " + error
+                                            : error);
+                    default -> {}
+                }
+            }
+        } finally {
+            asking.cancel(true);
+        }
+    }
+
+    private static Bytes bytes(Reply text) {
+        return Bytes.owning(text.text().getBytes(StandardCharsets.ISO_8859_1));
+    }
+
+    /// @return false if the thread has to end
+    private static boolean pause(Duration time) {
+        try {
+            Thread.sleep(time);
+            return true;
+        } catch (InterruptedException closing) {
+            return false;
+        }
+    }
+
+    @Override
+    public void close() {
+        threads.shutdownNow();
+    }
+}

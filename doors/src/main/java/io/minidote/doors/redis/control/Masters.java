@@ -1,0 +1,103 @@
+package io.minidote.doors.redis.control;
+
+import io.minidote.doors.redis.protocol.Answer;
+import io.minidote.shard.Shard;
+import io.minidote.shard.ShardMap;
+import io.minidote.shard.Slots;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/// The shards as cluster clients see them: each is one master without replicas.
+///
+/// @param id forty hexadecimal digits, the same at every node
+record Masters(ShardMap map, Function<Shard, String> id, Predicate<Shard> isDown) {
+
+    Answer ownId() {
+        return Answer.bulk(id.apply(map.own()));
+    }
+
+    Answer slots() {
+        return new Answer.Many(map.all().stream().map(this::range).toList());
+    }
+
+    private Answer range(Shard shard) {
+        var node =
+                many(
+                        Answer.bulk(shard.host()),
+                        Answer.number(shard.port()),
+                        Answer.bulk(id.apply(shard)),
+                        Answer.NOTHING);
+        return many(Answer.number(shard.first()), Answer.number(shard.last()), node);
+    }
+
+    Answer shards() {
+        return new Answer.Many(map.all().stream().map(this::shard).toList());
+    }
+
+    private Answer shard(Shard shard) {
+        var node = new LinkedHashMap<String, Answer>();
+        node.put("id", Answer.bulk(id.apply(shard)));
+        node.put("port", Answer.number(shard.port()));
+        node.put("ip", Answer.bulk(shard.host()));
+        node.put("endpoint", Answer.bulk(shard.host()));
+        node.put("role", Answer.bulk("master"));
+        node.put("replication-offset", Answer.ZERO);
+        node.put("health", Answer.bulk(isDown.test(shard) ? "fail" : "online"));
+        var both = new LinkedHashMap<String, Answer>();
+        both.put("slots", many(Answer.number(shard.first()), Answer.number(shard.last())));
+        both.put("nodes", many(Answer.pairs(node)));
+        return Answer.pairs(both);
+    }
+
+    /// A shard that is down gets no flag `fail`, because clients would drop it from their maps.
+    Answer nodes() {
+        var lines = new StringBuilder();
+        for (var shard : map.all()) {
+            lines.append(
+                            "%s %s@0 %s - 0 0 %d %s %s"
+                                    .formatted(
+                                            id.apply(shard),
+                                            shard.address(),
+                                            shard.equals(map.own()) ? "myself,master" : "master",
+                                            epoch(shard),
+                                            isDown.test(shard) ? "disconnected" : "connected",
+                                            shard.slots()))
+                    .append('\n');
+        }
+        return new Answer.Text(lines.toString());
+    }
+
+    /// The state stays `ok` while a shard is down, because clients would stop using the others.
+    Answer info() {
+        var failed =
+                map.all().stream()
+                        .filter(isDown)
+                        .mapToInt(shard -> shard.last() - shard.first() + 1)
+                        .sum();
+        var size = map.all().size();
+        return new Answer.Text(
+                """
+                cluster_state:ok
+                cluster_slots_assigned:16384
+                cluster_slots_ok:%d
+                cluster_slots_pfail:0
+                cluster_slots_fail:%d
+                cluster_known_nodes:%d
+                cluster_size:%d
+                cluster_current_epoch:%d
+                cluster_my_epoch:%d
+                """
+                        .formatted(Slots.COUNT - failed, failed, size, size, size, epoch(map.own()))
+                        .replace("\n", "\r\n"));
+    }
+
+    private int epoch(Shard shard) {
+        return map.all().indexOf(shard) + 1;
+    }
+
+    private static Answer many(Answer... answers) {
+        return new Answer.Many(List.of(answers));
+    }
+}

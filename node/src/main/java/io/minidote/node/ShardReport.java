@@ -1,0 +1,92 @@
+package io.minidote.node;
+
+import io.minidote.base.Bytes;
+import io.minidote.membership.Member;
+import io.minidote.replica.ReplicaAccess;
+import io.minidote.replica.Status;
+import io.minidote.shard.ShardMap;
+import io.minidote.shard.Slots;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+
+/// The state of a shard as one of its nodes reports it in `INFO cluster`.
+///
+/// @param failure the reason why there is no report
+public record ShardReport(Map<String, String> fields, Optional<String> failure) {
+
+    static final ShardReport NOT_ASKED = failed("it was not asked yet");
+
+    private static final String PREFIX = "shard_";
+
+    public ShardReport {
+        fields = Map.copyOf(fields);
+    }
+
+    public static ShardReport failed(String why) {
+        return new ShardReport(Map.of(), Optional.of(why));
+    }
+
+    /// Reads the reply to `INFO cluster`.
+    public static ShardReport parse(String info) {
+        var fields = new TreeMap<String, String>();
+        info.lines()
+                .map(line -> line.split(":", 2))
+                .filter(pair -> pair.length == 2)
+                .forEach(pair -> fields.put(pair[0], pair[1]));
+        return new ShardReport(fields, Optional.empty());
+    }
+
+    /// The fields that a node knows before it has read its data.
+    public static SequencedMap<String, String> settings(ShardMap map) {
+        var fields = new LinkedHashMap<String, String>();
+        fields.put(PREFIX + "name", map.own().name());
+        fields.put(PREFIX + "identity", map.identity(map.own()));
+        return fields;
+    }
+
+    /// The fields about a running node.
+    static SequencedMap<String, String> state(Node node, Status status) {
+        var view = node.view();
+        var members =
+                status.members().stream()
+                        .filter(each -> each.standing() == Member.Standing.MEMBER)
+                        .toList();
+        var fields = new LinkedHashMap<String, String>();
+        BiConsumer<String, Object> put =
+                (name, value) -> fields.put(PREFIX + name, value.toString());
+        put.accept("node", status.self().name());
+        put.accept("serving", node.serving() instanceof ReplicaAccess.Serving.Yes ? 1 : 0);
+        put.accept("members", members.size());
+        put.accept(
+                "reachable",
+                members.stream()
+                        .filter(each ->
+                                each.heardAgo().isPresent() || each.replica().equals(status.self()))
+                        .count());
+        put.accept(
+                "keys",
+                view.objects().buckets().stream()
+                        .filter(Slots::divide)
+                        .mapToLong(bucket -> view.bucket(bucket).count())
+                        .sum());
+        put.accept("memory_used", status.memory().used());
+        put.accept("memory_max", status.memory().max());
+        return fields;
+    }
+
+    String identity() {
+        return fields.getOrDefault(PREFIX + "identity", "no shard");
+    }
+
+    String node() {
+        return fields.getOrDefault(PREFIX + "node", "");
+    }
+
+    long number(String name) {
+        return Bytes.of(fields.getOrDefault(PREFIX + name, "")).integer().orElse(0);
+    }
+}

@@ -1,0 +1,48 @@
+package io.minidote.node;
+
+import io.minidote.shard.Shard;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/// The settings of a node whose cluster is one shard of a database.
+interface ShardSettings {
+
+    Setting<String> SHARD_NAME =
+            new Setting<>(
+                    "shard.name",
+                    new SettingType<>("a name in shard.map", name -> name, name -> name),
+                    "",
+                    "the shard of this node, from `shard.map`");
+
+    Setting<List<Shard>> SHARD_MAP =
+            new Setting<>(
+                    "shard.map",
+                    new SettingType<>(
+                            "a list such as s1@db1:6379,s2@db2:6379",
+                            ShardList::parse,
+                            ShardList::print),
+                    List.of(),
+                    "all shards as name@host:port, with their addresses for Redis clients; they get equal ranges of slots, unless each names its own, as in s1@db1:6379=0-999");
+
+    Setting<String> SHARD_USER =
+            new Setting<>(
+                    "shard.user",
+                    SettingType.NAME,
+                    "default",
+                    "the user as which this node logs in at other shards");
+
+    Setting<Optional<Path>> SHARD_PASSWORD_FILE =
+            new Setting<>(
+                    "shard.password-file",
+                    SettingType.FILE,
+                    Optional.empty(),
+                    "file with the password of `shard.user`; default: the password of the Redis port");
+
+    Setting<Optional<Path>> SHARD_TLS_CA =
+            new Setting<>(
+                    "shard.tls.ca",
+                    SettingType.FILE,
+                    Optional.empty(),
+                    "PEM file with the private authority of the other shards' Redis ports; default: the certificates in `redis.tls.certificate`");
+}
