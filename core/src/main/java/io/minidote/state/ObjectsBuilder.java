@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// Builds new versions of the objects, for the one writer. A result of [#build] never changes.
 public final class ObjectsBuilder implements Weighed {
@@ -39,6 +40,12 @@ public final class ObjectsBuilder implements Weighed {
     /// A bucket that is known to have no keys. Each update of a client reads the bucket of the
     /// users, which is often empty.
     private Optional<Bytes> absent = Optional.empty();
+
+    /// The key of the [#latest] bucket that was used last, and its objects. The commands of a
+    /// pipeline often use one key in a row.
+    private @Nullable Bytes latestKey;
+
+    private Slot latestSlot = Slot.EMPTY;
 
     private Objects built;
     private long weight;
@@ -228,6 +235,8 @@ public final class ObjectsBuilder implements Weighed {
             weight += young.indexWeight() - old.indexWeight();
         }
         count(old.count(counted), young.count(counted));
+        latestKey = key;
+        latestSlot = young;
         return keys.size() - before;
     }
 
@@ -305,6 +314,7 @@ public final class ObjectsBuilder implements Weighed {
     }
 
     private KeyMap.Editor<Slot> touch(Bytes name) {
+        latestKey = null;
         if (latest.isEmpty() || !latest.get().name().equals(name)) {
             countLatest();
             absent = Optional.empty();
@@ -320,7 +330,11 @@ public final class ObjectsBuilder implements Weighed {
     /// The objects at a key, expired or not.
     public Slot slot(Bytes bucket, Bytes key) {
         if (latest.isPresent() && latest.get().name().equals(bucket)) {
-            return latest.get().keys().find(key).orElse(Slot.EMPTY);
+            if (!key.equals(latestKey)) {
+                latestSlot = latest.get().keys().find(key).orElse(Slot.EMPTY);
+                latestKey = key;
+            }
+            return latestSlot;
         }
         if (absent.isPresent() && absent.get() == bucket) {
             return Slot.EMPTY;
@@ -349,6 +363,7 @@ public final class ObjectsBuilder implements Weighed {
         countLatest();
         touched.forEach(this::settle);
         touched.clear();
+        latestSlot = Slot.EMPTY;
         latest = Optional.empty();
         return new Objects(buckets.build(), weight, counts, counted, maker);
     }

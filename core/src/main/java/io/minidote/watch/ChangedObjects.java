@@ -11,6 +11,7 @@ import io.minidote.state.Location;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 
 /// The objects that a transaction has changed, as bytes. An object may occur several times: finding
@@ -49,13 +50,23 @@ public record ChangedObjects(Bytes bytes) {
 
     /// All objects, in the order of their changes.
     public List<Key<?, ?, ?>> all() {
+ return among(_ -> true);
+}
+
+    /// The objects whose keys have an accepted hash code, in the order of their changes.
+    List<Key<?, ?, ?>> among(IntPredicate hashes) {
         var objects = new ArrayList<Key<?, ?, ?>>();
         var bucket = Bytes.EMPTY;
         for (var in = new ByteReader(bytes); in.remaining() > 0; ) {
             var head = (int) in.readVarint();
             bucket = (head & SAME_BUCKET) == 0 ? in.readBytes() : bucket;
-            var type = DataTypes.numbered(head >>> FLAG_BITS).orElseThrow();
-            objects.add(key(bucket, in.readBytes(), type));
+            var length = (int) in.readVarint();
+            var from = in.position();
+            in.returnTo(from + length);
+            if (hashes.test(bytes.hashCode(from, from + length))) {
+                var type = DataTypes.numbered(head >>> FLAG_BITS).orElseThrow();
+                objects.add(key(bucket, bytes.slice(from, from + length), type));
+            }
         }
         return objects;
     }

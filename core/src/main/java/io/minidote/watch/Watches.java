@@ -27,6 +27,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
 
 /// The watches and their objects, recent changes, and messages to be published.
 ///
@@ -41,19 +43,30 @@ public final class Watches {
 
         /// The objects of the transaction that ends with `last` of which it must be told.
         List<Key<?, ?, ?>> among(Dot last, List<Key<?, ?, ?>> objects) {
-            if (from.contains(last)) {
-                return List.of();
+            return objects.isEmpty() || from.contains(last)
+                    ? List.of()
+                    : objects.stream().filter(this::has).distinct().toList();
+        }
+
+        private boolean has(Key<?, ?, ?> object) {
+            for (var i = 0; i < what.size(); i++) {
+                if (what.get(i).has(object)) {
+                    return true;
+                }
             }
-            return objects.stream()
-                    .filter(object -> what.stream().anyMatch(each -> each.has(object)))
-                    .distinct()
-                    .toList();
+            return false;
         }
     }
+
+    private static final IntPredicate EVERY_KEY = _ -> true;
 
     private final WatchLimits limits;
     private final Map<Long, Watch> watches = new TreeMap<>();
     private long next;
+
+    /// Null after a change of the watches.
+    private @Nullable IntPredicate keyHashes;
+
     private final ChangedObjects.Builder changed = new ChangedObjects.Builder();
 
     /// Changes that are not published yet.
@@ -135,7 +148,7 @@ public final class Watches {
                     past.add(step);
                     if (!watches.isEmpty()) {
                         shown = shown.with(step.last());
-                        var objects = step.objects().all();
+                        var objects = step.objects().among(keyHashes());
                         watches.forEach((number, watch) ->
                                 tell(
                                         number,
@@ -156,6 +169,24 @@ public final class Watches {
             }
         }
         shown = view.clock();
+    }
+
+    /// Accepts the hash codes of all watched keys.
+    private IntPredicate keyHashes() {
+        if (keyHashes == null) {
+            var all = watches.values().stream().flatMap(watch -> watch.what().stream()).toList();
+            var hashes =
+                    all.stream()
+                            .filter(Watched.OfKey.class::isInstance)
+                            .mapToInt(each -> ((Watched.OfKey) each).key().hashCode())
+                            .sorted()
+                            .toArray();
+            keyHashes =
+                    hashes.length < all.size()
+                            ? EVERY_KEY
+                            : hash -> Arrays.binarySearch(hashes, hash) >= 0;
+        }
+        return keyHashes;
     }
 
     private static boolean isIn(VectorClock clock, WatchStep step) {
@@ -238,6 +269,7 @@ public final class Watches {
         var number = next++;
         var watch = new Watch(request.what(), membership.completed(request.atLeast()));
         watches.put(number, watch);
+        keyHashes = null;
         out.accept(new Action.Reply(request.id(), new Response.Watching(number)));
         past.since(watch.from(), shown)
                 .ifPresentOrElse(
@@ -254,13 +286,14 @@ public final class Watches {
         var clock = stretch.before();
         for (var step : stretch.steps()) {
             clock = clock.with(step.last());
-            var objects = watch.among(step.last(), step.objects().all());
+            var objects = watch.among(step.last(), step.objects().among(EVERY_KEY));
             tell(number, watch, objects, clock, membership, out);
         }
     }
 
     public void remove(long number) {
         watches.remove(number);
+        keyHashes = null;
     }
 
     private static void tell(

@@ -26,10 +26,10 @@ class ChangedObjectsTest {
         builder.add(string("", "b"), false);
         var changed = builder.build();
 
-        assertThat(changed.all())
+        assertThat(changed.among(_ -> true))
                 .containsExactly(string("", ""), set, string("shop", "a"), string("", "b"));
         assertThat(
-                        changed.all().stream()
+                        changed.among(_ -> true).stream()
                                 .filter(object ->
                                         changed.differsAt(
                                                 new int[] {object.key().hashCode()},
@@ -41,11 +41,11 @@ class ChangedObjectsTest {
     void eachTransactionNamesItsBucket() {
         var large = string("shop", "k".repeat(2 << 20));
         builder.add(large, false);
-        assertThat(builder.build().all()).containsExactly(large);
+        assertThat(builder.build().among(_ -> true)).containsExactly(large);
         builder.add(string("shop", "a"), false);
-        assertThat(builder.build().all()).containsExactly(string("shop", "a"));
+        assertThat(builder.build().among(_ -> true)).containsExactly(string("shop", "a"));
         builder.add(string("shop", "b"), false);
-        assertThat(builder.build().all()).containsExactly(string("shop", "b"));
-        assertThat(builder.build().all()).isEmpty();
+        assertThat(builder.build().among(_ -> true)).containsExactly(string("shop", "b"));
+        assertThat(builder.build().among(_ -> true)).isEmpty();
     }
 }

@@ -41,6 +41,10 @@ final class CommandCall extends Call {
     @Override
     Outcome run(Writing writing, Optional<User> user) {
         var runner = runners.atWriter();
+        if (onlyLooks && route.isDeferred()) {
+            return new Outcome.Done(
+                    runner.defer(route, request, ReadContext.of(writing), user, runners.here()));
+        }
         if (onlyLooks) {
             return new Outcome.Done(
                     runner.read(

@@ -85,6 +85,36 @@ final class CommandRunner {
         }
     }
 
+    /// Keeps the objects of a read, and leaves the rest to the runner of the event loop.
+    Answer defer(
+            Route route,
+            Request request,
+            ReadContext context,
+            Optional<User> user,
+            CommandRunner here) {
+        client.show(route.command(), request);
+        var refused = refuses(route, request, user, Permissions.Context.TOPLEVEL);
+        if (refused.isPresent()) {
+            return done(route, request, System.nanoTime(), refused.get());
+        }
+        var kept = new KeptKey(context, request.bucket(), request.word(1));
+        return new Answer.Deferred(() -> here.readKept(route, request, kept));
+    }
+
+    private Answer readKept(Route route, Request request, KeptKey kept) {
+        var began = System.nanoTime();
+        try {
+            return done(
+                    route,
+                    request,
+                    began,
+                    LongReads.answer(route, request, kept.metered(request)),
+                    kept);
+        } catch (HeapFull full) {
+            return done(route, request, began, Errors.HEAP_FULL);
+        }
+    }
+
     /// Runs an update to which the user has the right.
     Answer change(Route route, Request request, Attempt attempt) {
         var began = begin(route, request);

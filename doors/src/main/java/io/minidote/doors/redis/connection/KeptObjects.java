@@ -13,34 +13,26 @@ import java.util.Map;
 /// The objects at some keys at one point of a transaction, for a command that runs later.
 final class KeptObjects implements ReadContext {
 
-    private final Map<Bytes, List<DataType<?, ?, ?>>> types = new HashMap<>();
-    private final Map<Key<?, ?, ?>, Crdt<?, ?, ?>> objects = new HashMap<>();
+    private final Map<Bytes, KeptKey> kept = new HashMap<>();
     private final long now;
 
     KeptObjects(ReadContext context, Bytes bucket, List<Bytes> keys) {
         now = context.now();
         for (var key : keys) {
-            types.put(key, context.types(bucket, key));
-            for (var type : types.get(key)) {
-                keep(context, new Key<>(bucket, key, type));
-            }
+            kept.put(key, new KeptKey(context, bucket, key));
         }
     }
 
-    private <S extends Crdt<S, O, E>, O, E> void keep(ReadContext context, Key<S, O, E> key) {
-        objects.put(key, context.read(key));
-    }
-
     @Override
-    @SuppressWarnings("unchecked") // #keep has put a state of this type there
     public <S extends Crdt<S, O, E>, O, E> S read(Key<S, O, E> key) {
-        var object = objects.get(key);
-        return object == null ? key.type().empty() : (S) object;
+        var objects = kept.get(key.key());
+        return objects == null ? key.type().empty() : objects.read(key);
     }
 
     @Override
     public List<DataType<?, ?, ?>> types(Bytes bucket, Bytes key) {
-        return types.getOrDefault(key, List.of());
+        var objects = kept.get(key);
+        return objects == null ? List.of() : objects.types(bucket, key);
     }
 
     @Override

@@ -57,8 +57,8 @@ final class LongReads {
         return work != null && work.elements(context, request) > MANY;
     }
 
-    /// Runs a read at the writer. If it takes long and depends only on the objects at its keys, the
-    /// thread that encodes the reply runs it.
+    /// Runs a read behind an update. If it takes long and depends only on the objects at its keys,
+    /// the thread that encodes the reply runs it.
     static Answer answer(Route route, Request request, ReadContext context) {
         var reading = route.reading();
         if (!isLong(route, request, context) || NEED_OTHER_KEYS.contains(route.name())) {

@@ -140,7 +140,9 @@ public final class ReplyQueue {
                 } else {
                     batched--;
                 }
-                write(answer, next.protocol());
+                write(
+                        answer instanceof Answer.Deferred(var reading) ? reading.get() : answer,
+                        next.protocol());
             } else {
                 return;
             }

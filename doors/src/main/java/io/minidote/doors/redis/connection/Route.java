@@ -12,6 +12,7 @@ import io.minidote.doors.redis.statistics.CommandStats;
 import io.minidote.doors.redis.statistics.KeyUse;
 import io.minidote.state.Location;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// A command with everything that its requests would otherwise derive from its row again and again.
@@ -25,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// @param isOrdinary whether it uses only some keys, and a user with all rights may always run it
 /// @param isSmall whether it needs little time and memory, whatever the data
 /// @param isBrief see [Command#isBrief]
+/// @param isDeferred whether it reads many elements of one collection: see [Answer.Deferred]
 /// @param isUse whether it counts as a use of its keys
 record Route(
         Command command,
@@ -38,8 +40,12 @@ record Route(
         boolean isOrdinary,
         boolean isSmall,
         boolean isBrief,
+        boolean isDeferred,
         boolean isUse,
         boolean isSort) {
+
+    private static final Set<String> COLLECTIONS =
+            Set.of("list", "hash", "set", "sorted-set", "stream", "geo");
 
     static Route of(Command command, CommandStats.Of calls) {
         var isSort = command.name().startsWith("sort");
@@ -61,6 +67,10 @@ record Route(
                         && !command.name().startsWith("minidote."),
                 command.isSmall(),
                 command.isBrief(),
+                action instanceof Action.Read
+                        && command.keys() == Command.Keys.ONE
+                        && !command.isSmall()
+                        && COLLECTIONS.contains(command.group()),
                 KeyUse.isUse(command),
                 isSort);
     }

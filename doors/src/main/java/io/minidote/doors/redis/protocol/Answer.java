@@ -46,6 +46,10 @@ public sealed interface Answer {
     /// What takes long to find out and does not change: asked for once, where it is written.
     record Apart(Supplier<Answer> reading) implements Answer {}
 
+    /// The reply to a read behind an update. The connection's event loop makes it from immutable
+    /// objects, so that the writer can continue.
+    record Deferred(Supplier<Answer> reading) implements Answer {}
+
     record Whole(long value) implements Answer {}
 
     /// A number that may have a fraction, or no end: a double in RESP3, its digits in RESP2.

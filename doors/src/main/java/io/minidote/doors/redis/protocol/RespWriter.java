@@ -82,6 +82,7 @@ public final class RespWriter {
             case Answer.NilArray _ -> out.add(protocol == RESP3 ? NULL : NULL_ARRAY);
             case Answer.Later later -> write(later.now(), protocol);
             case Answer.Apart(var reading) -> write(reading.get(), protocol);
+            case Answer.Deferred(var reading) -> write(reading.get(), protocol);
             case Answer.Many(var answers) -> {
                 out.addHeader('*', answers.size());
                 writeAll(answers, protocol);

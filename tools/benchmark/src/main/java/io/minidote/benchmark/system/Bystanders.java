@@ -37,7 +37,7 @@ public final class Bystanders implements AutoCloseable {
         invalidations.call("SUBSCRIBE", "__redis__:invalidate").many();
         control.call("CLIENT", "TRACKING", "ON", "REDIRECT", receiver).text();
         control.call("GET", "tracked");
-        for (var path : List.of("/v1/status", "/v1/pulse", "/v1/changes/0")) {
+        for (var path : List.of("/v1/status", "/v1/pulse", "/v1/changes/0?key=shown")) {
             var address = URI.create("http://%s:%s%s".formatted(NodePlace.HOST, httpPort, path));
             var first = open(address);
             requests.add(console.submit(() -> follow(address, first)));
