@@ -54,8 +54,9 @@
         <minidote.jar>${project.build.directory}/${project.build.finalName}.jar</minidote.jar>
         <!-- Most tests end before optimising pays: only the hottest code is optimised, in small units. -->
         <test.compiler>-XX:FreqInlineSize=60 -XX:InlineSmallCode=800 -XX:MaxInlineLevel=9 -XX:Tier4InvocationThreshold=60000 -XX:Tier4MinInvocationThreshold=6000 -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000</test.compiler>
+        <test.pages/>
         <!-- The cheapest collector. It leaves no garbage behind, because some tests measure the heap. -->
-        <test.collector>-XX:+UseSerialGC -Xmn96m -XX:MarkSweepDeadRatio=0 -XX:MarkSweepAlwaysCompactCount=1</test.collector>
+        <test.collector>-XX:+UseSerialGC -Xmn96m ${test.pages} -XX:MarkSweepDeadRatio=0 -XX:MarkSweepAlwaysCompactCount=1</test.collector>
         <!-- Skipped tests name their programs here; the module cli prints the list. -->
         <minidote.missing-programs>${maven.multiModuleProjectDirectory}/target/missing-programs.txt</minidote.missing-programs>
 
@@ -535,6 +536,18 @@
     </build>
 
     <profiles>
+        <profile>
+            <!-- Huge pages save a tenth of the tests' processor time. -->
+            <id>huge-pages</id>
+            <activation>
+                <file>
+                    <exists>/sys/kernel/mm/transparent_hugepage/enabled</exists>
+                </file>
+            </activation>
+            <properties>
+                <test.pages>-XX:+UseTransparentHugePages -Xlog:pagesize=off</test.pages>
+            </properties>
+        </profile>
         <profile>
             <!-- A build without Error Prone, as ./minidote makes it. Its classes have a folder of their own:
                  otherwise a later mvn verify would find nothing to compile, and check nothing. -->

@@ -52,6 +52,13 @@ public interface DataType<S extends Crdt<S, O, E>, O, E> {
     /// the removal.
     boolean removes(E effect);
 
+    /// Whether an operation has the same result behind other changes of its transaction as in a
+    /// transaction of its own. Its effect then depends on [Stamp#saw], but not on the stamp's time
+    /// or clock.
+    default boolean mayFollow(O operation) {
+        return false;
+    }
+
     /// Whether an effect leaves the value for clients unchanged, if that can be told without
     /// applying it.
     ///

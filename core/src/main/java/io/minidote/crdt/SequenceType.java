@@ -180,6 +180,13 @@ final class SequenceType implements DataType<Sequence, Operation, Effect> {
     }
 
     @Override
+    public boolean mayFollow(Operation operation) {
+        return operation instanceof Operation.Insert
+                || operation instanceof Operation.Delete
+                || operation instanceof Operation.DeleteEach;
+    }
+
+    @Override
     public boolean isEarlierEffect(Effect effect) {
         return effectLevel(effect) == 0;
     }

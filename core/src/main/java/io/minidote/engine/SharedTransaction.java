@@ -32,7 +32,9 @@ import org.jspecify.annotations.Nullable;
 /// messages to peers, an entry in the history of changes. So requests share one as long as none
 /// changes a key that an earlier one has used. Each then has the result that it has alone, and the
 /// clock of its reply covers no later change of its keys. All become visible together, as a step is
-/// published as a whole anyway.
+/// published as a whole anyway. The updates of a batch have one reply. So at a replica without
+/// peers they share it at one key too, if their type [allows
+/// that][io.minidote.crdt.DataType#mayFollow].
 ///
 /// [#add] applies a request to the working state at once. The broadcast learns of the transaction
 /// only in [#end], so code that reads the delivered clock calls that first.
@@ -125,6 +127,11 @@ final class SharedTransaction implements TransactionBuilder.Sharing {
     }
 
     @Override
+    public boolean isAnswered(Bytes key) {
+        return used.isAnswered(key);
+    }
+
+    @Override
     public Stamp next() {
         end();
         return begin(null).frame().next();
@@ -185,15 +192,18 @@ final class SharedTransaction implements TransactionBuilder.Sharing {
 
     /// Notes the keys of a request, and commits the transaction if no other can follow in it.
     ///
-    /// @param withReads whether keys count that it has only read
-    void use(TransactionBuilder request, boolean withReads) {
+    /// @param isAnswered whether a reply ends with it. Then keys count that it has only read
+    void use(TransactionBuilder request, boolean isAnswered) {
         if (open == null) {
             return;
         }
         for (var key = request.firstKey(); key != null && !used.isFull(); key = key.next()) {
-            if (withReads || key.isChanged()) {
+            if (isAnswered || key.isChanged()) {
                 used.add(key.location().key());
             }
+        }
+        if (isAnswered) {
+            used.answered();
         }
         if (used.isFull()
                 || out.length() >= ENOUGH_BYTES
@@ -210,6 +220,7 @@ final class SharedTransaction implements TransactionBuilder.Sharing {
         if (open == null) {
             context.reply(id, response.apply(clock()));
         } else {
+            used.answered();
             open.answers().add(new Answer(id, response));
         }
     }

@@ -18,6 +18,9 @@ final class UsedKeys {
     private final int[] places;
     private int count;
 
+    /// The number of [#places] whose requests have a reply.
+    private int answered;
+
     UsedKeys(int most) {
         places = new int[most];
     }
@@ -26,10 +29,23 @@ final class UsedKeys {
         return count == places.length;
     }
 
+    /// The requests of all keys so far have a reply.
+    void answered() {
+        answered = count;
+    }
+
+    boolean isAnswered(Bytes key) {
+        return contains(key, answered);
+    }
+
     boolean contains(Bytes key) {
+        return contains(key, count);
+    }
+
+    private boolean contains(Bytes key, int first) {
         var place = place(key);
         if ((bits[word(place)] & 1L << place) != 0) {
-            for (var i = 0; i < count; i++) {
+            for (var i = 0; i < first; i++) {
                 if (places[i] == place) {
                     return true;
                 }
@@ -46,6 +62,7 @@ final class UsedKeys {
     }
 
     void clear() {
+        answered = 0;
         while (count > 0) {
             bits[word(places[--count])] = 0;
         }

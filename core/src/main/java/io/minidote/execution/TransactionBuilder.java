@@ -49,8 +49,11 @@ public final class TransactionBuilder implements Writing {
     /// The earlier requests in the same transaction.
     public interface Sharing {
 
-        /// Whether one of them may have used a key. A later request must not change it.
+        /// Whether one of them may have used a key.
         boolean isUsed(Bytes key);
+
+        /// The same for those whose reply must not cover a later change of the key.
+        boolean isAnswered(Bytes key);
 
         /// Commits them.
         ///
@@ -356,15 +359,21 @@ public final class TransactionBuilder implements Writing {
                 return (Prepared<E>) resetAll(Location.of(key));
             }
         }
+        var open = keys.open(key.bucket(), key.key());
         if (sharing != null) {
+            // Peers report one event of a kind for each key of a transaction.
+            var mayFollow =
+                    !keys.settled.isEmpty()
+                            && key.type().mayFollow(operation)
+                            && !open.newest.lives();
             var count = steps == null ? 1 : steps.count + 1;
-            if (count > MOST_SHARED || sharing.isUsed(key.key())) {
+            if (count > MOST_SHARED
+                    || (mayFollow ? sharing.isAnswered(key.key()) : sharing.isUsed(key.key()))) {
                 separate();
             } else {
                 steps = new Step<>(key, operation, count, steps);
             }
         }
-        var open = keys.open(key.bucket(), key.key());
         if (key.type() == Expiry.TYPE) {
             return (Prepared<E>) rules.live(open, (Expiry.Operation) operation);
         }

@@ -330,7 +330,7 @@ public final class ObjectsBuilder implements Weighed {
     /// The objects at a key, expired or not.
     public Slot slot(Bytes bucket, Bytes key) {
         if (latest.isPresent() && latest.get().name().equals(bucket)) {
-            if (!key.equals(latestKey)) {
+            if (latestKey == null || !key.equals(latestKey)) {
                 latestSlot = latest.get().keys().find(key).orElse(Slot.EMPTY);
                 latestKey = key;
             }

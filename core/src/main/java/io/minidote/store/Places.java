@@ -212,7 +212,9 @@ final class Places {
                     }
                 }
                 i++;
-                Arrays.sort(found, begin, count);
+                if (count - begin > 1) {
+                    Arrays.sort(found, begin, count);
+                }
                 if (count >= TOGETHER || i >= slots.length) {
                     if (!show(found, count, visitor)) {
                         return;

@@ -50,8 +50,8 @@ public record ChangedObjects(Bytes bytes) {
 
     /// All objects, in the order of their changes.
     public List<Key<?, ?, ?>> all() {
- return among(_ -> true);
-}
+        return among(_ -> true);
+    }
 
     /// The objects whose keys have an accepted hash code, in the order of their changes.
     List<Key<?, ?, ?>> among(IntPredicate hashes) {

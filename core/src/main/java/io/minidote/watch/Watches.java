@@ -58,8 +58,6 @@ public final class Watches {
         }
     }
 
-    private static final IntPredicate EVERY_KEY = _ -> true;
-
     private final WatchLimits limits;
     private final Map<Long, Watch> watches = new TreeMap<>();
     private long next;
@@ -183,7 +181,7 @@ public final class Watches {
                             .toArray();
             keyHashes =
                     hashes.length < all.size()
-                            ? EVERY_KEY
+                            ? _ -> true
                             : hash -> Arrays.binarySearch(hashes, hash) >= 0;
         }
         return keyHashes;
@@ -286,7 +284,7 @@ public final class Watches {
         var clock = stretch.before();
         for (var step : stretch.steps()) {
             clock = clock.with(step.last());
-            var objects = watch.among(step.last(), step.objects().among(EVERY_KEY));
+            var objects = watch.among(step.last(), step.objects().all());
             tell(number, watch, objects, clock, membership, out);
         }
     }

@@ -6,8 +6,10 @@ import io.minidote.base.Bytes;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.AddWinsSet;
 import io.minidote.crdt.BoundedCounter;
+import io.minidote.crdt.Elements;
 import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Key;
+import io.minidote.crdt.Sequence;
 import io.minidote.crdt.StringValue;
 import io.minidote.engine.Cluster.Asked;
 import io.minidote.engine.Cluster.Machine;
@@ -20,6 +22,7 @@ import io.minidote.replica.Watched;
 import io.minidote.replica.Writing;
 import io.minidote.state.Digest;
 import io.minidote.state.Location;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -27,6 +30,7 @@ import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @InEachLayout
@@ -255,6 +259,37 @@ class SharedTransactionTest {
         assertThat(Digest.of(a.view, b.clock())).isEqualTo(Digest.of(b, b.clock()));
         a.restart();
         assertThat(Digest.of(a.view, b.clock())).isEqualTo(Digest.of(b, b.clock()));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"a, 2", "a b, 6"})
+    void aBatchSharesATransactionAtOneListIfThereAreNoPeers(String names, int expected) {
+        var a = Cluster.running(names.split(" ", -1)).machine("a");
+        var list = new Key<>(BUCKET, Bytes.of("list"), Sequence.TYPE);
+        var batch =
+                Batch.of(
+                        Stream.<Sequence.Operation>of(
+                                        new Sequence.Operation.Insert(
+                                                0, Elements.of(List.of(Bytes.of("x")))),
+                                        new Sequence.Operation.Insert(
+                                                0, Elements.of(List.of(Bytes.of("y")))),
+                                        new Sequence.Operation.Delete(-1, 1))
+                                .map(operation ->
+                                        Change.all(List.of(new Change<>(list, operation))))
+                                .toList());
+        var batches =
+                Stream.of("one", "two")
+                        .map(id ->
+                                new Input.Updates(
+                                        new Asked(id), VectorClock.EMPTY, Instant.MAX, batch));
+
+        assertThat(transactions(a, batches.toArray(Input[]::new))).hasSize(expected);
+        assertThat(((Response.UpdatedEach) a.answer("one")).clock().get(a.id))
+                .isEqualTo(a.view.clock().get(a.id) - 3);
+        assertThat(a.value(list)).isEqualTo(List.of(Bytes.of("y"), Bytes.of("x")));
+        var before = a.view;
+        a.restart();
+        assertThat(Digest.of(a.view, before.clock())).isEqualTo(Digest.of(before, before.clock()));
     }
 
     /// Updates that come as one request have the results of single ones.

@@ -185,6 +185,11 @@ class TransactionBuilderTest {
                         }
 
                         @Override
+                        public boolean isAnswered(Bytes key) {
+                            return isUsed(key);
+                        }
+
+                        @Override
                         public Stamp next() {
                             return stamp;
                         }

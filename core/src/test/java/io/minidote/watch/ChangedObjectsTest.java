@@ -26,10 +26,11 @@ class ChangedObjectsTest {
         builder.add(string("", "b"), false);
         var changed = builder.build();
 
-        assertThat(changed.among(_ -> true))
+        assertThat(changed.among(hash -> hash == set.key().hashCode())).containsExactly(set);
+        assertThat(changed.all())
                 .containsExactly(string("", ""), set, string("shop", "a"), string("", "b"));
         assertThat(
-                        changed.among(_ -> true).stream()
+                        changed.all().stream()
                                 .filter(object ->
                                         changed.differsAt(
                                                 new int[] {object.key().hashCode()},
@@ -41,11 +42,11 @@ class ChangedObjectsTest {
     void eachTransactionNamesItsBucket() {
         var large = string("shop", "k".repeat(2 << 20));
         builder.add(large, false);
-        assertThat(builder.build().among(_ -> true)).containsExactly(large);
+        assertThat(builder.build().all()).containsExactly(large);
         builder.add(string("shop", "a"), false);
-        assertThat(builder.build().among(_ -> true)).containsExactly(string("shop", "a"));
+        assertThat(builder.build().all()).containsExactly(string("shop", "a"));
         builder.add(string("shop", "b"), false);
-        assertThat(builder.build().among(_ -> true)).containsExactly(string("shop", "b"));
-        assertThat(builder.build().among(_ -> true)).isEmpty();
+        assertThat(builder.build().all()).containsExactly(string("shop", "b"));
+        assertThat(builder.build().all()).isEmpty();
     }
 }

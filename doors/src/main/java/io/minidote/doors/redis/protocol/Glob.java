@@ -17,19 +17,27 @@ public final class Glob {
     private final String pattern;
     private final UnaryOperator<String> form;
 
-    private Glob(String pattern, UnaryOperator<String> form) {
+    /// The length of the pattern's beginning that matches only the same bytes.
+    private final int literal;
+
+    private Glob(String pattern, UnaryOperator<String> form, int literal) {
+        this.literal = literal;
         this.pattern = form.apply(pattern);
         this.form = form;
     }
 
     /// A pattern of names, where small and capital letters are the same.
     public Glob(String pattern) {
-        this(pattern, text -> text.toLowerCase(Locale.ROOT));
+        this(pattern, text -> text.toLowerCase(Locale.ROOT), 0);
     }
 
     /// A pattern of bytes, each of which is only itself.
     public static Glob exact(Bytes pattern) {
-        return new Glob(letters(pattern), UnaryOperator.identity());
+        var literal = 0;
+        while (literal < pattern.length() && "*?[\\".indexOf(pattern.at(literal)) < 0) {
+            literal++;
+        }
+        return new Glob(letters(pattern), UnaryOperator.identity(), literal);
     }
 
     private static String letters(Bytes bytes) {
@@ -37,6 +45,11 @@ public final class Glob {
     }
 
     public boolean matches(Bytes bytes) {
+        for (var i = 0; i < literal; i++) {
+            if (i == bytes.length() || (bytes.at(i) & 0xFF) != pattern.charAt(i)) {
+                return false;
+            }
+        }
         return matches(letters(bytes));
     }
 
