@@ -23,7 +23,8 @@ import java.util.function.BinaryOperator;
 /// concurrent moves, are kept like those of removed elements, because inserts may hang on them.
 /// Each place records the newer moves and all removes of the element, so the order of their arrival
 /// does not matter. A place can be dropped once one of those is stable: a replica that has seen it
-/// shows the element elsewhere, or not at all.
+/// shows the element elsewhere, or not at all. Until its own move is stable, too, it leaves an
+/// [anchor][Run#isAnchor].
 final class Moving {
 
     /// Elements that are adjacent in all their present and former places.

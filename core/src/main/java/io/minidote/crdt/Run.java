@@ -205,7 +205,19 @@ record Run(
     }
 
     Run without(Dot remove) {
-        return with(new Content.Gone(size(), removedBy().with(remove)));
+        return isAnchor() ? this : with(new Content.Gone(size(), removedBy().with(remove)));
+    }
+
+    /// Whether these are places of a move that no longer belong to elements, and only keep their
+    /// hooks until the move is stable. They count as removed by the move itself.
+    ///
+    /// A removal can be stable before a concurrent move is. An insert that has not seen the move is
+    /// still ordered by the hook of the move's first place, on which the other places hang.
+    boolean isAnchor() {
+        return !typed
+                && moved.isEmpty()
+                && removedBy() instanceof Dot dot
+                && dot.equals(first.dot());
     }
 
     /// The counter of a run that continues this one.
@@ -254,6 +266,15 @@ record Run(
     /// Adds to `runs` the parts that are still needed once `stable` is, without stable metadata.
     void stabilize(VectorClock stable, List<Run> runs) {
         if (content instanceof Content.Gone(_, var by) && by.anyMatch(stable::contains)) {
+            if (moved.isPresent() && hook.isPresent() && !stable.contains(first.dot())) {
+                runs.add(
+                        new Run(
+                                first,
+                                typed,
+                                hook,
+                                Optional.empty(),
+                                new Content.Gone(size(), first.dot())));
+            }
             return;
         }
         var left =

@@ -98,6 +98,7 @@ final class RunBounds {
         }
         if (run.content() instanceof Content.Gone(_, var by)) {
             addRemovals(bounds, by, numbers);
+            bounds[MOVED] |= run.isAnchor() ? 1 : 0;
         } else if (run.content() instanceof Content.Assigned(var values)) {
             for (var dot : DotFun.beaten(values).list()) {
                 addAwaited(bounds, numbers.find(dot.replica()), dot.counter());

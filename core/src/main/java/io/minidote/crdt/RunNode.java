@@ -81,7 +81,9 @@ abstract sealed class RunNode extends Rope<RunNode> permits RunBranch, RunLeaf, 
         if (!known.hasAwaited(bounds)) {
             return this;
         }
-        return shown == 0 && known.hasAllRemovals(bounds) ? null : stabilizeParts(stable, known);
+        return shown == 0 && bounds[RunBounds.MOVED] == 0 && known.hasAllRemovals(bounds)
+                ? null
+                : stabilizeParts(stable, known);
     }
 
     abstract @Nullable RunNode stabilizeParts(VectorClock stable, RunBounds.Known known);

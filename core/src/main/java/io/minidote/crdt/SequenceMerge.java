@@ -120,6 +120,9 @@ final class SequenceMerge {
 
     /// Merges a part of a run that both sides have.
     private Run merge(Run one, Run other) {
+        if (one.isAnchor() || other.isAnchor()) {
+            return one.isAnchor() ? one : other;
+        }
         var run = other.hook().isEmpty() ? one.hanging() : one;
         return run.with(merge(run.content(), other.content()));
     }

@@ -3,6 +3,7 @@ package io.minidote.crdt;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
+import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
 import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
@@ -28,6 +29,7 @@ class SequenceReplicasTest {
         private final ReplicaId id;
         private Sequence state = Sequence.EMPTY;
         private VectorClock clock = VectorClock.EMPTY;
+        private VectorClock stable = VectorClock.EMPTY;
         private final List<Sent> sent = new ArrayList<>();
 
         /// The time by which its clock is ahead.
@@ -63,6 +65,14 @@ class SequenceReplicasTest {
             for (var character : Elements.characters(Bytes.of(text)).orElseThrow().list()) {
                 does(Operation.Insert.elements(at++, List.of(character)));
             }
+        }
+
+        /// Also passes the state through its bytes.
+        void stabilize(VectorClock more) {
+            stable = stable.join(more);
+            var out = new CausalWriter();
+            Sequence.TYPE.writeState(state.stabilize(stable), out);
+            state = Sequence.TYPE.readState(new CausalReader(out.toBytes()));
         }
 
         void forgets() {
@@ -110,6 +120,129 @@ class SequenceReplicasTest {
             assertThat(shown.getFirst()).as("seed %d", seed).matches("\\[(a+|b+|c+){3}\\]");
             assertThat(shown).as("seed %d", seed).containsOnly(shown.getFirst());
         }
+    }
+
+    @Test
+    void aMoveKeepsItsPlaceAfterAConcurrentRemovalIsStable() {
+        var removals =
+                List.of(
+                        new Operation.Delete(2, 1),
+                        new Operation.Delete(2, 2),
+                        new Operation.Move(2, 1, 4),
+                        new Operation.Reset());
+        for (var removal : removals) {
+            for (var to = 0; to < 2; to++) {
+                for (var inserted = 0; inserted <= 4; inserted++) {
+                    moveBeside(removal, to, inserted, false);
+                    moveBeside(removal, to, inserted, true);
+                }
+            }
+        }
+    }
+
+    /// b moves two elements and inserts one. a removes, and later inserts at the target of the
+    /// move.
+    private static void moveBeside(Operation removal, int to, int inserted, boolean merges) {
+        var a = new Replica("a");
+        var b = new Replica("b");
+        a.ahead = 10;
+        a.does(Operation.Insert.text(0, "pqxy"));
+        b.hears(a);
+        a.forgets();
+        b.forgets();
+        b.does(new Operation.Move(2, 2, to));
+        b.does(Operation.Insert.text(inserted, "J"));
+        a.does(removal);
+        b.hears(a);
+        b.stabilize(a.clock);
+        assertThat(b.state.awaitsStability().anyMatch(a.clock::contains)).isFalse();
+        a.does(Operation.Insert.text(Math.min(to, a.state.size()), "I"));
+        if (merges) {
+            b.state = b.state.merge(b.clock, a.state, a.clock);
+            b.clock = b.clock.join(a.clock);
+        }
+        b.hears(a);
+        a.hears(b);
+        assertThat(b.text()).as("%s, %d, %d", removal, to, inserted).isEqualTo(a.text());
+        a.forgets();
+        b.forgets();
+        assertThat(b.state).isEqualTo(a.state);
+        assertThat(b.state.awaitsStability().isEmpty()).isTrue();
+    }
+
+    /// Each replica is compared with one that gets the same effects and drops no metadata.
+    @Test
+    void stabilityDoesNotChangeTheResultOfConcurrentMoves() {
+        for (var seed = 0; seed < (Boolean.getBoolean("minidote.long") ? 5_000 : 200); seed++) {
+            var random = new Random(seed * 0x9E3779B97F4A7C15L);
+            var replicas = Stream.of("a", "b", "c").limit(2 + seed % 2).map(Replica::new).toList();
+            var all = new ArrayList<Replica.Sent>();
+            var stable = VectorClock.EMPTY;
+            for (var step = 0; step < 50; step++) {
+                var replica = replicas.get(random.nextInt(replicas.size()));
+                var other = replicas.get(random.nextInt(replicas.size()));
+                // The first replica rarely hears of the others, so their moves stay unstable.
+                var isDeaf = replica == replicas.getFirst() && random.nextInt(5) > 0;
+                switch (isDeaf ? 9 : random.nextInt(10)) {
+                    case 0, 1 ->
+                            deliver(
+                                    all.subList(0, random.nextInt(all.size() + 1)),
+                                    other.clock,
+                                    replica);
+                    case 2 -> {
+                        replica.state =
+                                replica.state.merge(replica.clock, other.state, other.clock);
+                        replica.clock = replica.clock.join(other.clock);
+                        replica.stabilize(other.stable);
+                    }
+                    case 3, 4 -> {
+                        replicas.forEach(each -> deliver(all, each.clock, replica));
+                        stable =
+                                VectorClock.meet(
+                                        replicas.stream().map(each -> each.clock).toList());
+                        replica.stabilize(stable);
+                    }
+                    default -> {
+                        var operation = anyOperation(random, (int) replica.state.size(), step);
+                        if (replica.state.prepare(operation, replica.id)
+                                instanceof Prepared.Effect<Effect>) {
+                            replica.does(operation);
+                            all.add(replica.sent.getLast());
+                        }
+                    }
+                }
+            }
+            var whole = new Replica("whole");
+            all.forEach(whole::apply);
+            for (var replica : replicas) {
+                deliver(all, whole.clock, replica);
+                assertThat(replica.text()).as("seed %d", seed).isEqualTo(whole.text());
+                assertThat(replica.state.stabilize(stable))
+                        .as("seed %d", seed)
+                        .isEqualTo(whole.state.stabilize(stable));
+            }
+        }
+    }
+
+    private static void deliver(List<Replica.Sent> all, VectorClock upTo, Replica to) {
+        all.stream()
+                .filter(one ->
+                        upTo.contains(one.stamp().dot()) && !to.clock.contains(one.stamp().dot()))
+                .forEach(to::apply);
+    }
+
+    private static Operation anyOperation(Random random, int size, int step) {
+        var at = random.nextInt(size + 1);
+        var to = random.nextInt(4) == 0 ? random.nextInt(size + 1) : 0; // contended
+        return switch (size < 3 ? 0 : random.nextInt(16)) {
+            case 0, 1, 2, 3 ->
+                    Operation.Insert.text(
+                            to, Character.toString('A' + step).repeat(1 + random.nextInt(3)));
+            case 4, 5, 6, 7 -> new Operation.Delete(at, 1 + random.nextInt(2));
+            case 8 -> new Operation.Reset();
+            case 9 -> new Operation.Set(at, Bytes.of(step));
+            default -> new Operation.Move(at, 1 + random.nextInt(4), to);
+        };
     }
 
     private static void write(Replica replica, Random random) {
