@@ -27,6 +27,10 @@
             <artifactId>minidote-sim</artifactId>
         </dependency>
         <dependency>
+            <groupId>io.minidote</groupId>
+            <artifactId>minidote-storage</artifactId>
+        </dependency>
+        <dependency>
             <groupId>tools.jackson.core</groupId>
             <artifactId>jackson-core</artifactId>
         </dependency>

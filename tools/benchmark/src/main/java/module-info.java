@@ -6,6 +6,7 @@ module io.minidote.benchmark {
     requires io.minidote.local;
     requires io.minidote.node;
     requires io.minidote.sim;
+    requires io.minidote.storage;
     requires java.management;
     requires tools.jackson.core;
 

@@ -50,6 +50,8 @@ import picocli.CommandLine.Spec;
             "  security    GET and INCR by a user with rules, and by TLS",
             "  lag         until an update is visible elsewhere, idle and under load",
             "  healing     two replicas that have each missed a million updates",
+            "  verify      finding one changed value among a million keys, under load",
+            "  comparing   three replicas with and without background comparisons",
             "  counters    increments at three replicas, beside Pekko and Hazelcast",
             "  start       with a million keys on disk",
             "  metadata    bytes of an update for its dependencies, simulated",

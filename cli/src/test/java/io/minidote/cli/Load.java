@@ -49,10 +49,19 @@ final class Load implements AutoCloseable {
     /// @param nodes in the order in which clients go round when connections break; there is a
     ///   client for each
     static Load on(String key, List<NodeProcess> nodes) {
+        return start(key, nodes, false);
+    }
+
+    /// The same with clients that continue after an error, as after a broken connection.
+    static Load despiteRefusals(String key, List<NodeProcess> nodes) {
+        return start(key, nodes, true);
+    }
+
+    private static Load start(String key, List<NodeProcess> nodes, boolean mayBeRefused) {
         var load = new Load(key, nodes.stream().map(node -> node.place().redisPort()).toList());
         for (var i = 0; i < nodes.size(); i++) {
             var first = i;
-            load.clients.add(load.threads.submit(() -> load.write(first)));
+            load.clients.add(load.threads.submit(() -> load.write(first, mayBeRefused)));
         }
         return load;
     }
@@ -119,7 +128,7 @@ final class Load implements AutoCloseable {
                         .build());
     }
 
-    private int write(int client) {
+    private int write(int client, boolean mayBeRefused) {
         var reconnects = 0;
         var round = 0;
         while (true) {
@@ -136,6 +145,11 @@ final class Load implements AutoCloseable {
                     pace.keep();
                 }
                 return reconnects;
+            } catch (JedisDataException refused) {
+                if (!mayBeRefused) {
+                    throw refused;
+                }
+                pace.keep();
             } catch (JedisConnectionException broken) {
                 reconnects++;
                 assertThat(reconnects).as("too often: " + broken).isLessThan(100);

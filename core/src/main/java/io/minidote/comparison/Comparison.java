@@ -100,6 +100,11 @@ public final class Comparison {
         pause = isUrgent ? Duration.ZERO : settings.pauseAfter(weight >> sliceBits);
     }
 
+    /// The time between two slices. It also follows the last one.
+    public Duration pause() {
+        return pause;
+    }
+
     public int percent() {
         return 100 * slice >> sliceBits;
     }

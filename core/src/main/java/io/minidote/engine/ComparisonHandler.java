@@ -216,7 +216,7 @@ final class ComparisonHandler implements Comparison.Host, Participant.Host {
             return;
         }
         running = null;
-        active = now;
+        active = now.plus(comparison.pause());
         if (comparison.isComplete()) {
             var time = HybridTime.at(context.machineClocks.now()).max(latestTime().next());
             latest = Optional.of(comparison.findings(time, differences()));

@@ -2,6 +2,7 @@ package io.minidote.benchmark;
 
 import io.minidote.benchmark.measurement.Aging;
 import io.minidote.benchmark.measurement.BullMq;
+import io.minidote.benchmark.measurement.Comparing;
 import io.minidote.benchmark.measurement.Connections;
 import io.minidote.benchmark.measurement.Counters;
 import io.minidote.benchmark.measurement.Everyday;
@@ -23,6 +24,7 @@ import io.minidote.benchmark.measurement.Sweep;
 import io.minidote.benchmark.measurement.Texts;
 import io.minidote.benchmark.measurement.Throughput;
 import io.minidote.benchmark.measurement.Upkeep;
+import io.minidote.benchmark.measurement.Verify;
 import io.minidote.benchmark.measurement.Workbench;
 import io.minidote.benchmark.report.Chart;
 import io.minidote.benchmark.report.Page;
@@ -62,6 +64,8 @@ public final class Bench {
                     new Security(),
                     new Lag(),
                     new Healing(),
+                    new Verify(),
+                    new Comparing(),
                     new Counters(),
                     new StartUp(),
                     new Metadata(),

@@ -1,0 +1,113 @@
+package io.minidote.cli;
+
+import static io.minidote.cli.LivingCluster.SOON;
+import static io.minidote.cli.Operator.replica;
+import static io.minidote.cli.Operator.says;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.minidote.benchmark.system.SnapshotDamage;
+import io.minidote.local.FreePorts;
+import io.minidote.local.LocalCluster;
+import io.minidote.local.NodePlace;
+import io.minidote.local.NodeProcess;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Three processes: one gets wrong data and is rebuilt, and another is expelled, while clients
+/// write.
+@Timeout(300)
+class FaultyMemberTest {
+    private static final String VALUE = "balance of 100";
+
+    @TempDir Path folder;
+
+    @Test
+    void wrongDataIsNamedAndRepairedAndALiveMemberIsExpelled() throws Exception {
+        var ports = FreePorts.find(7);
+        var places =
+                new ArrayList<>(
+                        LocalCluster.places(folder, ports.subList(0, 3), ports.subList(3, 6)));
+        places.set(2, places.get(2).withHttp(ports.get(6)));
+        try (var cluster =
+                LocalCluster.start(
+                        places,
+                        List.of("--log-segment-bytes", "17MiB", "--compare-every", "1s"),
+                        () -> {})) {
+            cluster.awaitServing();
+            var first = cluster.node(0);
+            try (var load = Load.on("all the time", List.of(first))) {
+                var damaged = damage(cluster);
+                demandNoticed(first, damaged);
+                rebuild(damaged, cluster);
+                // EXPEL
+                load.awaitMore(20);
+                assertThat(load.stop()).containsOnly(0);
+                List.of(first, damaged).forEach(load::demandWholeAt);
+            }
+        }
+    }
+
+    private static NodeProcess damage(LocalCluster cluster) throws Exception {
+        var node = cluster.node(2);
+        assertThat(node.probe("SET", "account", VALUE).text()).isEqualTo("OK");
+        await().atMost(SOON).until(() -> says(node, "verify").exitCode() == 0);
+        node.stop(SOON);
+        SnapshotDamage.flipBitOf(VALUE, node.place());
+        var damaged = cluster.restart(2);
+        damaged.awaitServing(SOON);
+        assertThat(damaged.probe("GET", "account").text()).isEqualTo("calance of 100");
+        return damaged;
+    }
+
+    private static void demandNoticed(NodeProcess other, NodeProcess damaged) throws Exception {
+        await("a comparison in the background")
+                .atMost(SOON)
+                .until(() -> get(damaged, "/readyz").body().contains("minidote rebuild"));
+        assertThat(get(damaged, "/readyz").statusCode()).isEqualTo(503);
+        assertThat(get(damaged, "/metrics").body())
+                .contains("minidote_contradicted 1", "minidote_comparison_differing_keys 1");
+        var verified = says(other, "verify");
+        assertThat(verified.exitCode()).as(verified.toString()).isEqualTo(ExitCode.FAILED.number());
+        assertThat(verified.out())
+                .contains("at 1 key;")
+                .containsPattern("account +at " + replica(damaged));
+        assertThat(says(other, "status").out()).contains("the majority contradicts n3");
+    }
+
+    private static void rebuild(NodeProcess damaged, LocalCluster cluster) throws Exception {
+        try (var load = Load.despiteRefusals("during the rebuild", List.of(damaged))) {
+            load.awaitMore(20);
+            var rebuilt = says(damaged, "rebuild");
+            assertThat(rebuilt.exitCode()).as(rebuilt.toString()).isZero();
+            assertThat(damaged.probe("GET", "account").text()).isEqualTo(VALUE);
+            load.awaitMore(20);
+            load.stop();
+            cluster.nodes().forEach(load::demandWholeAt);
+        }
+        await().atMost(SOON).until(() -> get(damaged, "/readyz").statusCode() == 200);
+        await().atMost(SOON).until(() -> says(damaged, "verify", "--json").exitCode() == 0);
+    }
+
+    private static HttpResponse<String> get(NodeProcess node, String path) throws Exception {
+        var address =
+                URI.create(
+                        "http://%s:%d%s"
+                                .formatted(
+                                        NodePlace.HOST,
+                                        node.place().httpPort().orElseThrow(),
+                                        path));
+        try (var client = HttpClient.newHttpClient()) {
+            return client.send(
+                    HttpRequest.newBuilder(address).build(), HttpResponse.BodyHandlers.ofString());
+        }
+    }
+}
