@@ -107,7 +107,7 @@ final class StreamLeaf extends StreamNode.Leaf {
 
         Words(Bytes first, int capacity) {
             this.first = first;
-            bytes = new byte[capacity];
+            bytes = new byte[first.length() + capacity]; // the first entry is added once more
             first.copyTo(bytes, 0);
             length = first.length();
         }

@@ -72,4 +72,19 @@ class StreamCostTest {
                 .isLessThan(20_000);
         assertThat(stream.group(group).orElseThrow().pending().size()).isEqualTo(ENTRIES - 100);
     }
+
+    /// A leaf is packed again when most of it is trimmed, at last with a single entry.
+    @Test
+    void longEntriesAreTrimmedByAnyNumber() {
+        var words = List.of(Bytes.of("data"), Bytes.of("v".repeat(500)));
+        for (var step = 1; step <= StreamLeaf.MOST; step++) {
+            while (stream.size() < 100) {
+                update(0, new StreamOperation.Append(1, words));
+            }
+            for (var length = 100 - step; length > 0; length -= step) {
+                trimTo(length);
+                assertThat(stream.size()).isEqualTo(length);
+            }
+        }
+    }
 }
