@@ -27,7 +27,7 @@ final class ChunkReserve implements Chunks {
     private static final int TAKEN_FOR_ONE = 8;
 
     private final BlockingQueue<ByteBuffer> ready = new ArrayBlockingQueue<>(MOST);
-    private final Chunks source = new OutsideChunks(Chunks.OUTSIDE);
+    private final Chunks source = new OutsideChunks();
     private final AtomicBoolean isFilling = new AtomicBoolean();
 
     private final ThreadPoolExecutor filler =

@@ -1,6 +1,9 @@
 package io.minidote.runtime;
 
+import com.sun.management.HotSpotDiagnosticMXBean;
 import io.minidote.store.Chunks;
+import java.lang.management.BufferPoolMXBean;
+import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -11,8 +14,36 @@ final class OutsideChunks implements Chunks {
 
     private static final Logger LOG = LoggerFactory.getLogger("io.minidote.node.Node");
 
+    private static final long LEFT = 64 << 20;
+
     private final Chunks outside;
     private volatile boolean wasRefused;
+
+    /// A class of its own, so that a node without tables does not ask the JVM.
+    private static final class Jvm {
+        /// 0 if the option is not set.
+        static final long LIMIT =
+                Long.parseLong(
+                        ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class)
+                                .getVMOption("MaxDirectMemorySize")
+                                .getValue());
+
+        static long used() {
+            return ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class).stream()
+                    .filter(pool -> pool.getName().equals("direct"))
+                    .mapToLong(BufferPoolMXBean::getTotalCapacity)
+                    .sum();
+        }
+    }
+
+    /// Leaves a part of `-XX:MaxDirectMemorySize` to sockets, and to the program around the node.
+    OutsideChunks() {
+        this(bytes ->
+                (Jvm.LIMIT == 0 || Jvm.used() + bytes <= Jvm.LIMIT - Math.min(Jvm.LIMIT / 2, LEFT)
+                                ? OUTSIDE
+                                : IN_HEAP)
+                        .take(bytes));
+    }
 
     OutsideChunks(Chunks outside) {
         this.outside = outside;
@@ -33,7 +64,8 @@ final class OutsideChunks implements Chunks {
     private synchronized void noteRefusal() {
         if (!wasRefused) {
             wasRefused = true;
-            LOG.warn("-XX:MaxDirectMemorySize is used up: further data is kept in the heap");
+            LOG.warn(
+                    "-XX:MaxDirectMemorySize has no room for tables: further data is kept in the heap");
         }
     }
 }
