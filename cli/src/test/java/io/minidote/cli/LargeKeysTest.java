@@ -51,6 +51,8 @@ class LargeKeysTest {
         "SADD k #, SORT k ALPHA STORE to, LLEN to, 300",
         "SADD k #, SPOP k 299, SCARD k, 1",
         "ZADD k 1 #, ZREMRANGEBYSCORE k 0 1, DBSIZE, 0",
+        "ZINCRBY k 1 #, ZREMRANGEBYRANK k 2 -4, ZCOUNT k 1 1, 5",
+        "ZADD k 1 #, ZREMRANGEBYRANK k 0 199, ZCARD k, 100",
         "ZINCRBY k 1 #, ZUNIONSTORE k 1 k WEIGHTS 2, ZCOUNT k 2 2, 300",
         "ZADD k 1 #, ZRANGESTORE to k 1 -1, ZCARD to, 299",
         "RPUSH k #, COPY k to, LLEN to, 300",

@@ -106,10 +106,7 @@ public final class AddWinsSet
                                     elements, dots -> dots.without(stamp::saw).with(stamp.dot()));
                     case Operation.Remove(var elements) ->
                             members.change(elements, dots -> dots.without(stamp::saw));
-                    case Operation.Reset() ->
-                            members.entries().isSeenBy(stamp)
-                                    ? Members.EMPTY
-                                    : members.without(stamp::saw);
+                    case Operation.Reset() -> members.reset(stamp);
                 });
     }
 

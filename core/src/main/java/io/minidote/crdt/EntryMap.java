@@ -38,18 +38,34 @@ final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed> imple
     ///
     /// @param dots covers those of all entries
     /// @param named the number of entries that a reset must name
-    private record Bound(VectorClock dots, int named) {
-        static final Bound NONE = new Bound(VectorClock.EMPTY, 0);
+    /// @param index null unless the map is large
+    private record Bound(VectorClock dots, int named, @Nullable ResetIndex index) {
+        static final Bound NONE = new Bound(VectorClock.EMPTY, 0, null);
 
-        Bound with(@Nullable DotSet more) {
+        /// The summary after the change of an entry.
+        ///
+        /// @param more its dots now
+        /// @param size of the map
+        Bound with(long place, boolean wasNamed, @Nullable DotSet more, int size) {
             if (more == null) {
-                return new Bound(dots, named + 1);
+                return wasNamed
+                        ? this
+                        : new Bound(
+                                dots,
+                                named + 1,
+                                index == null ? null : index.withNamed(place, size));
             }
+            var changed = wasNamed && index != null ? index.withoutNamed(place, named - 1) : index;
             var clock = dots;
             for (var dot : more.list()) {
                 clock = clock.with(dot);
             }
-            return new Bound(clock, named);
+            return new Bound(
+                    clock,
+                    wasNamed ? named - 1 : named,
+                    changed == null || more.isEmpty()
+                            ? changed
+                            : changed.withChange(place, dots, size));
         }
     }
 
@@ -239,8 +255,25 @@ final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed> imple
             return bound;
         }
         var all = new Bound[] {Bound.NONE};
-        forEach((_, value) -> all[0] = all[0].with(form.dots(value)));
+        forEach((_, value) -> all[0] = all[0].with(0, false, form.dots(value), 0));
         return all[0];
+    }
+
+    /// The bound with an index if the map is large, and without one if it has become small.
+    private Bound indexedBound() {
+        var all = bound();
+        if (all.index() != null) {
+            return size() < ResetIndex.FROM / 2 ? new Bound(all.dots(), all.named(), null) : all;
+        }
+        if (size() < ResetIndex.FROM) {
+            return all;
+        }
+        var index = new ResetIndex[] {ResetIndex.of(all.dots(), all.named(), size())};
+        if (index[0].named() != null) {
+            forEachNamed(
+                    (key, _) -> index[0] = index[0].withNamed(PersistentMap.place(key), size()));
+        }
+        return new Bound(all.dots(), all.named(), index[0]);
     }
 
     /// Whether a reset must name some entries: see [EntryForm#dots].
@@ -248,10 +281,41 @@ final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed> imple
         return bound().named() > 0;
     }
 
-    /// Whether a reset certainly leaves nothing, in constant time.
-    boolean isSeenBy(Stamp reset) {
+    /// Passes these entries to `action`.
+    void forEachNamed(BiConsumer<K, V> action) {
+        forEachToRead(
+                bound(),
+                null,
+                (key, value) -> {
+                    if (form.dots(value) == null) {
+                        action.accept(key, value);
+                    }
+                });
+    }
+
+    /// Passes the entries to `action` of which a reset may leave something.
+    void forEachLeftBy(Stamp reset, BiConsumer<K, V> action) {
         var all = bound();
-        return all.named() == 0 && reset.sawAll(all.dots());
+        forEachToRead(all, reset.sawAll(all.dots()) ? null : reset, action);
+    }
+
+    /// See [ResetIndex#places].
+    private void forEachToRead(Bound all, @Nullable Stamp reset, BiConsumer<K, V> action) {
+        if (reset == null && all.named() == 0) {
+            return;
+        }
+        var places = all.index() == null ? null : all.index().places(reset);
+        if (places == null) {
+            forEach(action);
+            return;
+        }
+        for (var place : places) {
+            for (var at = tree.seek(place, Bytes.EMPTY);
+                    at.hasEntry() && at.order() == place;
+                    at.next()) {
+                decode(at, action);
+            }
+        }
     }
 
     // --- changes
@@ -284,18 +348,27 @@ final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed> imple
         /// @param before the value of the key so far
         void put(K key, V before, V after) {
             var form = base.form;
-            if (bound != null && !form.isNothing(key, before) && form.dots(before) == null) {
-                bound = new Bound(bound.dots(), bound.named() - 1);
-            }
+            var place = PersistentMap.place(key);
             if (!large.isEmpty()) {
                 large = large.without(key);
             }
             var isNothing = form.isNothing(key, after);
             if (isNothing) {
-                tree.remove(PersistentMap.place(key), form.name(key));
+                tree.remove(place, form.name(key));
             } else {
-                tree.put(PersistentMap.place(key), form.name(key), encode(key, after));
-                bound = bound == null ? null : bound.with(form.dots(after));
+                tree.put(place, form.name(key), encode(key, after));
+            }
+            if (bound != null) {
+                var wasNamed =
+                        bound.named() > 0
+                                && !form.isNothing(key, before)
+                                && form.dots(before) == null;
+                bound =
+                        bound.with(
+                                place,
+                                wasNamed,
+                                isNothing ? DotSet.EMPTY : form.dots(after),
+                                base.size());
             }
             waits = waits.with(key, form.awaitsStability(before), form.awaitsStability(after));
             latest = base.remember(latest, key, isNothing ? form.nothing(key) : after);
@@ -329,10 +402,9 @@ final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed> imple
             var awaited = waits == base.waits ? base.awaited : waits.firsts();
             var map =
                     new EntryMap<>(base.form, tree.build(), numbers, large, waits, awaited, bound);
-            if (bound == null && !map.tree.isSmall()) {
-                map =
-                        new EntryMap<>(
-                                base.form, map.tree, numbers, large, waits, awaited, map.bound());
+            var indexed = bound == null && map.tree.isSmall() ? null : map.indexedBound();
+            if (indexed != bound) {
+                map = new EntryMap<>(base.form, map.tree, numbers, large, waits, awaited, indexed);
             }
             map.latest = latest;
             return map;

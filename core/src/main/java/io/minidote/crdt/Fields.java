@@ -208,30 +208,26 @@ record Fields(
     /// The fields that [#withoutSeenStrings] would not empty, in ascending order.
     List<Field<?, ?, ?>> beyondAssignments() {
         var fields = new ArrayList<Field<?, ?, ?>>();
-        if (objects.needsNames()) {
-            objects.forEach((field, object) -> {
-                if (FieldForm.ANY.dots(object) == null) {
-                    fields.add(field);
-                }
-            });
-        }
+        objects.forEachNamed((field, _) -> fields.add(field));
         fields.sort(null);
         return fields;
     }
 
     /// Removes from all strings the assignments and edits that a stamp has seen.
     Fields withoutSeenStrings(Stamp stamp) {
-        if (objects.isSeenBy(stamp)) {
-            return NONE;
-        }
         var reset = new StringValue.Effect.Reset(List.of());
         var left = new LinkedHashMap<Field<?, ?, ?>, Crdt<?, ?, ?>>();
-        objects.forEach((field, object) -> {
-            var rest = object instanceof StringValue string ? string.apply(reset, stamp) : object;
-            if (!FieldForm.ANY.isNothing(field, rest)) {
-                left.put(field, rest);
-            }
-        });
+        objects.forEachLeftBy(
+                stamp,
+                (field, object) -> {
+                    var rest =
+                            object instanceof StringValue string
+                                    ? string.apply(reset, stamp)
+                                    : object;
+                    if (!FieldForm.ANY.isNothing(field, rest)) {
+                        left.put(field, rest);
+                    }
+                });
         return NONE.change(left.keySet(), left::getOrDefault);
     }
 

@@ -5,7 +5,6 @@ import io.minidote.base.Bytes;
 import io.minidote.base.Weighed;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
-import io.minidote.clock.Dot;
 import io.minidote.clock.DotSet;
 import io.minidote.clock.VectorClock;
 import java.util.Collections;
@@ -15,7 +14,6 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /// The members of an [AddWinsSet], each with its dots: an immutable value with the meaning, the
@@ -94,10 +92,11 @@ public final class Members implements Weighed {
         }
     }
 
-    /// Silences all dots that `saw` names, of every member.
-    Members without(Predicate<Dot> saw) {
+    /// Silences all dots that a reset has seen, of every member.
+    Members reset(Stamp stamp) {
         var rest = EMPTY.entries.edit();
-        forEach((member, dots) -> put(rest, member, DotSet.EMPTY, dots.without(saw)));
+        entries.forEachLeftBy(
+                stamp, (member, dots) -> put(rest, member, DotSet.EMPTY, dots.without(stamp::saw)));
         return of(rest);
     }
 

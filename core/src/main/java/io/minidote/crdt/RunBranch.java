@@ -253,11 +253,15 @@ final class RunBranch extends RunNode {
                         && made != null
                         && (made.height > 0 || made.shown == 0 && all[i].shown > 0);
         if (!movesOn) {
-return changed;
-}
-// Pops and trims continue in the next leaf, and a full leaf takes no inserts.
-var isSpent = made instanceof RunLeaf && !leavesRoom(made.size, RunLeaf.MOST_RUNS) && shown > all[i].shown;
-return compressIdle(changed, isSpent ? -1 : rank, all[i] instanceof Tombstones ? Tombstones.OPENED : 0);
+            return changed;
+        }
+        // Pops and trims continue in the next leaf, and a full leaf takes no inserts.
+        var isSpent =
+                made instanceof RunLeaf
+                        && !leavesRoom(made.size, RunLeaf.MOST_RUNS)
+                        && shown > all[i].shown;
+        return compressIdle(
+                changed, isSpent ? -1 : rank, all[i] instanceof Tombstones ? Tombstones.OPENED : 0);
     }
 
     private static @Nullable RunNode compressIdle(@Nullable RunNode node, long busy, int margin) {

@@ -10,6 +10,7 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -18,6 +19,7 @@ import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalInt;
 import java.util.SequencedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
@@ -133,6 +135,13 @@ public final class ScoredSet implements Crdt<ScoredSet, ScoredSet.Operation, Sco
         }
 
         record Reset() implements Operation {}
+
+        /// Removes all members except these. Its cost does not depend on the number of the others.
+        record Retain(List<Bytes> members) implements Operation {
+            public Retain {
+                members = List.copyOf(members);
+            }
+        }
     }
 
     public sealed interface Effect {
@@ -165,6 +174,16 @@ public final class ScoredSet implements Crdt<ScoredSet, ScoredSet.Operation, Sco
         ///   the stamp tells which adds it had seen
         record Reset(List<Seen> increased) implements Effect {
             public Reset {
+                increased = List.copyOf(increased);
+            }
+        }
+
+        /// A [Reset] that leaves some members as they are. Needs format level 2.
+        ///
+        /// @param members in their order
+        record Retain(List<Bytes> members, List<Seen> increased) implements Effect {
+            public Retain {
+                members = List.copyOf(members);
                 increased = List.copyOf(increased);
             }
         }
@@ -256,6 +275,11 @@ public final class ScoredSet implements Crdt<ScoredSet, ScoredSet.Operation, Sco
 
     @Override
     public Prepared<Effect> prepare(Operation operation, ReplicaId self) {
+        return prepare(operation, self, 0);
+    }
+
+    @Override
+    public Prepared<Effect> prepare(Operation operation, ReplicaId self, int level) {
         return switch (operation) {
             case Operation.Add(var scores) -> {
                 var added = new ArrayList<Added>(scores.size());
@@ -270,6 +294,7 @@ public final class ScoredSet implements Crdt<ScoredSet, ScoredSet.Operation, Sco
                             : Prepared.refused(
                                     "a score is increased by a finite number, not " + by);
             case Operation.Remove(var gone) -> remove(gone);
+            case Operation.Retain(var kept) -> retain(new TreeSet<>(kept), level);
             case Operation.Reset() ->
                     exists() ? Prepared.as(new Effect.Reset(increased())) : Prepared.nothing();
         };
@@ -305,6 +330,16 @@ public final class ScoredSet implements Crdt<ScoredSet, ScoredSet.Operation, Sco
         return there.isEmpty() ? Prepared.nothing() : Prepared.as(new Effect.Remove(there));
     }
 
+    private Prepared<Effect> retain(SortedSet<Bytes> kept, int level) {
+        if (level < ScoredSetType.RETAIN_LEVEL || kept.size() >= size()) {
+            var gone = new ArrayList<Bytes>();
+            ranking().forEach(each -> gone.add(each.member()));
+            gone.removeIf(kept::contains);
+            return remove(gone);
+        }
+        return Prepared.as(new Effect.Retain(List.copyOf(kept), increased()));
+    }
+
     @Override
     public boolean scansToReset(int level) {
         return members.needsNames();
@@ -312,13 +347,12 @@ public final class ScoredSet implements Crdt<ScoredSet, ScoredSet.Operation, Sco
 
     private List<Seen> increased() {
         var increased = new ArrayList<Seen>();
-        if (members.needsNames()) {
-            members.forEachSorted((member, score) -> {
-                if (score.adjusted().totals().live()) {
-                    increased.add(new Seen(member, score.adjusted().totals().seen()));
-                }
-            });
-        }
+        members.forEachNamed((member, score) -> {
+            if (score.adjusted().totals().live()) {
+                increased.add(new Seen(member, score.adjusted().totals().seen()));
+            }
+        });
+        increased.sort(Comparator.comparing(Seen::member));
         return increased;
     }
 
@@ -331,7 +365,7 @@ public final class ScoredSet implements Crdt<ScoredSet, ScoredSet.Operation, Sco
                             new Effect.AddIf(
                                     condition,
                                     added.stream().map(each -> withOwn(each, self)).toList());
-                    case Effect.Add _, Effect.Remove _, Effect.Reset _ -> effect;
+                    case Effect.Add _, Effect.Remove _, Effect.Reset _, Effect.Retain _ -> effect;
                 });
     }
 
@@ -351,6 +385,8 @@ public final class ScoredSet implements Crdt<ScoredSet, ScoredSet.Operation, Sco
             case Operation.Remove(var gone) ->
                     Optional.of(increases(new TreeSet<>(gone)::contains));
             case Operation.Reset() -> Optional.of(_ -> true);
+            case Operation.Retain(var kept) ->
+                    Optional.of(increases(Predicate.not(new TreeSet<>(kept)::contains)));
         };
     }
 
@@ -387,7 +423,13 @@ public final class ScoredSet implements Crdt<ScoredSet, ScoredSet.Operation, Sco
                 }
             }
             case Effect.Reset(var increased) -> {
-                return members.isSeenBy(stamp) ? EMPTY : reset(increased, stamp);
+                return reset(increased, stamp);
+            }
+            case Effect.Retain(var kept, var increased) -> {
+                editor = new ScoreEditor(reset(increased, stamp));
+                for (var member : kept) {
+                    editor.change(member, _ -> of(member));
+                }
             }
         }
         return editor.build();
@@ -397,10 +439,14 @@ public final class ScoredSet implements Crdt<ScoredSet, ScoredSet.Operation, Sco
         var increases = new HashMap<Bytes, List<OriginTotals.Seen>>(); // never iterated
         increased.forEach(seen -> increases.put(seen.member(), seen.increases()));
         var rest = new ScoreEditor(EMPTY);
-        members.forEach((member, score) -> {
-            var left = score.adjusted().reset(increases.getOrDefault(member, List.of()), stamp);
-            rest.put(member, MemberScore.NONE, MemberScore.of(left));
-        });
+        members.forEachLeftBy(
+                stamp,
+                (member, score) -> {
+                    var left =
+                            score.adjusted()
+                                    .reset(increases.getOrDefault(member, List.of()), stamp);
+                    rest.put(member, MemberScore.NONE, MemberScore.of(left));
+                });
         return rest.build();
     }
 
@@ -470,7 +516,8 @@ public final class ScoredSet implements Crdt<ScoredSet, ScoredSet.Operation, Sco
             }
             case Effect.Increase(var member, var by, _) ->
                     Prepared.as(new Operation.Increase(member, by));
-            case Effect.Remove _, Effect.Reset _ -> Prepared.refused("it takes something away");
+            case Effect.Remove _, Effect.Reset _, Effect.Retain _ ->
+                    Prepared.refused("it takes something away");
         };
     }
 

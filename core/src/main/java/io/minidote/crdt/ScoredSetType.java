@@ -31,6 +31,9 @@ final class ScoredSetType implements DataType<ScoredSet, Operation, Effect> {
     private static final int REMOVE = 3;
     private static final int RESET = 4;
     private static final int ADD_IF = 5;
+    private static final int RETAIN = 6;
+
+    static final int RETAIN_LEVEL = 2;
 
     /// Prefix of a score that was given under a condition; the number of the condition is added to
     /// it. These bits are a NaN, and no score is a NaN.
@@ -142,12 +145,21 @@ final class ScoredSetType implements DataType<ScoredSet, Operation, Effect> {
 
     @Override
     public boolean removes(Effect effect) {
-        return effect instanceof Effect.Remove || effect instanceof Effect.Reset;
+        return effect instanceof Effect.Remove
+                || effect instanceof Effect.Reset
+                || effect instanceof Effect.Retain;
     }
 
     @Override
     public boolean isEarlierEffect(Effect effect) {
-        return !(effect instanceof Effect.AddIf);
+        return effectLevel(effect) == 0;
+    }
+
+    @Override
+    public int effectLevel(Effect effect) {
+        return effect instanceof Effect.Retain
+                ? RETAIN_LEVEL
+                : effect instanceof Effect.AddIf ? 1 : 0;
     }
 
     @Override
@@ -189,6 +201,12 @@ final class ScoredSetType implements DataType<ScoredSet, Operation, Effect> {
                 out.writeByte(RESET);
                 writeSeen(out, increased);
             }
+            case Effect.Retain(var members, var increased) -> {
+                out.writeByte(RETAIN);
+                out.writeVarint(members.size());
+                members.forEach(out::writeBytes);
+                writeSeen(out, increased);
+            }
             case Effect.AddIf(var condition, var members) -> {
                 out.writeByte(ADD_IF);
                 out.writeVarint(CONDITIONS.indexOf(condition));
@@ -204,7 +222,7 @@ final class ScoredSetType implements DataType<ScoredSet, Operation, Effect> {
 
     @Override
     public Effect readEffect(CausalReader in) {
-        return switch (Codes.readKind(in, ADD_IF)) {
+        return switch (Codes.readKind(in, RETAIN)) {
             case ADD ->
                     new Effect.Add(
                             in.readAscending(
@@ -227,6 +245,11 @@ final class ScoredSetType implements DataType<ScoredSet, Operation, Effect> {
             }
             case REMOVE -> new Effect.Remove(readSeen(in));
             case RESET -> new Effect.Reset(readSeen(in));
+            case RETAIN ->
+                    new Effect.Retain(
+                            in.readAscending(
+                                    "members", reader -> reader.readBytes(), member -> member),
+                            readSeen(in));
             default ->
                     new Effect.AddIf(
                             CONDITIONS.get(

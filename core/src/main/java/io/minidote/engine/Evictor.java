@@ -8,6 +8,7 @@ import io.minidote.crdt.StreamEffect;
 import io.minidote.crdt.StringValue;
 import io.minidote.eviction.EvictedKeys;
 import io.minidote.eviction.Eviction;
+import io.minidote.eviction.Fragments;
 import io.minidote.eviction.Victims;
 import io.minidote.execution.TransactionBuilder;
 import io.minidote.execution.WorkingState;
@@ -21,12 +22,14 @@ import io.minidote.transaction.Transaction;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// Keeps the data within its memory: admits changes, and evicts keys as `maxmemory-policy` says.
 ///
@@ -43,6 +46,9 @@ final class Evictor {
 
     /// A large excess shrinks by this weight at each tick, so that clients are served in between.
     private static final long STEP = 512 << 10;
+
+    /// Further fragments are removed at the next ticks.
+    private static final int MOST_FRAGMENTS = 8_192;
 
     /// The pause after a long search that found no key.
     private static final Duration PAUSE = Duration.ofMillis(100);
@@ -200,7 +206,21 @@ final class Evictor {
                 : memory;
     }
 
-    void merged() {
+    /// Null unless this replica, or the one whose data has this weight, is a full cache.
+    @Nullable Fragments fragmentsOfMerge(long theirWeight) {
+        return eviction.isOn() && isNearlyFull(Math.max(theirWeight, context.state.weight()))
+                ? new Fragments(eviction, context.stability.stable())
+                : null;
+    }
+
+    private boolean isNearlyFull(long weight) {
+        return weight > limit() - limit() / 8;
+    }
+
+    /// @param partial the keys of which the merge has left only a part
+    void merged(Collection<Location> partial) {
+        fragments.addAll(partial);
+        removeFragments();
         ceiling = Math.max(limit(), weight() - STEP);
     }
 
@@ -215,12 +235,14 @@ final class Evictor {
                 }
             }
         }
-        context.state.apply(tagged);
         if (fragments.size() > known) {
+            context.state.applyEviction(tagged);
             fragments.subList(known, fragments.size()).removeIf(key -> !isFragment(key));
+        } else {
+            context.state.apply(tagged);
         }
         if (eviction.isOn()) {
-            var isNearlyFull = weight() > limit() - limit() / 8;
+            var isNearlyFull = isNearlyFull(weight());
             for (var effect : tagged.payload().effects()) {
                 if (!effect.removes()) {
                     eviction.changed(effect.key().bucket(), effect.key().key());
@@ -240,20 +262,28 @@ final class Evictor {
 
     /// Removes fragments and makes room, after updates of peers.
     void afterPeers() {
-        if (!fragments.isEmpty()) {
-            var left = fragments.stream().distinct().filter(this::isFragment).toList();
-            fragments.clear();
-            while (!left.isEmpty() && mayWrite()) {
+        removeFragments();
+        makeRoom(Collections.emptySet());
+    }
+
+    private void removeFragments() {
+        if (!fragments.isEmpty() && mayWrite()) {
+            var some =
+                    fragments.subList(
+                            Math.max(0, fragments.size() - MOST_FRAGMENTS), fragments.size());
+            var left = some.stream().distinct().filter(this::isFragment).toList();
+            some.clear();
+            while (!left.isEmpty()) {
                 left = left.subList(Math.max(1, remove(left, false)), left.size());
             }
         }
-        makeRoom(Collections.emptySet());
     }
 
     // --- evicting
 
     void tick() {
         remains.recount();
+        removeFragments();
         if (!eviction.isOn()) {
             ceiling = Long.MAX_VALUE;
             isExhausted = false;
@@ -276,7 +306,7 @@ final class Evictor {
 
     /// Whether the next tick has nothing to evict.
     boolean isIdle() {
-        return weight() <= limit() || !canEvict();
+        return (fragments.isEmpty() || !mayWrite()) && (weight() <= limit() || !canEvict());
     }
 
     private void makeRoom(Set<Location> spared) {

@@ -1,6 +1,9 @@
 package io.minidote.engine;
 
+import io.minidote.broadcast.OwnFrame;
+import io.minidote.broadcast.Tagged;
 import io.minidote.clock.HybridTime;
+import io.minidote.clock.VectorClock;
 import io.minidote.codec.FrameCodec;
 import io.minidote.execution.Parts;
 import io.minidote.execution.TransactionBuilder;
@@ -9,6 +12,7 @@ import io.minidote.replica.Response;
 import io.minidote.transaction.RequestRecord;
 import io.minidote.transaction.Transaction;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// Logs a copy or a removal that exceeds `limit.transaction` in [Parts], all in one step.
@@ -61,10 +65,26 @@ final class PartsWriter {
     ///
     /// @return the refusal, if there is one
     @Nullable Response install(TransactionBuilder request, Optional<RequestRecord> once) {
+        return write(
+                new Transaction.Changes(request.effects(), once, request.announced()),
+                request.start().seen(),
+                request.start().time(),
+                (whole, own) -> shared.addAssembled(request, whole, own));
+    }
+
+    /// The same for a transaction that no client has requested.
+    @Nullable Response issue(Transaction transaction, VectorClock seen) {
+        return write(transaction, seen, context.nextTime(), writer::deliver);
+    }
+
+    private @Nullable Response write(
+            Transaction changes,
+            VectorClock seen,
+            HybridTime time,
+            BiConsumer<Tagged<Transaction>, OwnFrame> apply) {
         shared.end();
         var size = Math.min(PART_BYTES, writer.limit.mostBytes() / 2);
         var most = (int) Math.min(FrameCodec.MOST_IN_PARTS, (long) size * Parts.DOTS);
-        var changes = new Transaction.Changes(request.effects(), once, request.announced());
         var bytes = FrameCodec.writePayloadWithin(most, changes).orElse(null);
         if (bytes == null) {
             return new Response.Refused(
@@ -77,24 +97,15 @@ final class PartsWriter {
         }
         growth -= cost;
         var room = context.outbox.room();
-        var start = request.start();
         for (var i = 0; i < count; i++) {
             var part = bytes.slice(i * size, Math.min(bytes.length(), (i + 1) * size));
-            log(
-                    Parts.store(context.self, i, part),
-                    i < count - 1 ? 1 : Parts.DOTS - i,
-                    start.time());
+            log(Parts.store(context.self, i, part), i < count - 1 ? 1 : Parts.DOTS - i, time);
         }
         var _ = Parts.take(context.state, context.self);
         var whole =
                 context.broadcast.tag(
-                        context.self,
-                        Writer.dots(request.effects()),
-                        start.seen(),
-                        start.time(),
-                        changes);
-        shared.addAssembled(
-                request, whole, writer.encode(whole.with(new Transaction.Assembled(count))));
+                        context.self, Writer.dots(changes.effects()), seen, time, changes);
+        apply.accept(whole, writer.encode(whole.with(new Transaction.Assembled(count))));
         context.outbox.restoreRoom(room);
         return null;
     }

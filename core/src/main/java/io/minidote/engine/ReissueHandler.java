@@ -1,5 +1,6 @@
 package io.minidote.engine;
 
+import io.minidote.broadcast.Frame;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
@@ -50,7 +51,7 @@ final class ReissueHandler {
             context.reply(
                     request.id(), new Response.Loading("an earlier replica is being forgotten"));
         } else {
-            reissue(request.id(), update, original);
+            reissue(request.id(), update, original, update.dots() > Frame.MAX_DOTS);
         }
     }
 
@@ -68,7 +69,11 @@ final class ReissueHandler {
 
     /// If the client has meanwhile repeated the request at another replica, the transaction has no
     /// effects: they are there, and it only records that nothing of the update is missing.
-    private void reissue(CallId id, Tagged<Transaction> update, Dot original) {
+    private void reissue(CallId id, Tagged<Transaction> update, Dot original, boolean inParts) {
+        if (inParts && !writer.parts.arePossible()) {
+            context.reply(id, new Response.Loading(writer.notYet()));
+            return;
+        }
         var first = writer.nextDot();
         var then = time(update);
         var builder =
@@ -79,6 +84,9 @@ final class ReissueHandler {
                         new Stamp(first, first, context.delivered(), then),
                         then,
                         HybridTime.ZERO);
+        if (inParts) {
+            builder.beginParts();
+        }
         var once = update.payload().once();
         var elsewhere =
                 once.flatMap(each ->
@@ -104,12 +112,16 @@ final class ReissueHandler {
                         then,
                         effects,
                         elsewhere ? Optional.empty() : once);
-        var dots = Writer.dots(effects);
-        var refusal = writer.issue(reissued, dots);
-        if (refusal.isPresent()) {
-            context.reply(id, refusal.get());
+        var refusal =
+                inParts
+                        ? writer.parts.issue(reissued, builder.start().seen())
+                        : writer.issue(reissued, Writer.dots(effects)).orElse(null);
+        if (refusal instanceof Response.Refused && !inParts && writer.parts.arePossible()) {
+            reissue(id, update, original, true); // it is too long for a frame
+        } else if (refusal != null) {
+            context.reply(id, refusal);
         } else {
-            reissuedDots.add(first, first.plus(dots - 1L));
+            reissuedDots.add(first, new Dot(context.self, context.delivered().get(context.self)));
             writer.replyUpdated(id, effects.size());
         }
     }

@@ -238,7 +238,14 @@ final class RemoteApplier {
         context.meet(donor, view.clock());
         merging =
                 new Merging(
-                        donor, theirs, new StateMerge(context.state, view), mayDraft(), slices + 1);
+                        donor,
+                        theirs,
+                        new StateMerge(
+                                context.state,
+                                view,
+                                evictor.fragmentsOfMerge(view.objects().weight())),
+                        mayDraft(),
+                        slices + 1);
         mergeSlice(merging);
     }
 
@@ -320,7 +327,7 @@ final class RemoteApplier {
         context.outbox.emit(new Action.Adopt(context.saved()));
         context.note("took over the state of " + donor);
         context.broadcast.resume(this::deliver);
-        evictor.merged();
+        evictor.merged(current.merge.fragments());
     }
 
     /// A state may bring events of a leaving member only if the same events would be accepted from

@@ -560,11 +560,16 @@ final class Writer {
         // Membership changes may use the reserve: without a forgotten member the log can be pruned.
         var refusal = limit.refuse(own.whole(), !(transaction instanceof Transaction.Reissued));
         if (refusal.isEmpty()) {
-            context.broadcast.deliver(tagged);
-            context.beforeApply(tagged);
-            context.state.apply(tagged);
-            context.applied(tagged, own);
+            deliver(tagged, own);
         }
         return refusal;
+    }
+
+    /// Applies and logs an own transaction by its effects.
+    void deliver(Tagged<Transaction> tagged, OwnFrame own) {
+        context.broadcast.deliver(tagged);
+        context.beforeApply(tagged);
+        context.state.apply(tagged);
+        context.applied(tagged, own);
     }
 }

@@ -142,7 +142,7 @@ final class ExpiryRules {
         if (visible == object && !(object instanceof RecursiveResetMap && isUpgraded)) {
             return keys.change(key, type, operation);
         }
-        var outcome = visible.prepare(operation, self());
+        var outcome = visible.prepare(operation, self(), keys.level());
         if (!(outcome instanceof Prepared.Effect<E>)) {
             return outcome;
         }

@@ -76,6 +76,10 @@ final class OpenKeys implements IntFunction<Stamp> {
         return (int) (stamp.dot().counter() - stamp.first().counter());
     }
 
+    int level() {
+        return base.level();
+    }
+
     Stamp start() {
         return start;
     }

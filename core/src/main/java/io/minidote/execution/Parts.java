@@ -67,14 +67,46 @@ public final class Parts {
     /// The transaction to apply in place of a delivered one. Parts that make no sense change
     /// nothing, at every replica alike.
     public static Tagged<Transaction> assemble(WorkingState state, Tagged<Transaction> tagged) {
-        if (!(tagged.payload() instanceof Transaction.Assembled(var count))) {
-            return tagged;
-        }
-        var parts = take(state, tagged.first().replica());
+        return tagged.payload() instanceof Transaction.Assembled(var count)
+                ? assemble(take(state, tagged.first().replica()), count, tagged)
+                : tagged;
+    }
+
+    private static Tagged<Transaction> assemble(
+            List<Bytes> parts, int count, Tagged<Transaction> tagged) {
         return count <= parts.size()
                         && FrameCodec.readParts(parts.subList(0, count), tagged.dots())
-                                instanceof Decoded.Value<Transaction>(Transaction.Changes whole)
+                                instanceof Decoded.Value<Transaction>(var whole)
+                        && (whole instanceof Transaction.Changes
+                                || whole instanceof Transaction.Reissued)
                 ? tagged.with(whole)
                 : tagged;
+    }
+
+    /// Assembles the transactions of one origin from its log, without a state.
+    public static final class Collector {
+        private final List<Bytes> parts = new ArrayList<>();
+
+        /// Takes the origin's next transaction, and returns it whole unless some parts are missing.
+        public Tagged<Transaction> next(Tagged<Transaction> tagged) {
+            if (tagged.payload() instanceof Transaction.Assembled(var count)) {
+                var whole = assemble(parts, count, tagged);
+                parts.clear();
+                return whole;
+            }
+            var origin = tagged.first().replica();
+            for (var effect : tagged.payload().effects()) {
+                if (Upgrade.isAnnouncement(effect.key())
+                        && effect.effect() instanceof StringValue.Effect.Assign(var part, _)) {
+                    if (effect.key().equals(key(origin, 0))) {
+                        parts.clear(); // a crash may have left some
+                    }
+                    if (effect.key().equals(key(origin, parts.size()))) {
+                        parts.add(part);
+                    }
+                }
+            }
+            return tagged;
+        }
     }
 }

@@ -5,19 +5,23 @@ import io.minidote.base.LongSet;
 import io.minidote.base.PersistentMap;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.VectorClock;
+import io.minidote.eviction.Fragments;
 import io.minidote.state.Location;
 import io.minidote.state.MemoryLimit;
 import io.minidote.state.Objects;
 import io.minidote.state.Slot;
 import io.minidote.state.View;
 import java.util.ArrayDeque;
+import java.util.Collection;
 import java.util.Deque;
+import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 
 /// The merge of the working state with the state of another replica, in slices between which
 /// updates continue.
@@ -47,6 +51,7 @@ public final class StateMerge {
     private final View theirs;
     private final WorkingState result;
     private final KeyMerge keyMerge;
+    private final @Nullable Fragments fragments;
 
     /// The time at which the keys of the other state were counted.
     private final HybridTime counted;
@@ -74,7 +79,10 @@ public final class StateMerge {
     private long work;
 
     /// Begins a merge, which must end by [#finish] or [#abandon].
-    public StateMerge(WorkingState state, View theirs) {
+    ///
+    /// @param fragments examines each merged key; null if neither side evicts
+    public StateMerge(WorkingState state, View theirs, @Nullable Fragments fragments) {
+        this.fragments = fragments;
         this.state = state;
         this.theirs = theirs;
         result = new WorkingState(state, theirs.objects());
@@ -222,6 +230,9 @@ public final class StateMerge {
         }
         merged.forEachSince(before, location, out);
         noteName(location, own, merged);
+        if (fragments != null) {
+            fragments.merged(location, mine, own, there, merged);
+        }
         work += KEY_WORK + own.weight() + there.weight();
         owed--;
     }
@@ -256,5 +267,10 @@ public final class StateMerge {
     /// Ends the merge without a change of the working state.
     public void abandon() {
         state.observe(null);
+    }
+
+    /// See [Fragments].
+    public Collection<Location> fragments() {
+        return fragments == null ? List.of() : fragments.keys();
     }
 }

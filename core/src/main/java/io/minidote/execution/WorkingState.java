@@ -59,7 +59,7 @@ public final class WorkingState implements BaseState {
     private @Nullable Consumer<Location> observer;
 
     /// Empty if this is a replay for a read of an earlier moment.
-    private final Optional<LostWrites> lostWrites;
+    private Optional<LostWrites> lostWrites;
 
     private final NewNames newNames;
     private Membership membership;
@@ -281,6 +281,15 @@ public final class WorkingState implements BaseState {
             unstable.changed(location, before, after);
         }
         expiryIndex.changed(location, before, after);
+    }
+
+    /// Applies a delivered transaction that evicts keys. It lists no lost writes: the search for
+    /// them would read each element of a large key.
+    public void applyEviction(Tagged<Transaction> tagged) {
+        var listed = lostWrites;
+        lostWrites = Optional.empty();
+        apply(tagged);
+        lostWrites = listed;
     }
 
     /// Applies a delivered transaction.

@@ -197,4 +197,55 @@ class CollectionCostTest {
         assertThat(RecursiveResetMap.TYPE.readKept(new CausalReader(out.toBytes())))
                 .isEqualTo(hash);
     }
+
+    private static Stamp stamp(String replica, long counter, long seen) {
+        var dot = new Dot(new ReplicaId(replica, 1), counter);
+        return new Stamp(dot, dot, VectorClock.EMPTY.with(A, seen), HybridTime.ZERO);
+    }
+
+    private static ScoredSet.Effect sent(ScoredSet at, ScoredSet.Operation operation, int level) {
+        var effect = ((Prepared.Effect<ScoredSet.Effect>) at.prepare(operation, A, level)).effect();
+        assertThat(ScoredSet.TYPE.effectLevel(effect)).isLessThanOrEqualTo(level);
+        var out = new CausalWriter();
+        ScoredSet.TYPE.writeEffect(effect, out);
+        return ScoredSet.TYPE.readEffect(new CausalReader(out.toBytes()));
+    }
+
+    /// Both the removed and the kept members have increases and concurrent updates.
+    @Test
+    void aTrimThatKeepsFewMembersReadsFew() {
+        var size = 20_000;
+        IntFunction<ScoredSet.Operation> increase =
+                i -> new ScoredSet.Operation.Increase(name(i), 1);
+        var seen =
+                transact(
+                        ScoredSet.EMPTY,
+                        0,
+                        size,
+                        i -> List.of(i % 5_000 == 0 ? increase.apply(i) : add(i)));
+        var later =
+                transact(
+                        seen,
+                        size,
+                        1,
+                        _ ->
+                                List.of(
+                                        add(1),
+                                        add(7),
+                                        add(-1),
+                                        increase.apply(0),
+                                        increase.apply(5_000),
+                                        increase.apply(8)));
+        var trim = new ScoredSet.Operation.Retain(List.of(name(2), name(1), name(0)));
+        IntFunction<ScoredSet> atLevel =
+                level -> later.apply(sent(seen, trim, level), stamp("b", 1, size));
+
+        assertThat(atLevel.apply(2)).isEqualTo(atLevel.apply(1));
+        assertThat(atLevel.apply(2).value()).hasSize(7).isEqualTo(atLevel.apply(1).value());
+        assertThat(
+                        allocated(() -> {
+                            var _ = atLevel.apply(2);
+                        }))
+                .isLessThan(50L * size);
+    }
 }

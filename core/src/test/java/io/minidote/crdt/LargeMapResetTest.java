@@ -1,6 +1,7 @@
 package io.minidote.crdt;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.fail;
 
 import io.minidote.base.Bytes;
 import io.minidote.clock.CausalReader;
@@ -14,6 +15,8 @@ import io.minidote.crdt.RecursiveResetMap.Operation;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The reset of a large map by its stamp has the result of one that names each field.
 class LargeMapResetTest {
@@ -91,7 +94,7 @@ class LargeMapResetTest {
     void assignedStringsAreNotNamed() {
         fill();
         assertThat(encode(new Operation.Reset(), 2).toArray()).containsExactly(3, 0);
-        assertThat(map.fields().objects().isSeenBy(next(A))).isTrue();
+        map.fields().objects().forEachLeftBy(next(A), (field, _) -> fail("reads " + field));
     }
 
     @Test
@@ -111,6 +114,33 @@ class LargeMapResetTest {
             assertThat(apply(unnamed, stamp)).as("round %d", round).isEqualTo(apply(named, stamp));
             clock = clock.with(stamp.dot());
             map = apply(unnamed, stamp).stabilize(clock);
+        }
+    }
+
+    /// The last rounds have more concurrent updates than the index remembers.
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 50, 64, 100, 128, 400})
+    void anIndexedMapReadsOnlyFieldsThatMayBeLeft(int concurrent) {
+        var random = new Random(concurrent);
+        var assign = new StringValue.Operation.Assign(Bytes.of("v"));
+        disturb(random);
+        for (var i = 0; i < ResetIndex.FROM + 100; i++) {
+            update(A, string(i, assign));
+        }
+        disturb(random);
+        var stamp = next(A);
+        var named = encode(new Operation.Reset(), 1);
+        var unnamed = encode(new Operation.Reset(), 2);
+        disturb(random);
+        for (var i = 0; i < concurrent; i++) {
+            update(B, string(random.nextInt(2 * ResetIndex.FROM), assign));
+        }
+        var read = new int[1];
+        map.fields().objects().forEachLeftBy(stamp, (_, _) -> read[0]++);
+
+        assertThat(apply(unnamed, stamp)).isEqualTo(apply(named, stamp));
+        if (concurrent <= 50) {
+            assertThat(read[0]).isLessThan(200);
         }
     }
 }

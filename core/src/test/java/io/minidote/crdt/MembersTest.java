@@ -7,6 +7,7 @@ import io.minidote.base.PersistentMap;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
 import io.minidote.clock.Dot;
+import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import java.util.ArrayList;
@@ -114,7 +115,10 @@ class MembersTest {
         change(2_000, 2_000, 50);
         assertThat(members).isNotEqualTo(first);
         assertSame(first.merge(mine, members, clock), firstModel.merge(mine, model, clock));
-        assertSame(members.without(mine::contains), model.without(mine::contains));
+        var reset = new Dot(new ReplicaId("other", 1), 1);
+        assertSame(
+                members.reset(new Stamp(reset, reset, mine, HybridTime.ZERO)),
+                model.without(mine::contains));
     }
 
     @Test

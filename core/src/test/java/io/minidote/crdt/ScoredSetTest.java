@@ -146,7 +146,7 @@ class ScoredSetTest extends CrdtContract<ScoredSet, Operation, Effect> {
         return switch (operation) {
             case Operation.Add _, Operation.AddIf _ -> scores(operation).keySet().stream();
             case Operation.Increase(var member, _) -> Stream.of(member);
-            case Operation.Remove _, Operation.Reset _ -> Stream.empty();
+            case Operation.Remove _, Operation.Reset _, Operation.Retain _ -> Stream.empty();
         };
     }
 
@@ -189,7 +189,8 @@ class ScoredSetTest extends CrdtContract<ScoredSet, Operation, Effect> {
 
     private static boolean removes(Operation operation, Bytes member) {
         return operation instanceof Operation.Reset
-                || operation instanceof Operation.Remove(var members) && members.contains(member);
+                || operation instanceof Operation.Remove(var members) && members.contains(member)
+                || operation instanceof Operation.Retain(var kept) && !kept.contains(member);
     }
 
     @Override
@@ -213,7 +214,8 @@ class ScoredSetTest extends CrdtContract<ScoredSet, Operation, Effect> {
                 yield new Operation.Increase(
                         Samples.element(random), Double.isFinite(by) ? by : 0.3);
             }
-            case 8, 9, 10 -> new Operation.Remove(Samples.elements(random));
+            case 8, 9 -> new Operation.Remove(Samples.elements(random));
+            case 10 -> new Operation.Retain(Samples.elements(random));
             default -> new Operation.Reset();
         };
     }

@@ -104,15 +104,18 @@ class SequenceGrowthTest {
     }
 
     @ParameterizedTest
-@ValueSource(ints = {0, -1})
-void aTrimmedListKeepsLessThanOneLeafOfRemovedRunsUncompressed(int end) {
-repeat(300, () -> {
-a.passes(end, 20);
-assertThat(a.list.runs().tree().children()).noneMatch(node -> node instanceof RunLeaf && node.shown == 0);
-});
-}
+    @ValueSource(ints = {0, -1})
+    void aTrimmedListKeepsLessThanOneLeafOfRemovedRunsUncompressed(int end) {
+        repeat(
+                300,
+                () -> {
+                    a.passes(end, 20);
+                    assertThat(a.list.runs().tree().children())
+                            .noneMatch(node -> node instanceof RunLeaf && node.shown == 0);
+                });
+    }
 
-/// Some of the steps are concurrent, and remove the same element.
+    /// Some of the steps are concurrent, and remove the same element.
     @ParameterizedTest
     @CsvSource({"0, 0, 1", "0, 20, 1", "0, 0, 4", "0, 20, 4", "-1, 300, 4", "0, 300, 200"})
     void soDoesAQueueWithTwoWriters(int end, int length, int lag) {

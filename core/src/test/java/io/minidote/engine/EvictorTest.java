@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
 import io.minidote.crdt.Expiry;
+import io.minidote.crdt.Field;
 import io.minidote.crdt.Key;
+import io.minidote.crdt.RecursiveResetMap;
 import io.minidote.crdt.StringValue;
 import io.minidote.engine.Cluster.Machine;
 import io.minidote.eviction.EvictionPolicy;
@@ -13,11 +15,14 @@ import io.minidote.replica.Input;
 import io.minidote.replica.Response;
 import io.minidote.replica.Status;
 import io.minidote.state.Digest;
+import io.minidote.state.Location;
 import io.minidote.state.MemoryLimit;
 import io.minidote.store.Layout;
+import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -190,5 +195,39 @@ class EvictorTest {
         b.settings.eviction().policy(EvictionPolicy.ALLKEYS_LRU);
         healAndCompare();
         assertThat(memory(a).holdsBackPeers()).isFalse();
+    }
+
+    private static Change<?, ?, ?> assign(Location hash, String field) {
+        return new Change<>(
+                hash.map(),
+                new RecursiveResetMap.Operation.Update(
+                        new Field<>(Bytes.of(field), StringValue.TYPE)
+                                .change(new StringValue.Operation.Assign(Bytes.of("v")))));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 0", "true, 1", "true, 2", "false, 1"})
+    void aConcurrentFieldSurvivesARemovalButNoEviction(boolean evicts, int transfers) {
+        start(EvictionPolicy.ALLKEYS_LRU);
+        var hash = new Location(Bytes.of("0"), Bytes.of("session"));
+        var other = new Location(Bytes.of("0"), Bytes.of("new session"));
+        a.update(assign(hash, "user"), assign(hash, "seen"));
+        cluster.settle();
+        cluster.cutOff("b");
+        fill(a, "0", 0, evicts ? 500 : 50, FOR_EVER);
+        for (var i = 490; i < 500; i++) {
+            set(a, "0", i, 1, FOR_EVER); // leaves room for the keys of b
+        }
+        if (!evicts) {
+            a.update(new Change<>(hash.map(), new RecursiveResetMap.Operation.Reset()));
+        }
+        assertThat(a.view.read(hash.map()).size()).isZero();
+        b.update(assign(hash, "seen"), assign(other, "user"));
+        cluster.settle();
+        List.of(a, b).subList(0, transfers).forEach(Machine::prune);
+        healAndCompare();
+
+        assertThat(a.view.read(hash.map()).size()).isEqualTo(evicts ? 0 : 1);
+        assertThat(a.view.read(other.map()).size()).isOne();
     }
 }

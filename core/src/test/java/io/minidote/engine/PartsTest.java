@@ -14,6 +14,7 @@ import io.minidote.execution.PointInTimeReplay;
 import io.minidote.membership.Release;
 import io.minidote.membership.Upgrade;
 import io.minidote.replica.Change;
+import io.minidote.replica.Input;
 import io.minidote.replica.Intent;
 import io.minidote.replica.Response;
 import io.minidote.state.Digest;
@@ -195,5 +196,35 @@ class PartsTest {
         single.settle();
         assertThat(alone.view.objects().weight()).isZero();
         assertThat(alone.log.getLast().bytes().length()).isLessThan(100);
+    }
+
+    @Test
+    void theSuccessorOfAForgottenReplicaReissuesACopy() {
+        cluster.cutOff("a");
+        rename(1);
+        RemovalScenario.forceOut(b, "a");
+        cluster.settle();
+        cluster.wipe("a", 33);
+        cluster.heal("a");
+        var successor = cluster.machine("a");
+        successor.growth = 1 << 30;
+        cluster.settle();
+        var whole = RemovalScenario.unshared(a, 0).getLast();
+
+        var removal =
+                (Response.NotReissued) successor.ask(id -> new Input.Reissue(id, whole, List.of()));
+        for (var i = 0; i < 2; i++) {
+            assertThat(successor.ask(id -> new Input.Reissue(id, removal.rest(whole), List.of())))
+                    .isInstanceOf(Response.Updated.class);
+        }
+        successor.restart();
+        cluster.settle();
+
+        assertThat(removal.why()).hasSize(1);
+        assertThat(b.view.read(TO.map()).value())
+                .hasSize(FIELDS)
+                .isEqualTo(a.view.read(TO.map()).value());
+        assertThat(Digest.of(successor.view, b.view.clock()))
+                .isEqualTo(Digest.of(b.view, b.view.clock()));
     }
 }

@@ -14,6 +14,7 @@ import io.minidote.crdt.Key;
 import io.minidote.crdt.MultiValueRegister;
 import io.minidote.crdt.ResettableCounter;
 import io.minidote.engine.Cluster.Machine;
+import io.minidote.execution.Parts;
 import io.minidote.membership.Membership;
 import io.minidote.replica.Change;
 import io.minidote.replica.Input;
@@ -99,6 +100,7 @@ abstract class RemovalScenario {
     static List<Tagged<Transaction>> unshared(Machine old, long cut) {
         var unshared = new ArrayList<Tagged<Transaction>>();
         var head = Head.START;
+        var parts = new Parts.Collector();
         for (Frame frame : old.log) {
             if (!frame.first().replica().equals(old.id)) {
                 continue;
@@ -106,8 +108,9 @@ abstract class RemovalScenario {
             switch (FrameCodec.read(frame, head)) {
                 case Decoded.Value<Tagged<Transaction>>(var tagged) -> {
                     head = Head.of(tagged);
+                    var whole = parts.next(tagged);
                     if (frame.first().counter() > cut) {
-                        unshared.add(tagged);
+                        unshared.add(whole);
                     }
                 }
                 case Decoded.Malformed<Tagged<Transaction>> malformed ->

@@ -127,7 +127,7 @@ abstract class TransferScenario {
     }
 
     static void merge(WorkingState state, VectorClock mine, View theirs) {
-        var merge = new StateMerge(state, theirs);
+        var merge = new StateMerge(state, theirs, null);
         assertThat(merge.slice(mine, Long.MAX_VALUE, _ -> {})).isTrue();
         assertThat(merge.finish(MemoryLimit.NONE)).isEmpty();
     }

@@ -109,9 +109,10 @@ final class SkippedChangesFile implements Closeable {
         }
     }
 
-    /// A transaction in parts is not reissued.
-    void tooLong(Dot first) throws IOException {
-        var words = first + " copied or removed a large key, and is not reissued";
+    /// The old log begins among the parts of a transaction.
+    void incomplete(Dot first) throws IOException {
+        var words =
+                first + " copied or removed a large key, and its beginning was pruned from the log";
         if (!titles.contains(words)) {
             write(words + END);
         }

@@ -6,6 +6,7 @@ import io.minidote.broadcast.Head;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.ReplicaId;
 import io.minidote.codec.FrameCodec;
+import io.minidote.execution.Parts;
 import io.minidote.membership.Upgrade;
 import io.minidote.replica.Response;
 import io.minidote.runtime.Divergence;
@@ -238,6 +239,7 @@ final class UpdateReissuer implements Runnable {
         private final long cut;
         private final Optional<Divergence> divergence;
         private final SkippedChangesFile notes;
+        private final Parts.Collector collector = new Parts.Collector();
         private Head head = Head.START;
         private Progress last;
 
@@ -258,11 +260,11 @@ final class UpdateReissuer implements Runnable {
         }
 
         void next(Frame frame) {
-            var whole = decode(frame);
+            var whole = collector.next(decode(frame));
             if (frame.first().counter() > cut
                     && whole.payload() instanceof Transaction.Assembled(var parts)
                     && parts > 0) {
-                skipLong(frame);
+                skipIncomplete(frame);
             }
             var update =
                     whole.with(
@@ -286,9 +288,9 @@ final class UpdateReissuer implements Runnable {
             }
         }
 
-        private void skipLong(Frame frame) {
+        private void skipIncomplete(Frame frame) {
             try {
-                notes.tooLong(frame.first());
+                notes.incomplete(frame.first());
             } catch (IOException failed) {
                 throw new UncheckedIOException(failed);
             }

@@ -16,12 +16,16 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.codec.FrameCodec;
 import io.minidote.crdt.AddWinsSet;
+import io.minidote.membership.Upgrade;
 import io.minidote.replica.Change;
+import io.minidote.replica.Response;
 import io.minidote.transaction.Transaction;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -265,5 +269,30 @@ class ReturnTest {
                 .readTree(told(node, "status", "--json"))
                 .get("set_aside")
                 .toString();
+    }
+
+    @Test
+    void aCopyInPartsComesBack() throws IOException {
+        try (var nodes = new Nodes(folder, "a", "b", "c").openAll()) {
+            var c = nodes.get("c");
+            await().atMost(LONG).until(() -> c.view().level() == Upgrade.LEVEL);
+            cutOff(nodes);
+            var answer = new CompletableFuture<Response>();
+            c.update(
+                    VectorClock.EMPTY,
+                    Instant.now().plus(LONG),
+                    writing -> {
+                        writing.copies(1 << 30);
+                        return Change.all(List.of(Nodes.add("copied"))).on(writing);
+                    },
+                    answer::complete);
+            c.flush();
+            assertThat(((Response.Updated) answer.join()).clock().total()).isGreaterThan(1 << 16);
+            forget(nodes);
+
+            nodes.open("c");
+
+            await().atMost(LONG).until(() -> elements(nodes.get("a")).contains("copied"));
+        }
     }
 }

@@ -1,5 +1,6 @@
 package io.minidote.doors.redis.data;
 
+import io.minidote.base.Bytes;
 import io.minidote.crdt.ScoredSet;
 import io.minidote.crdt.ScoredSet.Scored;
 import io.minidote.doors.redis.command.Errors;
@@ -8,6 +9,7 @@ import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.data.Bounds.By;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.replica.Writing;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -21,6 +23,9 @@ final class SortedSetRanges {
                             + " BYLEX");
     private static final Answer SCORES_OF_LEX =
             Answer.error("syntax error, WITHSCORES not supported in combination with BYLEX");
+
+    /// A removal of this many members always names them.
+    private static final int FEW = 128;
 
     private SortedSetRanges() {}
 
@@ -148,17 +153,42 @@ final class SortedSetRanges {
     /// ZREMRANGEBYRANK, ZREMRANGEBYSCORE, ZREMRANGEBYLEX.
     static Answer remove(By by, Writing writing, Request request) {
         return by.bounds(request.word(2), request.word(3), false)
-                .map(bounds -> new Asked.Part(bounds, false, 0, -1, false))
-                .map(part ->
+                .map(bounds ->
                         SortedSets.KIND.change(
                                 writing,
                                 request,
                                 (key, set) ->
-                                        SortedSets.remove(
-                                                writing,
-                                                key,
-                                                part.of(set),
-                                                removed -> Answer.number(removed.size()))))
+                                        bounds.within(set)
+                                                .map(range ->
+                                                        RedisType.update(
+                                                                writing,
+                                                                key,
+                                                                removal(
+                                                                        set,
+                                                                        (int) range.from(),
+                                                                        (int) range.to()),
+                                                                () ->
+                                                                        Answer.number(
+                                                                                range.to()
+                                                                                        - range
+                                                                                                .from())))
+                                                .orElse(Answer.ZERO)))
                 .orElse(by.malformed());
+    }
+
+    /// Names the members with these ranks, or the others if those are far fewer.
+    private static ScoredSet.Operation removal(ScoredSet set, int from, int to) {
+        if (to - from <= set.size() / 2 + FEW) {
+            return new ScoredSet.Operation.Remove(names(set, from, to));
+        }
+        var kept = names(set, 0, from);
+        kept.addAll(names(set, to, set.size()));
+        return new ScoredSet.Operation.Retain(kept);
+    }
+
+    private static List<Bytes> names(ScoredSet set, int from, int to) {
+        var names = new ArrayList<Bytes>();
+        SortedSets.slice(set, from, to).forEach(each -> names.add(each.member()));
+        return names;
     }
 }

@@ -80,7 +80,7 @@ final class EventNames {
             case AddWinsSet.Operation.Remove _ -> "srem";
             case ScoredSet.Effect.Add _, ScoredSet.Effect.AddIf _ -> "zadd";
             case ScoredSet.Effect.Increase _ -> "zincr";
-            case ScoredSet.Effect.Remove _ -> "zrem";
+            case ScoredSet.Effect.Remove _, ScoredSet.Effect.Retain _ -> "zrem";
             case StreamEffect.Add _ -> "xadd";
             case StreamEffect.Delete _ -> "xdel";
             case StreamEffect.Trim _ -> "xtrim";
