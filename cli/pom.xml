@@ -192,7 +192,7 @@
                                 <copy todir="${minidote.installation}" preservelastmodified="true">
                                     <fileset dir="${deploy}" includes="minidote bin/** lib/** conf/** systemd/** licenses/**"/>
                                     <!-- The manual, and what it points to. -->
-                                    <fileset dir=".." includes="docs/** *.md LICENSE deploy/container/** deploy/grafana/** deploy/kubernetes/** deploy/prometheus/**"
+                                    <fileset dir=".." includes="docs/** *.md LICENSE deploy/container/** deploy/grafana/** deploy/haproxy/** deploy/kubernetes/** deploy/prometheus/**"
                                              excludes="deploy/container/secrets/**"/>
                                 </copy>
                                 <copy file="../LICENSE" todir="${minidote.installation}/licenses"/>

@@ -48,6 +48,7 @@ import picocli.CommandLine.Spec;
             "  throughput  SET, GET, INCR, SADD by redis-benchmark, 50 clients, -P 1, 16, 64",
             "  http        GET and INCR at the HTTP port, beside the Redis port of the same node",
             "  security    GET and INCR by a user with rules, and by TLS",
+            "  shards      processor time at a shard; memory and traffic with one and four",
             "  lag         until an update is visible elsewhere, idle and under load",
             "  healing     two replicas that have each missed a million updates",
             "  verify      finding one changed value among a million keys, under load",

@@ -26,8 +26,9 @@ class ClusterCommandTest {
 
     @Test
     void clusterStopsCleanlyWhenItIsToldTo() throws Exception {
-        var process = start();
+        var process = start("--shards=1");
         try {
+            assertThat(said()).contains("Shard s1 is at 127.0.0.1:", "redis-cli -c");
             var nodes = nodes(process);
             process.destroy();
             assertThat(process.waitFor(SOON.toSeconds(), TimeUnit.SECONDS)).isTrue();
@@ -73,6 +74,8 @@ class ClusterCommandTest {
 
     @Test
     void numbersOutOfRangeAreUsageErrors() {
+        assertThat(Said.by("cluster", "--shards", "6").err())
+                .contains("--shards is 6, but must be 1 to 5 with --nodes 3");
         assertThat(Said.by("cluster", "--nodes", "0").err())
                 .contains("--nodes is 0, but must be 1 to 16");
         assertThat(Said.by("cluster", "--redis-port", "65535").err())
@@ -80,9 +83,9 @@ class ClusterCommandTest {
     }
 
     /// Starts a cluster of one node and waits until it serves.
-    private Process start() throws Exception {
+    private Process start(String... options) throws Exception {
         var ports = FreePorts.find(2);
-        var process =
+        var builder =
                 new ProcessBuilder(
                                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                                 "-cp",
@@ -98,8 +101,9 @@ class ClusterCommandTest {
                                 "--data-dir",
                                 folder.resolve("data").toString())
                         .redirectErrorStream(true)
-                        .redirectOutput(Redirect.to(folder.resolve("said").toFile()))
-                        .start();
+                        .redirectOutput(Redirect.to(folder.resolve("said").toFile()));
+        builder.command().addAll(List.of(options));
+        var process = builder.start();
         await().atMost(SOON)
                 .failFast(said(), () -> !process.isAlive())
                 .until(() -> said().contains("Ctrl-C"));

@@ -52,13 +52,16 @@ class NpmTest {
     }
 
     /// What the lock file names is fetched once, and again when that changes.
-    private static void install() throws Exception {
+    static synchronized void install() throws Exception {
         var wanted = SOURCES.resolve("package-lock.json");
         var installed = SOURCES.resolve("node_modules/.package-lock.json");
         if (Files.notExists(installed)
                 || Files.getLastModifiedTime(installed).compareTo(Files.getLastModifiedTime(wanted))
                         < 0) {
-            run("npm", "ci", "--prefer-offline", "--ignore-scripts", "--no-audit", "--no-fund");
+            new Shell(SOURCES)
+                    .run(
+                            "timeout %dm npm ci --prefer-offline --ignore-scripts --no-audit --no-fund"
+                                    .formatted(MINUTES));
         }
     }
 

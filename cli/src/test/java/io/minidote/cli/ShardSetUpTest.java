@@ -5,9 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.minidote.base.Bytes;
+import io.minidote.link.tls.Tls;
+import io.minidote.local.ClusterCertificate;
+import io.minidote.local.NodePlace;
 import io.minidote.local.Reply;
+import io.minidote.local.RespConnection;
 import io.minidote.node.Configuration;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
@@ -111,6 +116,68 @@ class ShardSetUpTest {
             shards.start(0, 0, Map.of("shard.map", "s1@127.0.0.1:" + shards.port(0, 0)));
             shards.awaitServing();
             assertThat(shards.call(0, 0, "DBSIZE").number()).isEqualTo(2);
+        }
+    }
+
+    @Test
+    void shardsLogInAtEachOtherByTls() throws Exception {
+        var files = ClusterCertificate.make(folder.resolve("tls")).settings();
+        var ca = files.get("peer.tls.ca");
+        var certificate = files.get("peer.tls.certificate");
+        var key = files.get("peer.tls.key");
+        var secured =
+                Map.of(
+                        "redis.password",
+                        "pässword",
+                        "redis.tls.certificate",
+                        certificate,
+                        "redis.tls.key",
+                        key,
+                        "redis.tls.ca",
+                        ca);
+        var tls =
+                Tls.toNodes(
+                        "",
+                        Optional.of(Path.of(ca)),
+                        Optional.of(Path.of(certificate)),
+                        Optional.of(Path.of(key)));
+        var own = Files.writeString(folder.resolve("own"), "secret").toString();
+        try (var shards = ShardsInTest.serving(folder, 2, 1, secured);
+                var publisher =
+                        RespConnection.open(
+                                NodePlace.HOST,
+                                shards.port(0, 0),
+                                ShardsInTest.PATIENCE,
+                                tls,
+                                false)) {
+            shards.stop(1, 0);
+            shards.start(
+                    1,
+                    0,
+                    Map.of(
+                            "shard.user",
+                            "shards",
+                            "shard.password-file",
+                            own,
+                            "shard.tls.ca",
+                            ca,
+                            "redis.password",
+                            ""));
+            try (var subscriber =
+                    RespConnection.open(
+                            NodePlace.HOST, shards.port(1, 0), ShardsInTest.PATIENCE, tls, false)) {
+                publisher.call("AUTH", "pässword");
+                publisher.call(
+                        "ACL", "SETUSER", "shards", "on", ">secret", "+info", "+minidote.relay");
+                eventually(() ->
+                        assertThat(subscriber.call("MINIDOTE.ADMIN", "status").text())
+                                .contains("refuses shard.user or its password: NOPERM"));
+                publisher.call("ACL", "SETUSER", "shards", "allchannels");
+                shards.awaitServing();
+                subscriber.call("SUBSCRIBE", "news");
+                publisher.call("PUBLISH", "news", "secured");
+                assertThat(subscriber.receive().texts()).endsWith("secured");
+            }
         }
     }
 

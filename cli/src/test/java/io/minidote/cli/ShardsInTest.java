@@ -16,12 +16,16 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Executors;
 import java.util.function.IntUnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.awaitility.core.ThrowingRunnable;
+import redis.clients.jedis.DefaultJedisClientConfig;
+import redis.clients.jedis.HostAndPort;
+import redis.clients.jedis.RedisClusterClient;
 
 /// Shards `s1`, `s2`, … in the JVM of the test, each with one node at each site `a`, `b`, …. The
 /// map of a site names its own nodes. Shards and sites count from 0.
@@ -143,6 +147,19 @@ final class ShardsInTest implements AutoCloseable {
 
     RespConnection connect(int shard, int site) throws IOException {
         return RespConnection.open(NodePlace.HOST, port(shard, site), PATIENCE);
+    }
+
+    /// Jedis in cluster mode, with patience for a slow machine.
+    static RedisClusterClient client(int port) {
+        return RedisClusterClient.builder()
+                .nodes(Set.of(new HostAndPort(NodePlace.HOST, port)))
+                .clientConfig(
+                        DefaultJedisClientConfig.builder()
+                                .timeoutMillis((int) PATIENCE.toMillis())
+                                .build())
+                .maxAttempts(100)
+                .maxTotalRetriesDuration(PATIENCE)
+                .build();
     }
 
     /// Sends one request on a new connection.

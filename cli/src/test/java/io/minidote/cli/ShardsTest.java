@@ -4,6 +4,7 @@ import static io.minidote.cli.ShardsInTest.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.lettuce.core.cluster.RedisClusterClient;
 import io.minidote.api.Minidote;
 import io.minidote.api.NotDone;
 import io.minidote.base.Bytes;
@@ -11,8 +12,10 @@ import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.LastWriterWinsRegister;
 import io.minidote.local.Reply;
+import io.minidote.programs.Program;
 import io.minidote.replica.Change;
 import io.minidote.replica.Response;
+import io.minidote.shard.Slots;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -23,6 +26,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -32,6 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import redis.clients.jedis.util.JedisClusterCRC16;
 
 /// Three shards at two sites, through all doors. `b` and `f` are keys of s1, `c` of s2, `a` of s3.
 class ShardsTest {
@@ -276,6 +281,65 @@ class ShardsTest {
                         .containsExactly("pmessage", "news*", "news", "ÿ\r\n" + i);
             }
         }
+    }
+
+    @Test
+    void slotsAreThoseOfJedis() {
+        var random = new SplittableRandom(1);
+        for (var i = 0; i < 10_000; i++) {
+            var key = new byte[random.nextInt(20)];
+            for (var at = 0; at < key.length; at++) {
+                key[at] =
+                        (byte)
+                                (random.nextInt(4) == 0
+                                        ? random.nextInt('{', '}' + 1)
+                                        : random.nextInt());
+            }
+            assertThat(Slots.of(Bytes.copyOf(key))).isEqualTo(JedisClusterCRC16.getSlot(key));
+        }
+    }
+
+    @Test
+    void lettuceAndJedisRoute() {
+        var keys = List.of("{b}java", "{c}java", "{a}java");
+        try (var jedis = ShardsInTest.client(shards.port(1, 0));
+                var lettuce = RedisClusterClient.create("redis://127.0.0.1:" + shards.port(0, 0));
+                var connection = lettuce.connect()) {
+            keys.forEach(key -> jedis.set(key, key));
+            assertThat(connection.sync().mget(keys.toArray(String[]::new)))
+                    .extracting(each -> each.getValue())
+                    .isEqualTo(keys);
+            assertThat(connection.sync().keys("*}java")).hasSameElementsAs(keys);
+            var script = connection.sync().scriptLoad("return redis.call('del', KEYS[1])");
+            keys.forEach(key -> assertThat(jedis.evalsha(script, 1, key)).isEqualTo(1L));
+        }
+    }
+
+    @Test
+    void ioredisAndBullMqRoute() throws Exception {
+        Program.NPM.require();
+        NpmTest.install();
+        new Shell(Path.of("src/test/npm"))
+                .run("SHARD_PORT=%d timeout 3m node shards.test.js".formatted(shards.port(0, 0)));
+    }
+
+    @Test
+    void redisPyRoutes() throws Exception {
+        Program.REDIS_PY.require();
+        new Shell(Path.of("src/test/applications"))
+                .run(
+                        "timeout 3m /usr/bin/python3 shards.py %d %d"
+                                .formatted(shards.port(0, 0), shards.port(0, 1)));
+    }
+
+    @Test
+    void redisCliFollowsAndChecks() throws Exception {
+        Program.REDIS_CLI.require();
+        var shell = new Shell(folder);
+        assertThat(shell.run("redis-cli -c -p %d incr {a}cli".formatted(shards.port(0, 0))))
+                .isEqualTo("1");
+        assertThat(shell.run("redis-cli --cluster check 127.0.0.1:" + shards.port(0, 0)))
+                .contains("in 3 masters", "All nodes agree", "All 16384 slots covered");
     }
 
     @Test

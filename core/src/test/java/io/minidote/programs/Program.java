@@ -28,6 +28,8 @@ public enum Program {
     CURL("curl", "curl", "curl --version"),
     OPENSSL("OpenSSL 3", "openssl", "openssl version | grep '^OpenSSL 3'"),
     DPKG("dpkg", "dpkg", "dpkg-deb --version"),
+    HAPROXY("HAProxy", "haproxy", "/usr/sbin/haproxy -v"),
+    REDIS_PY("redis-py 4", "python3-redis", python("redis", 4)),
     STRACE("strace", "strace", "strace -V"),
     MAVEN("mvn on the PATH", "maven", "command -v mvn"),
     NPM(

@@ -3,6 +3,12 @@ package io.minidote.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.api.Minidote;
+import io.minidote.link.MemoryNetwork;
+import io.minidote.node.Configuration;
+import io.minidote.node.Node;
+import io.minidote.node.Setting;
+import io.minidote.node.ShardReport;
+import io.minidote.shard.Shard;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.net.URI;
@@ -73,6 +79,29 @@ class ConsoleTest {
     private void add(String node, int times) {
         for (var i = 0; i < times; i++) {
             browser.click("[aria-label='Add 1 at " + node + "']");
+        }
+    }
+
+    @Test
+    void allShardsAreShown() throws IOException {
+        var shards =
+                List.of(
+                        new Shard("s1", "127.0.0.1", 1, 0, 99),
+                        new Shard("s2", "127.0.0.1", 2, 100, 16_383));
+        var configuration =
+                Configuration.defaults()
+                        .with(Setting.SHARD_MAP, shards)
+                        .with(Setting.SHARD_NAME, "s1");
+        try (var node = Node.inMemory(configuration, new MemoryNetwork());
+                var door = HttpDoor.open(HttpDoorOptions.at(0), node)) {
+            node.shard().orElseThrow().heard(shards.getLast(), ShardReport.failed("refused"));
+            browser.open(URI.create("http://localhost:" + door.address().getPort()));
+            browser.await(
+                    "[...document.querySelectorAll('[data-key=shards] td:nth-child(4)')].map(each => each.textContent).join()",
+                    "serving,down");
+            assertThat(browser.evaluate("document.querySelector('.advice').textContent"))
+                    .contains("s2 is not available");
+            show("/");
         }
     }
 

@@ -18,6 +18,7 @@ import io.minidote.benchmark.measurement.PacedLatency;
 import io.minidote.benchmark.measurement.Parts;
 import io.minidote.benchmark.measurement.Security;
 import io.minidote.benchmark.measurement.Sets;
+import io.minidote.benchmark.measurement.Shards;
 import io.minidote.benchmark.measurement.StartUp;
 import io.minidote.benchmark.measurement.StrongWrites;
 import io.minidote.benchmark.measurement.Sweep;
@@ -62,6 +63,7 @@ public final class Bench {
                     new Throughput(),
                     new HttpPort(),
                     new Security(),
+                    new Shards(),
                     new Lag(),
                     new Healing(),
                     new Verify(),

@@ -1,6 +1,5 @@
 package io.minidote.local;
 
-import java.util.stream.Gatherers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -8,6 +7,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntFunction;
+import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
 
 /// Nodes that know each other, each a child process of this one, each with a folder of its own.
@@ -70,7 +70,8 @@ public final class LocalCluster implements AutoCloseable {
     public static LocalCluster start(
             List<NodePlace> places, List<String> peers, List<String> settings, Runnable afterwards)
             throws IOException {
-        return start(places, _ -> List.of("--nodes", String.join(",", peers)), settings, afterwards);
+        return start(
+                places, _ -> List.of("--nodes", String.join(",", peers)), settings, afterwards);
     }
 
     /// The same for shards `s1`, `s2`, …, each with the next `replicas` places. The address of a
@@ -87,10 +88,22 @@ public final class LocalCluster implements AutoCloseable {
                                     places.get(i).host(),
                                     places.get(i).redisPort()));
         }
-        var peers = places.stream().map(NodePlace::peer).gather(Gatherers.windowFixed(replicas)).toList();
-IntFunction<List<String>> arguments = index -> List.of("--nodes", String.join(",", peers.get(index / replicas)), "--shard-name", "s" + (index / replicas + 1), "--shard-map", String.join(",", map));
-return start(places, arguments, settings, afterwards);
-}
+        var peers =
+                places.stream()
+                        .map(NodePlace::peer)
+                        .gather(Gatherers.windowFixed(replicas))
+                        .toList();
+        IntFunction<List<String>> arguments =
+                index ->
+                        List.of(
+                                "--nodes",
+                                String.join(",", peers.get(index / replicas)),
+                                "--shard-name",
+                                "s" + (index / replicas + 1),
+                                "--shard-map",
+                                String.join(",", map));
+        return start(places, arguments, settings, afterwards);
+    }
 
     private static LocalCluster start(
             List<NodePlace> places,

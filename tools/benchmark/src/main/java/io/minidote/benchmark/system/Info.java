@@ -4,7 +4,7 @@ import io.minidote.local.RespConnection;
 import java.io.IOException;
 
 /// Answers to `INFO`.
-final class Info {
+public final class Info {
 
     private Info() {}
 
@@ -12,7 +12,8 @@ final class Info {
         return Double.parseDouble(of(connection, "memory", "used_memory")) / (1 << 20);
     }
 
-    static String of(RespConnection connection, String section, String value) throws IOException {
+    public static String of(RespConnection connection, String section, String value)
+            throws IOException {
         var prefix = value + ":";
         return connection
                 .call("INFO", section)
