@@ -38,6 +38,7 @@ final class Pages {
                     script("cluster"),
                     script("advice"),
                     script("replicas"),
+                    script("shards"),
                     script("data"),
                     script("editors"),
                     script("keyboard"),
