@@ -51,6 +51,7 @@ public final class Main implements Runnable {
                     LeaveCommand.class,
                     ForgetCommand.class,
                     StrongCommand.class,
+                    ExpelCommand.class,
                     AdminCommand.class,
                     BackupCommand.class,
                     RestoreCommand.class,

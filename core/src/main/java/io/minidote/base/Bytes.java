@@ -19,6 +19,9 @@ public final class Bytes implements Comparable<Bytes>, Weighed {
     private static final VarHandle LONGS =
             MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.nativeOrder());
 
+    private static final VarHandle LITTLE_LONGS =
+            MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+
     private static final int LONGEST_INTEGER = Long.toString(Long.MIN_VALUE).length();
 
     private static final int EXACT_DIGITS = 15;
@@ -268,6 +271,35 @@ public final class Bytes implements Comparable<Bytes>, Weighed {
             sum = 31 * sum + bytes[i];
         }
         return sum;
+    }
+
+    /// A 64-bit hash that is the same on every machine. It is fast, and not cryptographic.
+    public long hash(long seed) {
+        var sum = fold(bytes.length, seed);
+        if (bytes.length < 16) {
+            for (var each : bytes) {
+                sum = fold(each, sum);
+            }
+            return sum;
+        }
+        var last = bytes.length - 16;
+        for (var at = 0; at < last; at += 16) {
+            sum = foldBlock(at, sum);
+        }
+        return foldBlock(last, sum);
+    }
+
+    private long foldBlock(int at, long sum) {
+        return fold(
+                (long) LITTLE_LONGS.get(bytes, at), sum ^ (long) LITTLE_LONGS.get(bytes, at + 8));
+    }
+
+    /// Both halves of a product. The factors are added, so that a zero does not erase the other
+    /// one.
+    private static long fold(long one, long other) {
+        var left = one ^ 0x9E37_79B9_7F4A_7C15L;
+        var right = other ^ 0xB7E1_5162_8AED_2A6BL;
+        return ((left * right) ^ Math.multiplyHigh(left, right)) + left + right;
     }
 
     /// The text, or `0x…` if the bytes are not printable text.

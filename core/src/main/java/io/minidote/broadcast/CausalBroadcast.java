@@ -40,6 +40,8 @@ public final class CausalBroadcast<P> {
         GAP,
         /// It would have to wait, and the queues are full.
         NO_ROOM,
+        /// The [filter][#admitOnly] does not let it in.
+        REFUSED,
         MALFORMED
     }
 
@@ -92,6 +94,7 @@ public final class CausalBroadcast<P> {
     private final DependencyCache dependencyCache = new DependencyCache();
     private long waitingBytes;
     private String malformed = "";
+    private Predicate<Tagged<P>> admits = _ -> true;
 
     /// @param heads the end of each origin's stream when this replica stopped
     /// @param limit maximum bytes of waiting transactions
@@ -105,6 +108,11 @@ public final class CausalBroadcast<P> {
             clock = clock.with(each.getKey(), each.getValue().counter());
         }
         delivered = clock;
+    }
+
+    /// From now on, takes in only those transactions of peers that pass a filter.
+    public void admitOnly(Predicate<Tagged<P>> filter) {
+        admits = filter;
     }
 
     /// Everything delivered here.
@@ -301,6 +309,9 @@ public final class CausalBroadcast<P> {
     private Receipt take(Delivery<P> delivery, long mayWait, Consumer<Delivery<P>> deliver) {
         var tagged = delivery.tagged();
         var origin = tagged.first().replica();
+        if (!admits.test(tagged)) {
+            return Receipt.REFUSED;
+        }
         if (!queues.containsKey(origin) && delivered.covers(tagged.after())) {
             takeIn(tagged, delivery.head());
             if (queues.isEmpty()) { // nothing waits for it, as nearly always

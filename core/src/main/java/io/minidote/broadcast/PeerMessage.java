@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -209,6 +210,17 @@ public sealed interface PeerMessage {
     /// @param count the number of its events that the sender has
     /// @param runs its latest runs, as it has announced them
     record RunsKnown(ReplicaId of, long count, Bytes runs) implements PeerMessage {}
+
+    /// The latest marks of the sender's [HashChains], by origin. Format level 2.
+    record Chains(NavigableMap<ReplicaId, Chain> chains) implements PeerMessage {
+        public Chains {
+            chains = Collections.unmodifiableNavigableMap(new TreeMap<>(chains));
+        }
+    }
+
+    /// The sender keeps being told to start over, so it does not vouch for the receiver. Format
+    /// level 2.
+    record Accused() implements PeerMessage {}
 
     /// The time of day at the sender, so that replicas notice a wrong clock. Sent every second.
     ///

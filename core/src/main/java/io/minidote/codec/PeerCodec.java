@@ -56,6 +56,8 @@ public final class PeerCodec {
 
     /// Belongs to format level 2.
     private static final int COMPARISON = 40;
+    private static final int CHAINS = 41;
+    private static final int ACCUSED = 42;
 
     /// The phases by the numbers that are written for them.
     private static final List<Phase> PHASES = List.of(Phase.EMPTY, Phase.JOINING, Phase.COMPLETE);
@@ -196,6 +198,11 @@ public final class PeerCodec {
                 ComparisonCodec.write(comparison, out);
             }
             case PeerMessage.AskForSubscribers() -> out.writeByte(ASK_FOR_SUBSCRIBERS);
+            case PeerMessage.Chains(var chains) -> {
+                out.writeByte(CHAINS);
+                ChainCodec.write(chains, out);
+            }
+            case PeerMessage.Accused() -> out.writeByte(ACCUSED);
             case PeerMessage.TimeOfDay(var clock, var agreed) -> {
                 out.writeByte(TIME_OF_DAY);
                 out.writeTime(HybridTime.at(clock));
@@ -273,6 +280,8 @@ public final class PeerCodec {
                     case CONSENSUS -> new PeerMessage.Consensus(in.readBytes());
                     case STRONG -> new PeerMessage.Strong(in.readReplica(), in.readBytes());
                     case ASK_FOR_SUBSCRIBERS -> new PeerMessage.AskForSubscribers();
+                    case CHAINS -> new PeerMessage.Chains(ChainCodec.read(in));
+                    case ACCUSED -> new PeerMessage.Accused();
                     case TIME_OF_DAY -> readTimeOfDay(in);
                     case RUNS_KNOWN ->
                             new PeerMessage.RunsKnown(

@@ -3,6 +3,7 @@ package io.minidote.codec;
 import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
 import io.minidote.base.Invariant;
+import io.minidote.broadcast.Chain;
 import io.minidote.broadcast.Head;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
@@ -72,6 +73,9 @@ public final class SavedCodec {
                     out.writeTime(head.time());
                 });
         out.writeVarint(saved.view().answers().size());
+        if (!saved.chains().isEmpty()) {
+            ChainCodec.write(saved.chains(), out);
+        }
         return out.toBytes();
     }
 
@@ -269,6 +273,7 @@ public final class SavedCodec {
         private VectorClock stable = VectorClock.EMPTY;
         private Membership membership = Membership.NONE;
         private final TreeMap<ReplicaId, Head> heads = new TreeMap<>();
+        private NavigableMap<ReplicaId, Chain> chains = new TreeMap<>();
         private int answersLeft;
         private RememberedReplies answers = RememberedReplies.NONE;
         private final ObjectsBuilder objects;
@@ -335,7 +340,7 @@ public final class SavedCodec {
         public SavedState finish() {
             Invariant.check(!first, "a saved state has at least one chunk, not none");
             var view = new View(clock, stable, time, objects.build(), membership, answers);
-            return new SavedState(appends, view, heads, time);
+            return new SavedState(appends, view, heads, time, chains);
         }
 
         private int readHeader(CausalReader in) {
@@ -356,6 +361,9 @@ public final class SavedCodec {
                         new Head(in.readCounter(), in.readClock(), in.readTime()));
             }
             answersLeft = (int) in.readVarint(Integer.MAX_VALUE, "a number of answers");
+            if (in.remaining() > 0) {
+                chains = ChainCodec.read(in);
+            }
             while (replaces && in.skip(0)) {
                 continue;
             }

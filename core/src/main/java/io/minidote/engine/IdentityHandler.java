@@ -62,7 +62,7 @@ final class IdentityHandler {
     void compare(ReplicaId member, PeerMessage.RunsKnown theirs) {
         if (!theirs.of().equals(context.self)
                 || context.hasEnded
-                || !context.identityCheck.isUncompared(member)) {
+                || !context.identityCheck.isUncompared(member) && context.accusations.isEmpty()) {
             return;
         }
         var own = context.delivered().get(context.self);
@@ -72,12 +72,27 @@ final class IdentityHandler {
                     "%s knows other updates of %s behind the first %d: this data is a copy, or was copied, and both have gone on"
                             .formatted(member, context.self, common);
             context.identityCheck.unreachable(member);
-            context.end(
-                    "starting over as a new replica: " + why,
-                    new Action.StartOver(why, OptionalLong.of(common)));
+            if (context.accusations.isUpheld(
+                    member,
+                    "it knows other updates of this replica",
+                    witness -> follows(witness, common))) {
+                context.end(
+                        "starting over as a new replica: " + why,
+                        new Action.StartOver(why, OptionalLong.of(common)));
+            }
         } else {
             context.identityCheck.passed(member, context.steadyTime);
             context.meet(member, VectorClock.EMPTY.with(context.self, theirs.count()));
         }
+    }
+
+    /// Whether a member has compared, and has events of this replica beyond the common ones or of
+    /// its present run.
+    private boolean follows(ReplicaId member, long common) {
+        var runs = context.runs().runs();
+        var before = runs.isEmpty() ? 0 : runs.getLast().from();
+        var has = context.antiEntropy().known(member.name()).get(context.self);
+        return !context.identityCheck.isUncompared(member)
+                && (has > common || has > before && !context.identityCheck.isRunUnannounced());
     }
 }

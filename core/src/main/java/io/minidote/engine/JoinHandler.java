@@ -116,6 +116,7 @@ final class JoinHandler {
     void join(ReplicaId replica, VectorClock brings) {
         if (context.phase != Phase.COMPLETE
                 || context.hasEnded
+                || context.isExpelled
                 || context.leave.isPresent()
                 || context.membership().contains(replica)) {
             return;

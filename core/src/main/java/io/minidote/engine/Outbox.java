@@ -2,6 +2,7 @@ package io.minidote.engine;
 
 import io.minidote.base.Invariant;
 import io.minidote.broadcast.Frame;
+import io.minidote.broadcast.HashChains;
 import io.minidote.broadcast.OwnFrame;
 import io.minidote.replica.Action;
 import io.minidote.state.View;
@@ -33,6 +34,9 @@ final class Outbox {
     /// The result of the current step. This list and [#holding] and [#released] are replaced, not
     /// cleared: adding references to an old list costs the garbage collector more.
     private List<Action> actions = new ArrayList<>();
+
+    /// The hashes of all frames in the log, and of those before it.
+    final HashChains chains = new HashChains();
 
     private final Deque<Held> held = new ArrayDeque<>();
 
@@ -132,6 +136,7 @@ final class Outbox {
 
     void append(Frame frame) {
         actions.add(new Action.Append(frame));
+        chains.add(frame);
         appended++;
         var cost = frame.bytes().length() + FRAME_OVERHEAD;
         listed += cost;

@@ -146,9 +146,10 @@ final class RemoteApplier {
         var receipt = context.broadcast.receive(arrival, mayWait(), this::deliver);
         switch (receipt) {
             case DELIVERED, WAITING -> peerReports.countReceived(bytes);
-            case DUPLICATE -> {}
+            case DUPLICATE, REFUSED -> {}
             case GAP, NO_ROOM -> dropped++;
             case MALFORMED -> {
+                context.heldOrigins.malformed(frame.first().replica());
                 if (malformed++ == 0) {
                     context.note(
                             "a frame made no sense and was dropped: "
@@ -199,6 +200,14 @@ final class RemoteApplier {
     }
 
     private void deliver(CausalBroadcast.Delivery<Transaction> delivery) {
+        try {
+            apply(delivery);
+        } catch (RuntimeException | StackOverflowError thrown) {
+            throw new UpdateFailed(delivery.frame().first(), thrown);
+        }
+    }
+
+    private void apply(CausalBroadcast.Delivery<Transaction> delivery) {
         var tagged = Parts.assemble(context.state, delivery.tagged());
         if (tagged.payload() instanceof Transaction.Joined(var replica, _)
                 && replica.equals(context.self)) {
@@ -207,16 +216,19 @@ final class RemoteApplier {
         }
         context.beforeApply(tagged);
         evictor.apply(tagged);
+        context.heldOrigins.checkPoison(tagged);
         context.hybridClock.follow(tagged.time(), context.machineClocks.now());
         context.applied(tagged, delivery.frame());
     }
 
-    /// A peer's log no longer has the updates that are missing here. Its state has them.
+    /// A peer's log no longer has the updates that are missing here. Its state has them. The state
+    /// of a held origin is not fetched: it contains the result of the bad update.
     void pruned(ReplicaId peer, PeerMessage.Pruned pruned) {
         var lacking = context.broadcast.taken().get(pruned.origin()) + 1 < pruned.wholeFrom();
         if (lacking
                 && context.phase != Phase.EMPTY
                 && !pruned.origin().equals(context.self)
+                && !context.heldOrigins.contains(peer)
                 && !context.hasEnded) {
             context.stateFetcher.begin(peer, context.steadyTime);
         }
@@ -266,7 +278,8 @@ final class RemoteApplier {
         if (context.hasEnded
                 || context.leave.isPresent()
                 || context.delivered().covers(view.clock())
-                || !mayTake(view, current.donor)) {
+                || !mayTake(view, current.donor)
+                || !context.accusations.admits(view, current.donor)) {
             current.merge.abandon();
             endMerge(!isFirst);
             return;
@@ -312,6 +325,7 @@ final class RemoteApplier {
             return;
         }
         context.broadcast.merge(theirs.heads());
+        context.outbox.chains.merge(view.clock(), theirs.chains());
         context.stability.merge(view.stable());
         context.state.stabilize(context.stability.stable());
         context.hybridClock.follow(theirs.time(), context.machineClocks.now());

@@ -263,7 +263,9 @@ final class RemovalHandler {
         if (!bothSides
                 || isOutnumberedBy(remaining.size())
                 || RemovalDecision.givesWay(mine, remaining)) {
-            startOver("%s says that the cluster goes on without it".formatted(envelope.from()));
+            if (context.accusations.isUpheld(envelope.from(), "it has forgotten this replica")) {
+                startOver("%s says that the cluster goes on without it".formatted(envelope.from()));
+            }
         } else if (RemovalDecision.givesWay(remaining, mine)) {
             tellForgotten(envelope.from());
         }

@@ -59,6 +59,7 @@ public final class Replica {
     private final ComparisonHandler comparisonHandler;
     private final RemovalHandler removalHandler;
     private final ReissueHandler reissueHandler;
+    private final FaultHandler faultHandler;
     private final PeerReports peerReports;
     private final UpgradeHandler upgradeHandler;
     private final JoinHandler joinHandler;
@@ -95,6 +96,7 @@ public final class Replica {
         comparisonHandler = new ComparisonHandler(context, this::status);
         removalHandler = new RemovalHandler(context, writer, rightsHandler);
         reissueHandler = new ReissueHandler(context, writer);
+        faultHandler = new FaultHandler(context, writer);
         peerReports = new PeerReports(context, writer, clientRequests, removalHandler);
         upgradeHandler = new UpgradeHandler(context, writer);
         joinHandler = new JoinHandler(context, writer, removalHandler, peerReports, upgradeHandler);
@@ -112,12 +114,18 @@ public final class Replica {
     public Decoded<Tagged<Transaction>> replay(Frame frame) {
         var decoded = FrameCodec.read(frame, context.broadcast.head(frame.first().replica()));
         if (decoded instanceof Decoded.Value<Tagged<Transaction>>(var tagged)) {
+            hash(frame);
             replay(tagged);
         }
         return decoded;
     }
 
-    /// Applies frames that the caller has decoded.
+    /// Adds the next frame of the log to its hash chain. It may run beside [#replay(List)].
+    public void hash(Frame frame) {
+        context.outbox.chains.add(frame);
+    }
+
+    /// Applies frames that the caller has decoded and [hashed][#hash].
     public void replay(List<Tagged<Transaction>> batch) {
         batch.forEach(tagged -> context.state.expect(tagged.payload()));
         context.state.fetch();
@@ -164,6 +172,8 @@ public final class Replica {
     }
 
     /// Handles inputs in their order, and returns the actions to carry out, in their order.
+    ///
+    /// @throws UpdateFailed if the update of a peer can't be applied
     public List<Action> step(List<Input> inputs) {
         if (!context.hasBegun()) {
             for (var input : inputs) {
@@ -192,6 +202,7 @@ public final class Replica {
         clientRequests.serve();
         writer.endShared();
         rightsHandler.askForNews();
+        faultHandler.expulsions.step();
         removalHandler.step();
         joinHandler.stepIfDue();
         upgradeHandler.announce();
@@ -299,6 +310,7 @@ public final class Replica {
             case Input.Received(var envelope) -> receive(envelope);
             case Input.Persisted(var appends) -> context.outbox.persisted(appends);
             case Input.Room room -> room(room);
+            case Input.OfFaults other -> faultHandler.handle(other);
             case Input.CheckIdentity(var atMost) -> identityHandler.begin(atMost);
             case Input.NameInUse(var isInUse) -> context.identityCheck.nameInUse(isInUse);
             case Input.Fetched(var fetch, var frames, var wholeFrom) ->
@@ -362,6 +374,7 @@ public final class Replica {
         var pulls = peerReports.hasData() && !context.stateFetcher.isBusy();
         context.antiEntropy().tick(context.steadyTime, context.broadcast.taken(), pulls);
         peerReports.tick();
+        faultHandler.tick();
         expiryCollector.tick();
         writer.evictor.tick();
         writer.parts.discardLeftOver();
@@ -372,6 +385,9 @@ public final class Replica {
         var from = envelope.from();
         if (from.name().equals(context.self.name())) {
             return; // an echo, or a late message of an earlier replica of this name
+        }
+        if (faultHandler.expulsions.refused().contains(from.name())) {
+            return;
         }
         var stranger = JoinDecision.stranger(envelope, context.cluster());
         if (stranger.isPresent()) {
@@ -428,6 +444,8 @@ public final class Replica {
             }
             case PeerMessage.AskForRights question -> rightsHandler.asked(from, question);
             case PeerMessage.RunsKnown known -> identityHandler.compare(from, known);
+            case PeerMessage.Chains report -> faultHandler.chains.received(from, report);
+            case PeerMessage.Accused() -> context.accusations.accused(from);
             case PeerMessage.TimeOfDay theirs -> {
                 if (context.membership().contains(from)) {
                     context.machineClocks.heard(from, theirs);
@@ -532,6 +550,7 @@ public final class Replica {
                 expiryCollector.removedKeys(),
                 remoteApplier.dropped(),
                 remoteApplier.malformed(),
+                faultHandler.status(),
                 new Status.Memory(
                         context.state.weight(),
                         context.settings.memory().max(),

@@ -17,7 +17,6 @@ import io.minidote.clock.HybridClock;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
-import io.minidote.codec.FrameCodec;
 import io.minidote.crdt.Key;
 import io.minidote.execution.UnchangedObjects;
 import io.minidote.execution.WorkingState;
@@ -45,6 +44,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /// The context that the parts of one replica share: its identity, data, progress and time.
 final class ReplicaContext {
@@ -69,6 +69,8 @@ final class ReplicaContext {
     final Donor donor;
     final StateFetcher stateFetcher;
     final IdentityCheck identityCheck = new IdentityCheck();
+    final Accusations accusations = new Accusations(this);
+    final HeldOrigins heldOrigins = new HeldOrigins(this);
 
     /// Both are made after the replay.
     private Optional<AntiEntropy> antiEntropy = Optional.empty();
@@ -84,6 +86,9 @@ final class ReplicaContext {
     /// Whether this replica has ended, because it has left or continues as a new one. Then it
     /// issues no more events.
     boolean hasEnded;
+
+    /// Whether the members refuse this node as expelled. Its updates would reach none of them.
+    boolean isExpelled;
 
     Optional<Leave> leave = Optional.empty();
 
@@ -124,7 +129,7 @@ final class ReplicaContext {
         this.settings = settings;
         broadcast =
                 new CausalBroadcast<>(
-                        saved.heads(), FrameCodec::read, settings.limits().waitingBytes());
+                        saved.heads(), HeldOrigins::read, settings.limits().waitingBytes());
         Invariant.check(
                 broadcast.delivered().equals(saved.view().clock()),
                 "the saved view has %s, its heads %s",
@@ -142,6 +147,7 @@ final class ReplicaContext {
         hybridClock = new HybridClock(saved.time(), settings.maxDrift());
         machineClocks = new MachineClocks(saved.time().instant());
         outbox = new Outbox(saved.appends(), saved.view());
+        outbox.chains.merge(saved.view().clock(), saved.chains());
         var silentAfter = Durations.times(settings.limits().helloEvery(), 5);
         joinDecision =
                 new JoinDecision(
@@ -204,13 +210,14 @@ final class ReplicaContext {
 
     /// Whether clients are served: it is complete, and may continue under this identity.
     boolean serves() {
-        return phase == Phase.COMPLETE && !hasEnded && identityCheck.isPassed();
+        return phase == Phase.COMPLETE && !hasEnded && !isExpelled && identityCheck.isPassed();
     }
 
     /// Whether clients may read. Updates wait while members compare what they have of this replica.
     boolean isReadable() {
         return phase == Phase.COMPLETE
                 && !hasEnded
+                && !isExpelled
                 && !hasAnnouncedLeave()
                 && (identityCheck.isPassed() || !identityCheck.isNameInUse());
     }
@@ -256,7 +263,12 @@ final class ReplicaContext {
 
     /// The whole state, up to the latest append.
     SavedState saved() {
-        return new SavedState(outbox.appended(), view(), broadcast.heads(), hybridClock.last());
+        return new SavedState(
+                outbox.appended(),
+                view(),
+                broadcast.heads(),
+                hybridClock.last(),
+                state.level() >= FaultHandler.LEVEL ? outbox.chains.ends() : new TreeMap<>());
     }
 
     /// The cluster in the published view, or the one that this replica is joining; 0 if none.
@@ -397,6 +409,9 @@ final class ReplicaContext {
     // --- progress and messages
 
     String progress() {
+        if (isExpelled) {
+            return "the cluster has expelled this node";
+        }
         if (hasAnnouncedLeave()) {
             return "leaving the cluster";
         }

@@ -12,6 +12,7 @@ import io.minidote.comparison.ComparisonSettings;
 import io.minidote.comparison.HashJob;
 import io.minidote.crdt.Key;
 import io.minidote.state.StrongRule;
+import io.minidote.membership.Bans;
 import io.minidote.transaction.Transaction;
 import java.time.Duration;
 import java.time.Instant;
@@ -102,6 +103,26 @@ public sealed interface Input {
 
     /// Sets the pause between two pushes of own transactions to the peers. It begins with zero.
     record Pace(Duration pause) implements Input {}
+
+    /// An input about faulty members.
+    sealed interface OfFaults extends Input {}
+
+    /// Bans a name, and forgets its member, alive or not.
+    ///
+    /// @param force whether to do so without a majority
+    record Expel(CallId id, String name, boolean force) implements Request, OfFaults {}
+
+    /// The bans in the node's settings. Comes with the first step.
+    record Ban(Bans bans) implements OfFaults {}
+
+    /// Whether the members refuse this node as expelled.
+    record Expelled(boolean isExpelled) implements OfFaults {}
+
+    /// An earlier incarnation has failed to apply this update. Comes with the first step.
+    record Hold(Faults.Held held) implements OfFaults {}
+
+    /// For tests: from now on, applying a peer's effect on a key of this name throws.
+    record Poison(Bytes key) implements OfFaults {}
 
     /// Removes a member that will not return.
     ///

@@ -55,6 +55,7 @@ public record Status(
         long expiredKeys,
         long droppedFrames,
         long malformedFrames,
+        Faults faults,
         Memory memory,
         States states,
         ComparisonStatus comparison,

@@ -1,5 +1,6 @@
 package io.minidote.state;
 
+import io.minidote.broadcast.Chain;
 import io.minidote.broadcast.Head;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
@@ -13,8 +14,13 @@ import java.util.TreeMap;
 ///
 /// @param heads the latest applied transaction of each origin
 /// @param time the latest hybrid time that was issued or followed
+/// @param chains the hash of each origin's frames up to its head; none below format level 2
 public record SavedState(
-        long appends, View view, NavigableMap<ReplicaId, Head> heads, HybridTime time) {
+        long appends,
+        View view,
+        NavigableMap<ReplicaId, Head> heads,
+        HybridTime time,
+        NavigableMap<ReplicaId, Chain> chains) {
 
     public static final SavedState NOTHING =
             new SavedState(0, View.EMPTY, Collections.emptyNavigableMap(), HybridTime.ZERO);
@@ -35,6 +41,13 @@ public record SavedState(
 
     public SavedState {
         heads = Collections.unmodifiableNavigableMap(new TreeMap<>(heads));
+        chains = Collections.unmodifiableNavigableMap(new TreeMap<>(chains));
+    }
+
+    /// A state without hash chains.
+    public SavedState(
+            long appends, View view, NavigableMap<ReplicaId, Head> heads, HybridTime time) {
+        this(appends, view, heads, time, Collections.emptyNavigableMap());
     }
 
     /// Whether its parts belong to the same moment.

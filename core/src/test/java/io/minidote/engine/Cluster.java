@@ -175,7 +175,12 @@ final class Cluster {
             batch.add(new Input.Tick(now, now.plus(ahead)));
             batch.add(new Input.Room(room, 0, growth));
             batch.addAll(List.of(inputs));
-            carryOut(replica.step(batch));
+            try {
+                carryOut(replica.step(batch));
+            } catch (UpdateFailed failed) {
+                restart();
+                step(new Input.Hold(failed.held()));
+            }
             persist();
         }
 

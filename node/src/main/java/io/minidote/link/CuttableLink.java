@@ -100,6 +100,16 @@ public final class CuttableLink implements Link {
         return link.isNameInUse();
     }
 
+    @Override
+    public boolean isExpelled() {
+        return link.isExpelled();
+    }
+
+    @Override
+    public List<String> unnamedCertificates() {
+        return link.unnamedCertificates();
+    }
+
     /// The status of the link below, in which no peer behind a cut is connected.
     @Override
     public LinkStatus status() {

@@ -40,6 +40,16 @@ public interface Link extends AutoCloseable {
         return false;
     }
 
+    /// Whether a member refuses this node as banned, and no other member is connected.
+    default boolean isExpelled() {
+        return false;
+    }
+
+    /// The nodes whose certificates carry no name: this one and the connected peers.
+    default List<String> unnamedCertificates() {
+        return List.of();
+    }
+
     /// Stops talking and listening, and lets go of the port. What was still queued is lost. No
     /// callback begins after this has returned.
     @Override

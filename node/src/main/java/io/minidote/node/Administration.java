@@ -1,5 +1,6 @@
 package io.minidote.node;
 
+import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
@@ -40,7 +41,8 @@ public final class Administration {
     private static final String WORDS =
             "status [--json], members [--json], lost [--json], digest [stable-clock], save,"
                     + " verify [--json], rebuild [--timeout DURATION],"
-                    + " leave [--timeout DURATION], forget NAME|ID [--force] [--disk-destroyed], cut NAME,"
+                    + " leave [--timeout DURATION], forget NAME|ID [--force] [--disk-destroyed],"
+                    + " expel NAME [--force], poison KEY, cut NAME,"
                     + " heal NAME|all [--timeout DURATION], found, strong add|remove|list|restart";
 
     private static final String FORCE = "--force";
@@ -100,6 +102,8 @@ public final class Administration {
                     Thread.ofVirtual()
                             .name("minidote-strong")
                             .start(() -> answer.accept(new StrongAdministration(node).run(more)));
+            case "expel" -> expel(more, answer);
+            case "poison" -> answer.accept(poison(more));
             case "cut" -> answer.accept(cut(more));
             case "heal" -> heal(more, answer);
             case "found" -> answer.accept(found(more));
@@ -259,6 +263,39 @@ public final class Administration {
                                 response instanceof Response.Forgotten(var replica)
                                         ? new Answer.Told("the cluster goes on without " + replica)
                                         : failed("forget", response)));
+    }
+
+    private void expel(List<String> words, Consumer<Answer> answer) {
+        var names = words.stream().filter(word -> !word.equals(FORCE)).toList();
+        if (names.size() != 1) {
+            answer.accept(
+                    refused(
+                            "expel takes the name of one member and %s, not '%s'",
+                            FORCE, said(words)));
+            return;
+        }
+        var caveat = FaultsReport.caveat(node).map(text -> "\nwarning: " + text).orElse("");
+        node.ask(
+                response ->
+                        answer.accept(
+                                response instanceof Response.Forgotten(var replica)
+                                        ? new Answer.Told(
+                                                "%s is expelled. It keeps its copy of the data, so change the passwords%s"
+                                                        .formatted(replica.name(), caveat))
+                                        : failed("expel", response)),
+                id -> new Input.Expel(id, names.getFirst(), words.contains(FORCE)));
+    }
+
+    private Answer poison(List<String> words) {
+        if (!node.configuration().get(Setting.TEST_FAULTS)) {
+            return refused("poison is for tests: this node runs without test.faults = true");
+        }
+        if (words.size() != 1) {
+            return refused("poison takes one key, not '%s'", said(words));
+        }
+        node.loop().tell(new Input.Poison(Bytes.of(words.getFirst())));
+        return new Answer.Told(
+                "the next update of %s from a peer fails here".formatted(words.getFirst()));
     }
 
     /// The answer to a request that was not carried out.

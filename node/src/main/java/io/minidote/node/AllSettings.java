@@ -45,6 +45,8 @@ interface AllSettings
                     PEER_TLS_CERTIFICATE,
                     PEER_TLS_KEY,
                     PEER_TLS_CA,
+                    PEER_BANNED,
+                    PEER_ADMITTED,
                     NODES,
                     JOIN,
                     JOIN_EXPECT,

@@ -8,6 +8,7 @@ import io.minidote.link.LinkOptions;
 import io.minidote.link.PeerAddress;
 import io.minidote.link.Place;
 import io.minidote.link.TlsFiles;
+import io.minidote.membership.Bans;
 import io.minidote.membership.Release;
 import io.minidote.membership.Seeds;
 import io.minidote.replica.ExpirySettings;
@@ -554,11 +555,16 @@ public final class Configuration {
                 get(Setting.LIMIT_EARLIER_VIEWS),
                 earlierView(),
                 get(Setting.LIMIT_QUEUE_BYTES),
+                bans(),
                 get(Setting.SHUTDOWN_TIMEOUT),
                 get(Setting.STRONG_TIMEOUT),
                 GroupOptions.of(get(Setting.STRONG_VOTERS)),
                 fresh -> replica(fresh, eviction),
                 this::logOptions);
+    }
+
+    Bans bans() {
+        return new Bans(get(Setting.PEER_BANNED), get(Setting.PEER_ADMITTED));
     }
 
     /// @param learnt the addresses this node had learnt when it last ran

@@ -9,6 +9,7 @@ import io.minidote.codec.PeerCodec;
 import io.minidote.link.Link;
 import io.minidote.link.PeerAddress;
 import io.minidote.link.Standing;
+import io.minidote.membership.Bans;
 import io.minidote.replica.Input;
 import java.time.Duration;
 import java.util.List;
@@ -131,7 +132,8 @@ final class PeerReceiver implements Link.Receiver {
                 membership.members().stream()
                         .map(ReplicaId::name)
                         .collect(Collectors.toCollection(TreeSet::new)),
-                node.shard().map(OwnShard::identity).orElse(""));
+                node.shard().map(OwnShard::identity).orElse(""),
+                node.configuration().bans().refused(node.view().read(Bans.KEY)));
     }
 
     @Override

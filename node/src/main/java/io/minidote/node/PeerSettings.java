@@ -64,6 +64,20 @@ interface PeerSettings {
                     "PEM file with the certificate authorities; a certificate of any of "
                             + "them admits a peer");
 
+    Setting<List<String>> PEER_BANNED =
+            new Setting<>(
+                    "peer.banned",
+                    SettingType.NAMES,
+                    List.of(),
+                    "names of nodes that this node refuses, separated by commas");
+
+    Setting<List<String>> PEER_ADMITTED =
+            new Setting<>(
+                    "peer.admitted",
+                    SettingType.NAMES,
+                    List.of(),
+                    "names of nodes that this node admits although they were expelled; set it at every node");
+
     Setting<List<Place>> JOIN =
             new Setting<>(
                     "join",

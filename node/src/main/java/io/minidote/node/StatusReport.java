@@ -61,6 +61,7 @@ record StatusReport(
         long inbox,
         long dropped,
         long malformed,
+        FaultsReport faults,
         Optional<LinkStatus> link,
         SortedSet<String> cuts,
         Map<String, Capacity> capacities,
@@ -89,6 +90,7 @@ record StatusReport(
                 parts.mailbox().bytes(),
                 parts.mailbox().dropped(),
                 parts.malformed(),
+                new FaultsReport(replica, FaultsReport.unnamed(node)),
                 parts.link().map(here -> here.status()),
                 parts.cuttable().map(here -> here.cuts()).orElseGet(TreeSet::new),
                 loop.capacities().reports(),
@@ -347,6 +349,7 @@ record StatusReport(
         values.put("lost_writes", replica.lost().count());
         values.put("set_aside", setAside());
         values.put("trouble", trouble());
+        values.put("faults", faults.values());
         values.put("refusals", refusals());
         values.put("unprotected", unprotected);
         if (!shards.isEmpty()) {

@@ -143,6 +143,7 @@ final class StatusText {
     private SequencedMap<String, String> facts() {
         var facts = new LinkedHashMap<String, String>();
         replica.clocks().trouble().ifPresent(trouble -> facts.put("clocks", trouble));
+        facts.putAll(report.faults().facts());
         if (!report.unprotected().isEmpty()) {
             facts.put("ports", "UNPROTECTED: " + String.join("; ", report.unprotected()));
         }

@@ -62,6 +62,7 @@ final class Replay implements Consumer<Frame> {
         switch (FrameCodec.read(frame, heads.getOrDefault(origin, Head.START))) {
             case Decoded.Value<Tagged<Transaction>>(var tagged) -> {
                 heads.put(origin, Head.of(tagged));
+                replica.hash(frame);
                 batch.add(tagged);
                 changes += tagged.payload().effects().size();
             }

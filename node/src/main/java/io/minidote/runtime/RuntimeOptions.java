@@ -1,6 +1,7 @@
 package io.minidote.runtime;
 
 import io.minidote.consensus.GroupOptions;
+import io.minidote.membership.Bans;
 import io.minidote.replica.Settings;
 import io.minidote.storage.LogOptions;
 import io.minidote.storage.Retention;
@@ -21,6 +22,7 @@ import java.util.function.LongFunction;
 /// @param earlierViews `limit.earlier-views`
 /// @param earlierView `limit.earlier-view`, in bytes
 /// @param queueBytes `limit.queue-bytes`
+/// @param bans `peer.banned` and `peer.admitted`
 /// @param shutdownTimeout `shutdown.timeout`
 /// @param strongTimeout `strong.timeout`
 /// @param replica the settings of a replica, by a random number that names a cluster it founds
@@ -39,6 +41,7 @@ public record RuntimeOptions(
         int earlierViews,
         long earlierView,
         long queueBytes,
+        Bans bans,
         Duration shutdownTimeout,
         Duration strongTimeout,
         GroupOptions group,

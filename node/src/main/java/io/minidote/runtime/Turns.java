@@ -2,6 +2,8 @@ package io.minidote.runtime;
 
 import io.minidote.broadcast.Frame;
 import io.minidote.comparison.ComparisonSettings;
+import io.minidote.clock.ReplicaId;
+import io.minidote.engine.UpdateFailed;
 import io.minidote.replica.Action;
 import io.minidote.replica.Input;
 import io.minidote.replica.ReplicaAccess.Serving;
@@ -14,7 +16,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -63,6 +67,12 @@ final class Turns {
     /// The latest pause of [#pacing] that the replica has been told.
     private long toldPause;
 
+    /// The updates that have failed in this process, by origin. The next start tries them again.
+    private final Map<ReplicaId, Input.Hold> holds = new TreeMap<>();
+
+    /// Whether the replica has been told that this node is expelled.
+    private boolean toldExpelled;
+
     Turns(Lifecycle node, Pacing pacing, Runnable onSetAside) {
         this.node = node;
         this.pacing = pacing;
@@ -91,6 +101,9 @@ final class Turns {
         inputs.add(new Input.Tick(node.clock.now(), Instant.now()));
         inputs.add(new Input.Notify(node.gateway.isNoticing()));
         inputs.add(new Input.StrongTimeout(node.options.strongTimeout()));
+        inputs.add(new Input.Ban(node.options.bans()));
+        inputs.add(new Input.Expelled(toldExpelled));
+        inputs.addAll(holds.values());
         if (node.link.isPresent()) {
             inputs.add(new Input.CheckIdentity(IDENTITY_CHECK));
             inputs.add(new Input.Compare(ComparisonSettings.usual(node.options.compareEvery())));
@@ -111,6 +124,14 @@ final class Turns {
     }
 
     void turn(long room, List<Mailbox.Mail> mails) throws IOException {
+        try {
+            take(room, mails);
+        } catch (UpdateFailed failed) {
+            contain(failed);
+        }
+    }
+
+    private void take(long room, List<Mailbox.Mail> mails) throws IOException {
         var began = System.nanoTime();
         turnBegan = began;
         var now = node.clock.now();
@@ -123,6 +144,10 @@ final class Turns {
         }
         if (node.link.isPresent() && !node.incarnation().replica().serves()) {
             inputs.add(new Input.NameInUse(node.link.get().isNameInUse()));
+        }
+        if (node.link.isPresent() && node.link.get().isExpelled() != toldExpelled) {
+            toldExpelled = !toldExpelled;
+            inputs.add(new Input.Expelled(toldExpelled));
         }
         for (var mail : mails) {
             switch (mail) {
@@ -319,6 +344,15 @@ final class Turns {
         LOG.warn(why);
         sender.postponeStates();
         node.endIncarnation(why, new Response.Stopped(why));
+        beginIncarnation();
+    }
+
+    /// Continues from what is on disk, and holds the origin of an update that has thrown.
+    private void contain(UpdateFailed failed) throws IOException {
+        var why = "reading the data again: " + failed.getMessage();
+        LOG.error(why, failed);
+        holds.put(failed.held().update().replica(), new Input.Hold(failed.held()));
+        node.endIncarnation(why, new Response.Loading(why));
         beginIncarnation();
     }
 

@@ -3,6 +3,7 @@ package io.minidote.link;
 import io.minidote.base.Bytes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeSet;
 
 /// A receiver that writes down what it is told.
@@ -44,6 +45,11 @@ public final class Recorder implements Link.Receiver {
     /// What the node is from now on.
     public synchronized void stand(long cluster, String... members) {
         standing = new Standing(cluster, new TreeSet<>(List.of(members)));
+    }
+
+    /// The node refuses these names from now on.
+    public synchronized void ban(String... names) {
+        standing = new Standing(standing.cluster(), standing.members(), "", Set.of(names));
     }
 
     /// What was last said to be worth knowing.

@@ -37,6 +37,9 @@ final class Inbound {
     /// Whether the caller only asked which node is here, and was answered.
     private volatile boolean asked;
 
+    /// The node that the caller's certificate is for, if it names one.
+    private volatile @Nullable String certified;
+
     /// Whether they would understand a refusal.
     private boolean greeted;
 
@@ -87,6 +90,15 @@ final class Inbound {
     /// Whether the connection ends without a fault of the caller.
     boolean answered() {
         return asked;
+    }
+
+    void certified(String node) {
+        certified = node;
+    }
+
+    /// The name of the peer, unless a certificate proves it.
+    Optional<String> uncertified() {
+        return Optional.ofNullable(certified == null ? peer : null).map(known -> known.name);
     }
 
     /// TLS has failed.
@@ -158,6 +170,10 @@ final class Inbound {
                     throw new Refused("expected one hello, found a second");
             case LinkFrame.Hello(var introduction, var to) -> {
                 greeted = true;
+                var objection = self.objection(introduction.name(), certified);
+                if (objection.isPresent()) {
+                    throw new Refused(objection.get());
+                }
                 var found = host.introduced(introduction, to, origin());
                 if (found.isPresent() && !to.isEmpty()) {
                     found.get().opened(this, introduction);

@@ -21,6 +21,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -63,7 +64,7 @@ public final class JGroupsLink implements Link {
     private final CountDownLatch closed = new CountDownLatch(1);
     private final PeerDiscovery discovery;
 
-    private @Nullable PeerServer server;
+    private volatile @Nullable PeerServer server;
     private @Nullable Thread watching;
     private @Nullable Thread seeking;
     private @Nullable Thread renewing;
@@ -160,6 +161,21 @@ public final class JGroupsLink implements Link {
     @Override
     public boolean isNameInUse() {
         return refusals.isNameInUse();
+    }
+
+    @Override
+    public boolean isExpelled() {
+        return peers.isExpelled();
+    }
+
+    @Override
+    public List<String> unnamedCertificates() {
+        var listening = server;
+        if (tls.isEmpty() || listening == null) {
+            return List.of();
+        }
+        var own = tls.filter(Tls::isUnnamed).map(_ -> self.name());
+        return Stream.concat(own.stream(), listening.uncertified()).distinct().sorted().toList();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.minidote.link.tcp;
 
+import io.minidote.base.Excerpt;
 import io.minidote.link.LinkOptions;
 import io.minidote.link.PeerAddress;
 import io.minidote.link.Place;
@@ -9,6 +10,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.jgroups.Address;
 import org.jgroups.stack.IpAddress;
+import org.jspecify.annotations.Nullable;
 
 /// This node, as it introduces itself.
 ///
@@ -35,5 +37,19 @@ record LocalPeer(
     /// Whether this introduction is our own, returned by any route.
     boolean is(Introduction introduction) {
         return introduction.process() == process && introduction.name().equals(name());
+    }
+
+    /// Why this node does not talk to the node `other`.
+    ///
+    /// @param certified the node that its certificate is for, if that names one
+    Optional<String> objection(String other, @Nullable String certified) {
+        if (certified != null && !certified.equals(other)) {
+            return Optional.of(
+                    "%s shows the certificate of the node '%s'; each node needs its own"
+                            .formatted(other, Excerpt.of(certified)));
+        }
+        return !other.equals(name()) && standing.get().banned().contains(other)
+                ? Optional.of(Refusals.BANNED.formatted(other))
+                : Optional.empty();
     }
 }

@@ -57,10 +57,13 @@ final class Outbound implements Runnable {
             while (!peer.sendQueue.closed()) {
                 var address = peer.address(attempt);
                 try {
-                    speak(open(address.place()), address);
+                    if (!peer.isBanned()) {
+                        speak(open(address.place()), address);
+                    }
                 } catch (InterruptedException closing) {
                     return;
                 } catch (PeerClient.Refused refused) {
+                    peer.bansUs = refused.why.equals(Refusals.BANNED.formatted(self.name()));
                     refusals.refused(address.place(), refused.why);
                     attempt++;
                 } catch (Exception broken) {
@@ -87,6 +90,9 @@ final class Outbound implements Runnable {
 
     /// Gives up a connection that is no use.
     void watch() {
+        if (peer.isBanned()) {
+            close();
+        }
         var current = line;
         if (current != null
                 && !peer.connected()
@@ -115,6 +121,7 @@ final class Outbound implements Runnable {
         if (self.is(introduction)) {
             throw new IOException("%s leads back to this node".formatted(address));
         }
+        peer.bansUs = false;
         refusals.welcome(address.place());
         LOG.debug("{}: connected to {}", self.name(), address);
         var beatNanos = self.options().beat().toNanos();

@@ -28,6 +28,11 @@ final class Peer {
     final AtomicLong sentBytes = new AtomicLong();
     final AtomicLong receivedBytes = new AtomicLong();
 
+    /// Whether it answered the last hello by saying that this node is banned.
+    volatile boolean bansUs;
+
+    private volatile boolean isBanned;
+
     private final long silenceNanos;
     private final Link.Receiver receiver;
 
@@ -280,6 +285,28 @@ final class Peer {
     /// Does not wait for a hint that is being told.
     boolean connected() {
         return connected;
+    }
+
+    boolean isBanned() {
+        return isBanned;
+    }
+
+    /// Ends the connection of a banned peer, and drops the messages for it.
+    void ban(boolean isBanned) {
+        this.isBanned = isBanned;
+        if (!isBanned) {
+            return;
+        }
+        lock.lock();
+        try {
+            bansUs = false;
+            lost.addAndGet(sendQueue.clear());
+            if (inbound != null) {
+                inbound.abandon();
+            }
+        } finally {
+            lock.unlock();
+        }
     }
 
     /// Tells nothing more.

@@ -7,6 +7,7 @@ import java.io.DataInput;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -16,9 +17,10 @@ import org.jgroups.blocks.cs.Connection;
 import org.jgroups.blocks.cs.Receiver;
 import org.jgroups.blocks.cs.TcpClient;
 import org.jgroups.logging.NoopLogImpl;
+import org.jspecify.annotations.Nullable;
 
 /// One connection that this node opens. The only data received on it is the answer to our hello.
-final class PeerClient extends TcpClient {
+final class PeerClient extends TcpClient implements TlsSockets.Listener {
 
     private static final int CONNECT_MILLIS = 1_000;
 
@@ -32,6 +34,9 @@ final class PeerClient extends TcpClient {
     private final Place place;
     private final CompletableFuture<LinkFrame> answer;
     private final Runnable ended;
+
+    /// The node that the other side's certificate is for, if it names one.
+    private volatile @Nullable String certified;
 
     /// @param place what `host` and its port were found by
     /// @param ended called when the connection is over, from whichever side
@@ -49,13 +54,7 @@ final class PeerClient extends TcpClient {
         setBufferedOutputStreamSize(LinkFrame.MAX_BYTES + 4);
         setBufferedInputStreamSize(16);
         receiver(new Answer(answer));
-        self.tls()
-                .ifPresent(tls ->
-                        socketFactory(
-                                new TlsSockets(
-                                        tls,
-                                        (_, why) ->
-                                                answer.completeExceptionally(new Refused(why)))));
+        self.tls().ifPresent(tls -> socketFactory(new TlsSockets(tls, this)));
         log(new NoopLogImpl());
     }
 
@@ -68,6 +67,24 @@ final class PeerClient extends TcpClient {
         Refused(String why) {
             super(why);
             this.why = why;
+        }
+    }
+
+    @Override
+    public void broken(InetSocketAddress other, String why) {
+        answer.completeExceptionally(new Refused(why));
+    }
+
+    @Override
+    public void certified(InetSocketAddress other, String node) {
+        certified = node;
+    }
+
+    /// Refuses an answer that does not come from the node `name`, or comes from a banned one.
+    private void demand(String name) throws Refused {
+        var objection = self.objection(name, certified);
+        if (objection.isPresent()) {
+            throw new Refused(objection.get());
         }
     }
 
@@ -86,7 +103,10 @@ final class PeerClient extends TcpClient {
         }
         try {
             return switch (answer.get(nanos, TimeUnit.NANOSECONDS)) {
-                case LinkFrame.Welcome(var introduction) -> introduction;
+                case LinkFrame.Welcome(var introduction) -> {
+                    demand(to.isEmpty() ? introduction.name() : to);
+                    yield introduction;
+                }
                 case LinkFrame.Refusal(_, var why) -> throw new Refused(why);
                 case LinkFrame.Foreign(var version) ->
                         throw new Refused(

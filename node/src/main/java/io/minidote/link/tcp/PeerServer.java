@@ -6,9 +6,11 @@ import io.minidote.link.tls.TlsSockets;
 import java.io.DataInput;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.jgroups.Address;
 import org.jgroups.blocks.cs.Connection;
 import org.jgroups.blocks.cs.TcpServer;
@@ -77,10 +79,22 @@ final class PeerServer extends TcpServer {
     private static DefaultSocketFactory sockets(Tls tls, Map<Address, Inbound> inbounds) {
         return new TlsSockets(
                 tls,
-                (from, why) -> {
-                    var inbound = inbounds.get(new IpAddress(from));
-                    if (inbound != null) {
-                        inbound.broken(why);
+                new TlsSockets.Listener() {
+                    @Override
+                    public void broken(InetSocketAddress from, String why) {
+                        var inbound = inbounds.get(new IpAddress(from));
+                        if (inbound != null) {
+                            inbound.broken(why);
+                        }
+                    }
+
+                    @Override
+                    public void certified(InetSocketAddress from, String node) throws IOException {
+                        var inbound = inbounds.get(new IpAddress(from));
+                        if (inbound == null) {
+                            throw new IOException("closed");
+                        }
+                        inbound.certified(node);
                     }
                 });
     }
@@ -133,6 +147,11 @@ final class PeerServer extends TcpServer {
             LOG.error("{} failed on a message from {}", self.name(), place(from), ours);
             throw ours;
         }
+    }
+
+    /// The peers that have connected without a certificate for their name.
+    Stream<String> uncertified() {
+        return inbounds.values().stream().flatMap(inbound -> inbound.uncertified().stream());
     }
 
     /// Refuses callers that have been connected for too long without a hello.

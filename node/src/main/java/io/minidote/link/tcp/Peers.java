@@ -29,6 +29,8 @@ final class Peers {
     /// or has moved: each peer is told then, and compares nothing but the list's identity.
     private volatile List<PeerAddress> heard = List.of();
 
+    private volatile boolean isExpelled;
+
     /// @param begin starts to talk to a new peer
     /// @param end ends that
     Peers(LocalPeer self, Link.Receiver receiver, Consumer<Peer> begin, Consumer<Peer> end) {
@@ -121,10 +123,19 @@ final class Peers {
     /// Silence makes no noise: to be called from time to time.
     void watch() {
         var now = new ArrayList<PeerAddress>();
+        var standing = self.standing().get();
+        var isRefused = false;
+        var hasMember = false;
         for (var peer : byName.values()) {
+            peer.ban(standing.banned().contains(peer.name));
+            if (standing.members().contains(peer.name)) {
+                isRefused |= peer.bansUs;
+                hasMember |= peer.connected();
+            }
             peer.watch();
             peer.heardAt().ifPresent(now::add);
         }
+        isExpelled = isRefused && !hasMember;
         if (!now.equals(heard)) {
             heard = List.copyOf(now);
         }
@@ -133,6 +144,11 @@ final class Peers {
     /// The addresses of all nodes that were heard at the last [#watch].
     List<PeerAddress> heard() {
         return heard;
+    }
+
+    /// See [Link#isExpelled]; as of the last [#watch].
+    boolean isExpelled() {
+        return isExpelled;
     }
 
     /// Everything that was learnt, by name.

@@ -19,6 +19,9 @@ final class Refusals {
     /// The refusal of a peer that hears another process under the same name.
     static final String NAME_IN_USE = "the name %s is in use by ";
 
+    /// The refusal of a banned node.
+    static final String BANNED = "%s is expelled, or listed in peer.banned";
+
     /// A refused node asks again within this time.
     private static final long LATELY_NANOS = 6_000_000_000L;
 

@@ -219,6 +219,11 @@ public final class Credentials {
         return context;
     }
 
+    /// The node that the certificate is for; empty if it names none.
+    Optional<String> node() {
+        return NodeName.of(own);
+    }
+
     /// Whether the files are still what they were when these were read.
     boolean current(Files files) throws UnusableTls {
         var now = contents(files);

@@ -82,6 +82,17 @@ public final class Tls {
     /// Reads the files for the first time. Nothing is connected before.
     public void read() throws UnusableTls {
         var read = Credentials.read(files);
+        var node = read.node();
+        if (files.isPeer() && node.isPresent() && !node.get().equals(self)) {
+            throw new UnusableTls(
+                    "peer.tls.certificate is '%s': it is for the node '%s', but node.name is '%s'"
+                            .formatted(files.certificate(), node.get(), self));
+        }
+        if (files.isPeer() && node.isEmpty()) {
+            LOG.info(
+                    "the certificate of {} names no node: its holders can use any name, also after an expulsion; minidote-certificates --nodes makes one for each node",
+                    self);
+        }
         credentials = read;
         LOG.info("{} speaks TLS with {}, as {}", self, others, read);
     }
@@ -120,6 +131,11 @@ public final class Tls {
     /// The earliest end in each file of certificates in use, by its setting.
     public Map<String, Instant> certificateEnds() {
         return Optional.ofNullable(credentials).map(Credentials::certificateEnds).orElse(Map.of());
+    }
+
+    /// Whether the certificate in use is valid for any name.
+    public boolean isUnnamed() {
+        return credentials != null && current().node().isEmpty();
     }
 
     private Credentials current() {

@@ -7,7 +7,7 @@ import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketAddress;
-import java.util.function.BiConsumer;
+import java.security.cert.X509Certificate;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
@@ -26,16 +26,14 @@ final class TlsSocket extends Socket {
     private static final String[] PROTOCOLS = {"TLSv1.3"};
 
     private final Tls tls;
-    private final BiConsumer<InetSocketAddress, String> broken;
+    private final TlsSockets.Listener listener;
 
     /// Once it is there, the streams are those of TLS; TLS itself has taken those of TCP.
     private @Nullable SSLSocket secured;
 
-    /// @param broken called with the other side of a failed TLS connection, and the reason; not if
-    ///   the connection only ended
-    TlsSocket(Tls tls, BiConsumer<InetSocketAddress, String> broken) {
+    TlsSocket(Tls tls, TlsSockets.Listener listener) {
         this.tls = tls;
-        this.broken = broken;
+        this.listener = listener;
     }
 
     @Override
@@ -67,7 +65,7 @@ final class TlsSocket extends Socket {
     @Override
     public InputStream getInputStream() throws IOException {
         var inside = secured;
-        return inside == null ? super.getInputStream() : new Reading(inside.getInputStream());
+        return inside == null ? super.getInputStream() : new Reading(inside);
     }
 
     @Override
@@ -78,17 +76,28 @@ final class TlsSocket extends Socket {
 
     private void tell(SSLException failed) {
         if (!(failed.getCause() instanceof EOFException)) {
-            broken.accept((InetSocketAddress) getRemoteSocketAddress(), Tls.why(failed));
+            listener.broken((InetSocketAddress) getRemoteSocketAddress(), Tls.why(failed));
         }
     }
 
     /// Closes the connection, not TLS: see above.
     private final class Reading extends InputStream {
 
+        private final SSLSocket inside;
         private final InputStream in;
+        private boolean isIdentified;
 
-        Reading(InputStream in) {
-            this.in = in;
+        Reading(SSLSocket inside) throws IOException {
+            this.inside = inside;
+            in = inside.getInputStream();
+        }
+
+        private void identify() throws IOException {
+            var node = NodeName.of((X509Certificate) inside.getSession().getPeerCertificates()[0]);
+            if (node.isPresent()) {
+                listener.certified((InetSocketAddress) getRemoteSocketAddress(), node.get());
+            }
+            isIdentified = true;
         }
 
         @Override
@@ -100,7 +109,11 @@ final class TlsSocket extends Socket {
         @Override
         public int read(byte[] bytes, int offset, int length) throws IOException {
             try {
-                return in.read(bytes, offset, length);
+                var count = in.read(bytes, offset, length);
+                if (count > 0 && !isIdentified) {
+                    identify();
+                }
+                return count;
             } catch (SSLException failed) {
                 tell(failed);
                 throw failed;

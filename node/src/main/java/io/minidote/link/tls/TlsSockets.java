@@ -4,24 +4,32 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.util.function.BiConsumer;
 import org.jgroups.util.DefaultSocketFactory;
 
 /// Has JGroups make its connections of [TlsSocket]s.
 public final class TlsSockets extends DefaultSocketFactory {
 
-    private final Tls tls;
-    private final BiConsumer<InetSocketAddress, String> broken;
+    /// Is told about each connection, by the address of its other side.
+    public interface Listener {
 
-    /// @param broken called with the other side of a failed TLS connection, and the reason
-    public TlsSockets(Tls tls, BiConsumer<InetSocketAddress, String> broken) {
+        /// TLS has failed. Not called if the connection only ended.
+        void broken(InetSocketAddress other, String why);
+
+        /// The certificate of the other side is for one node. Called before any byte is handed on.
+        void certified(InetSocketAddress other, String node) throws IOException;
+    }
+
+    private final Tls tls;
+    private final Listener listener;
+
+    public TlsSockets(Tls tls, Listener listener) {
         this.tls = tls;
-        this.broken = broken;
+        this.listener = listener;
     }
 
     @Override
     public Socket createSocket(String service) {
-        return new TlsSocket(tls, broken);
+        return new TlsSocket(tls, listener);
     }
 
     @Override
@@ -36,7 +44,7 @@ public final class TlsSockets extends DefaultSocketFactory {
 
         @Override
         public Socket accept() throws IOException {
-            var socket = new TlsSocket(tls, broken);
+            var socket = new TlsSocket(tls, listener);
             implAccept(socket);
             try {
                 socket.accepted();

@@ -10,6 +10,7 @@ import io.minidote.link.PeerAddress;
 import io.minidote.link.Recorder;
 import io.minidote.link.TlsFiles;
 import io.minidote.link.tls.Credentials;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -250,5 +251,56 @@ public class TlsLinkTest extends JGroupsLinkTest {
             copies.add(Files.copy(each, to, StandardCopyOption.REPLACE_EXISTING));
         }
         return new TlsFiles(copies.get(0), copies.get(1), copies.get(2));
+    }
+
+    @Test
+    void aCertificateWithANameIsValidForThatNodeAlone() throws Exception {
+        var ofC = cluster.issue("c", "EC", List.of("-ext", "san=uri:urn:minidote:node:c"));
+        assertThatThrownBy(() -> start(options("b", "a").secured(ofC), new Recorder()))
+                .hasMessageContaining("it is for the node 'c', but node.name is 'b'");
+        var atA = new Recorder();
+        var a = start(options("a", "b", "c"), atA);
+        var context = Credentials.read(ofC).context();
+        try (var socket =
+                context.getSocketFactory().createSocket(address("a").host(), address("a").port())) {
+            socket.getOutputStream().write(framed(hello("b", "a")));
+            within(() -> assertThat(a.status().strangers()).isPositive());
+            var in = new DataInputStream(socket.getInputStream());
+            assertThat(LinkFrame.decode(in.readNBytes(in.readInt())).toString())
+                    .contains("b shows the certificate of the node 'c'");
+        }
+        var ofB = address("b");
+        try (var listening =
+                        context.getServerSocketFactory()
+                                .createServerSocket(
+                                        ofB.port(), 50, InetAddress.getByName(ofB.host()));
+                var socket = listening.accept()) {
+            socket.getOutputStream()
+                    .write(framed(new LinkFrame.Welcome(new Introduction(1, 0, ofB))));
+            within(() ->
+                    assertThat(a.status().refusals().get(ofB.place().toString()))
+                            .contains("b shows the certificate of the node 'c'"));
+        }
+        var c = start(options("c", "a").secured(ofC), new Recorder());
+        within(() -> assertThat(atA.hints()).contains("+c").doesNotContain("+b"));
+        assertThat(a.unnamedCertificates()).containsExactly("a");
+        assertThat(c.unnamedCertificates()).containsExactly("a");
+    }
+
+    @Test
+    void aBanEndsBothConnectionsUntilItIsLifted() throws Exception {
+        var atA = new Recorder();
+        var atB = new Recorder();
+        atB.stand(0, "a", "b");
+        var a = start(options("a", "b"), atA);
+        var b = start(options("b", "a"), atB);
+        within(() -> assertThat(atB.hints()).contains("+a"));
+        atA.ban("b");
+        within(() -> assertThat(b.isExpelled()).isTrue());
+        assertThat(a.status().peers().get("b").connected()).isFalse();
+        assertThat(a.isExpelled()).isFalse();
+        atA.ban();
+        within(() -> assertThat(atB.hints()).endsWith("-a", "+a"));
+        within(() -> assertThat(b.isExpelled()).isFalse());
     }
 }

@@ -31,7 +31,20 @@ class TlsSocketTest {
     static void certify() throws Exception {
         var tls = new Tls("node", Certificates.in(folder, "cluster").issue("node"));
         tls.read();
-        sockets = new TlsSockets(tls, (who, why) -> fail(who + ": " + why));
+        sockets =
+                new TlsSockets(
+                        tls,
+                        new TlsSockets.Listener() {
+                            @Override
+                            public void broken(InetSocketAddress other, String why) {
+                                fail(other + ": " + why);
+                            }
+
+                            @Override
+                            public void certified(InetSocketAddress other, String node) {
+                                fail("the certificate names no node, but was taken for " + node);
+                            }
+                        });
     }
 
     @Test

@@ -372,6 +372,8 @@ public final class Measurement {
                     PeerMessage.Consensus _,
                     PeerMessage.Strong _,
                     PeerMessage.AskForSubscribers _,
+                    PeerMessage.Chains _,
+                    PeerMessage.Accused _,
                     PeerMessage.TimeOfDay _,
                     PeerMessage.RunsKnown _,
                     PeerMessage.Compare _,

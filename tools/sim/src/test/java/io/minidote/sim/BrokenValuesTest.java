@@ -160,6 +160,7 @@ class BrokenValuesTest {
                 status.expiredKeys(),
                 status.droppedFrames(),
                 status.malformedFrames(),
+                status.faults(),
                 status.memory(),
                 status.states(),
                 status.comparison(),

@@ -1,0 +1,121 @@
+package io.minidote.engine;
+
+import io.minidote.membership.Bans;
+import io.minidote.membership.Upgrade;
+import io.minidote.replica.Input;
+import io.minidote.replica.Response;
+import io.minidote.transaction.Transaction;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Expels members, and knows the names whose messages this replica ignores.
+///
+/// An expulsion is a ban, followed by an ordinary forgetting. A member that lacks the ban may still
+/// admit a new replica of that name. So each member forgets all replicas with expelled names.
+final class Expulsions {
+
+    private final ReplicaContext context;
+    private final Writer writer;
+
+    private Bans bans = Bans.NONE;
+    private SortedSet<String> expelled = new TreeSet<>();
+    private SortedSet<String> refused = new TreeSet<>();
+
+    /// The state makes a new one whenever the bucket with the bans changes.
+    private @Nullable Upgrade readAt;
+
+    Expulsions(ReplicaContext context, Writer writer) {
+        this.context = context;
+        this.writer = writer;
+    }
+
+    void configure(Bans bans) {
+        this.bans = bans;
+        readAt = null;
+    }
+
+    SortedSet<String> refused() {
+        read();
+        return refused;
+    }
+
+    private void read() {
+        if (readAt != context.state.upgrade()) {
+            readAt = context.state.upgrade();
+            var stored = context.state.get(Bans.KEY);
+            expelled = bans.expelled(stored);
+            refused = bans.refused(stored);
+        }
+    }
+
+    Response expel(Input.Expel request) {
+        if (!isActive()) {
+            return new Response.Loading(context.progress());
+        }
+        var membership = context.membership();
+        var replica =
+                Stream.concat(membership.members().stream(), membership.retired().keySet().stream())
+                        .filter(each ->
+                                each.name().equals(request.name())
+                                        || each.toString().equals(request.name()))
+                        .findFirst();
+        if (replica.isEmpty()) {
+            return new Response.Refused(
+                    "'%s' is no present or former member; the members are %s"
+                            .formatted(request.name(), membership.members()));
+        }
+        var name = replica.get().name();
+        return objection(name, request.force())
+                .<Response>map(Response.Refused::new)
+                .or(() -> writer.issue(Bans.expulsion(name)))
+                .orElse(new Response.Forgotten(replica.get()));
+    }
+
+    private Optional<String> objection(String name, boolean force) {
+        if (name.equals(context.self.name())) {
+            return Optional.of(name + " is this node: ask another member to expel it");
+        }
+        if (bans.admitted().contains(name)) {
+            return Optional.of(name + " is listed in peer.admitted: remove it there first");
+        }
+        var all = context.membership().remaining();
+        var earlier =
+                all.stream()
+                        .filter(each -> !each.name().equals(name) && !each.equals(context.self))
+                        .filter(each -> !FaultHandler.reads(context, each))
+                        .toList();
+        if (!earlier.isEmpty()) {
+            return Optional.of(
+                    "members of an earlier release would admit %s again: upgrade %s first"
+                            .formatted(name, earlier));
+        }
+        var heard = context.removalDecision.heard(context.membership());
+        return force || 2 * heard.size() > all.size()
+                ? Optional.empty()
+                : Optional.of(
+                        "more than half of the %d members must be heard, but only %s are; --force expels it anyway"
+                                .formatted(all.size(), heard));
+    }
+
+    /// Begins to forget the members with expelled names.
+    void step() {
+        read();
+        if (expelled.isEmpty() || !isActive()) {
+            return;
+        }
+        for (var member : context.membership().remaining()) {
+            if (expelled.contains(member.name()) && !member.equals(context.self)) {
+                var _ = writer.issue(new Transaction.Forgotten(member));
+            }
+        }
+    }
+
+    private boolean isActive() {
+        return context.serves()
+                && context.leave.isEmpty()
+                && context.membership().remains(context.self);
+    }
+}

@@ -1,0 +1,121 @@
+package io.minidote.node;
+
+import io.minidote.clock.ReplicaId;
+import io.minidote.link.Link;
+import io.minidote.replica.Faults;
+import io.minidote.replica.Status;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.SequencedMap;
+
+/// The signs of faulty members in the status of a node, each with its way out.
+///
+/// @param unnamed the nodes whose certificates carry no name
+record FaultsReport(Status replica, List<String> unnamed) {
+
+    /// @param about the origin of the updates, or the sender of the claim
+    private record Finding(String kind, ReplicaId about, String text) {}
+
+    static List<String> unnamed(Node node) {
+        return node.started().link().map(Link::unnamedCertificates).orElse(List.of());
+    }
+
+    /// Why a ban does not keep a hostile node out.
+    static Optional<String> caveat(Node node) {
+        return node.configuration().get(Setting.PEER_TLS_CERTIFICATE).isEmpty()
+                ? Optional.of("without peer.tls.* an expelled node can return under another name")
+                : caveat(unnamed(node));
+    }
+
+    private static Optional<String> caveat(List<String> unnamed) {
+        return unnamed.isEmpty()
+                ? Optional.empty()
+                : Optional.of(
+                        ("the certificates of %s name no node, so an expelled node can return under"
+                                        + " another name; minidote-certificates --nodes makes one for each node")
+                                .formatted(String.join(", ", unnamed)));
+    }
+
+    private List<Finding> findings() {
+        var faults = replica.faults();
+        var findings = new ArrayList<Finding>();
+        faults.held()
+                .forEach(held ->
+                        findings.add(new Finding("held", held.update().replica(), text(held))));
+        faults.forks()
+                .forEach(fork ->
+                        findings.add(new Finding("fork", fork.upTo().replica(), text(fork))));
+        faults.disputes()
+                .forEach(dispute ->
+                        findings.add(new Finding("dispute", dispute.peer(), text(dispute))));
+        return findings;
+    }
+
+    private String text(Faults.Held held) {
+        var origin = held.update().replica();
+        var isElsewhere =
+                replica.peers().stream()
+                        .anyMatch(peer ->
+                                !peer.replica().equals(origin)
+                                        && peer.clock().contains(held.update()));
+        var wayOut =
+                isElsewhere
+                        ? "Other members have applied it: restart this node, or run minidote rebuild here"
+                        : "Restart with a release that can apply it"
+                                + (replica.membership().contains(origin)
+                                        ? ", or run minidote expel " + origin.name()
+                                        : "");
+        return "the updates of %s wait, and all that depend on them, because %s %s. %s"
+                .formatted(origin.name(), held.update(), held.why(), wayOut);
+    }
+
+    private static String text(Faults.Fork fork) {
+        return ("%s has other updates of %s than this node, at or before number %d. minidote verify"
+                        + " names the keys; expel the faulty member, and rebuild those that differ")
+                .formatted(fork.peer().name(), fork.upTo().replica(), fork.upTo().counter());
+    }
+
+    private static String text(Faults.Dispute dispute) {
+        return ("%s told this node to drop its data (%s), contradicted by %s. The data stays. If all"
+                        + " links work and this repeats, run minidote expel %s")
+                .formatted(
+                        dispute.peer(),
+                        dispute.claim(),
+                        StatusReport.names(dispute.contradictedBy()),
+                        dispute.peer().name());
+    }
+
+    /// The lines for people, by their headings.
+    SequencedMap<String, String> facts() {
+        var facts = new LinkedHashMap<String, String>();
+        findings()
+                .forEach(each ->
+                        facts.merge(
+                                each.kind(),
+                                each.text(),
+                                (before, next) -> before + "\n" + " ".repeat(10) + next));
+        if (!replica.faults().banned().isEmpty()) {
+            facts.put("banned", String.join(", ", replica.faults().banned()));
+        }
+        caveat(unnamed).ifPresent(text -> facts.put("tls", text));
+        return facts;
+    }
+
+    SequencedMap<String, Object> values() {
+        var values = new LinkedHashMap<String, Object>();
+        values.put("findings", findings().stream().map(FaultsReport::values).toList());
+        values.put("banned", List.copyOf(replica.faults().banned()));
+        values.put("unnamed_certificates", unnamed);
+        return values;
+    }
+
+    private static SequencedMap<String, Object> values(Finding finding) {
+        var values = new LinkedHashMap<String, Object>();
+        values.put("kind", finding.kind());
+        values.put("replica", finding.about().toString());
+        values.put("text", finding.text());
+        return values;
+    }
+}
