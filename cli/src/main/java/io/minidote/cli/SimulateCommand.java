@@ -3,9 +3,11 @@ package io.minidote.cli;
 import io.minidote.sim.Campaign;
 import io.minidote.sim.Measurement;
 import io.minidote.sim.SimulationOptions;
+import io.minidote.sim.checker.MemberFault;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
@@ -98,6 +100,13 @@ final class SimulateCommand implements Callable<Integer> {
     private int steps = SimulationOptions.of(0).steps();
 
     @Option(
+            names = "--faulty",
+            paramLabel = "FAULT",
+            description =
+                    "At the end one member turns faulty, and must be noticed: ${COMPLETION-CANDIDATES}.")
+    private Optional<MemberFault> faulty = Optional.empty();
+
+    @Option(
             names = "--measure",
             paramLabel = "N[,N...]",
             arity = "0..1",
@@ -131,7 +140,7 @@ final class SimulateCommand implements Callable<Integer> {
     }
 
     private ExitCode simulate() throws IOException {
-        var like = new SimulationOptions(seeds.first(), replicas, steps);
+        var like = new SimulationOptions(seeds.first(), replicas, steps, faulty);
         var held = Campaign.run(like, seeds.first(), seeds.last(), out());
         return held ? ExitCode.OK : ExitCode.FAILED;
     }

@@ -14,7 +14,10 @@ public final class UpdateFailed extends RuntimeException {
     private final transient Faults.Held held;
 
     UpdateFailed(Dot update, Throwable cause) {
-        super("the update %s can't be applied".formatted(update), cause);
+        super(
+                "the update %s can't be applied: %s"
+                        .formatted(update, Excerpt.of(cause.toString())),
+                cause);
         held = new Faults.Held(update, "can't be applied: " + Excerpt.of(cause.toString()));
     }
 

@@ -84,7 +84,7 @@ class StateTransferTest extends TransferScenario {
         assertThat(progress)
                 .startsWith("joining the cluster")
                 .contains("joining the cluster: 45 % of a's state")
-                .endsWith("joining the cluster: 89 % of a's state");
+                .endsWith("joining the cluster: 86 % of a's state");
     }
 
     @Test

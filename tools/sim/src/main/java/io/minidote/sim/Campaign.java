@@ -28,7 +28,10 @@ public final class Campaign {
                             .mapToObj(seed ->
                                     Simulation.run(
                                             new SimulationOptions(
-                                                    seed, like.replicas(), like.steps())))
+                                                    seed,
+                                                    like.replicas(),
+                                                    like.steps(),
+                                                    like.faulty())))
                             .toList();
             for (var result : results) {
                 tally.add(result.tally());

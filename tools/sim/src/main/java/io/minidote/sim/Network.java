@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiFunction;
 
 /// The links between nodes. Each direction loses, repeats, reorders and delays messages by itself,
 /// and can be cut. The network carries sealed bytes and alters some of them. Chunks of states have
@@ -43,6 +44,7 @@ final class Network {
     private final Subject.Maker maker;
     private final Map<String, SimulatedNode> nodes = new LinkedHashMap<>();
     private final Map<String, Map<String, Direction>> directions = new LinkedHashMap<>();
+    private BiFunction<SimulatedNode, PeerMessage, PeerMessage> tampering = (_, message) -> message;
     private double loss;
     private double repetition;
     private double lateness;
@@ -113,7 +115,8 @@ final class Network {
             run.tally.add(Count.MESSAGE_LOST);
             return;
         }
-        var packet = packet(envelope);
+        var message = tampering.apply(node(to), envelope.message());
+        var packet = packet(new Envelope(envelope.from(), envelope.cluster(), message));
         var isReport = envelope.message() instanceof PeerMessage.Delivered;
         var slow = isReport ? direction.slowReports : direction.slowUpdates;
         carry(from, to, direction, packet, slow);
@@ -203,6 +206,11 @@ final class Network {
     }
 
     // ---- faults ------------------------------------------------------------------------------
+
+    /// Changes messages, by their receivers, before they are sealed.
+    void tamper(BiFunction<SimulatedNode, PeerMessage, PeerMessage> change) {
+        tampering = change;
+    }
 
     void cutOneWay(String from, String to) {
         direction(from, to).cut = true;

@@ -12,6 +12,7 @@ final class Run {
     final Tally tally = new Tally();
     private final List<Checker> checkers;
     private long requests;
+    private boolean hasFaultyMember;
 
     /// Whether the nodes begin with the earlier release, and are upgraded one by one.
     final boolean isMixed;
@@ -34,9 +35,16 @@ final class Run {
     }
 
     void tell(Event event) {
+        hasFaultyMember |= event instanceof Event.TurnedFaulty;
         for (var checker : checkers) {
-            checker.on(event);
+            if (!hasFaultyMember || checker.judgesFaultyMembers()) {
+                checker.on(event);
+            }
         }
+    }
+
+    boolean hasFaultyMember() {
+        return hasFaultyMember;
     }
 
     long nextRequest() {
@@ -44,6 +52,8 @@ final class Run {
     }
 
     void addChecks() {
-        checkers.forEach(tally::add);
+        checkers.stream()
+                .filter(checker -> hasFaultyMember || !checker.judgesFaultyMembers())
+                .forEach(tally::add);
     }
 }

@@ -7,6 +7,7 @@ import io.minidote.broadcast.Limits;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.codec.StateChunks;
+import io.minidote.engine.UpdateFailed;
 import io.minidote.eviction.Eviction;
 import io.minidote.membership.Release;
 import io.minidote.membership.Seeds;
@@ -342,7 +343,14 @@ final class RunningNode {
         if (updates > 1) {
             run.tally.add(Count.SEVERAL_UPDATES_IN_A_BATCH);
         }
-        carryOut(subject.step(inputs));
+        try {
+            carryOut(subject.step(inputs));
+        } catch (UpdateFailed failed) {
+            if (!run.hasFaultyMember()) {
+                throw failed;
+            }
+            node.contain(failed);
+        }
         if (node.isRunning(this)) {
             if (!inbox.isEmpty()) {
                 schedule();

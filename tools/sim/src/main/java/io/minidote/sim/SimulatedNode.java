@@ -4,6 +4,7 @@ import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
+import io.minidote.engine.UpdateFailed;
 import io.minidote.membership.Release;
 import io.minidote.membership.Upgrade;
 import io.minidote.replica.CallId;
@@ -55,7 +56,8 @@ final class SimulatedNode {
     private long starts;
     private final long salt;
     private final Retention retention;
-    private final MemoryLimit memory;
+    private MemoryLimit memory;
+    private final List<Input> firstInputs = new ArrayList<>();
 
     private ReplicaId self;
     private SimulatedDisk disk;
@@ -309,6 +311,7 @@ final class SimulatedNode {
                 run.tally.add(Count.HINT_MISSING);
             }
         }
+        firstInputs.forEach(life::take);
         life.tick();
     }
 
@@ -405,6 +408,26 @@ final class SimulatedNode {
             throw new PromiseBroken(
                     "P10 identity", name + " cannot start over: " + failed.getMessage());
         }
+    }
+
+    /// Recovers from the disk, and holds the origin of an update that has thrown.
+    void contain(UpdateFailed failed) {
+        crash(false);
+        start();
+        hint(new Input.Hold(failed.held()));
+    }
+
+    /// Restarts the node without a limit of its memory, if it has one.
+    void liftMemoryLimit() {
+        if (!memory.equals(MemoryLimit.NONE)) {
+            memory = MemoryLimit.NONE;
+            crash(false);
+        }
+    }
+
+    void hintAtEachStart(Input input) {
+        firstInputs.add(input);
+        hint(input);
     }
 
     /// Continues as a new replica on the same data.

@@ -5,6 +5,7 @@ import io.minidote.membership.Membership;
 import io.minidote.sim.checker.Checker;
 import io.minidote.sim.checker.Checkers;
 import io.minidote.sim.checker.Event;
+import io.minidote.sim.checker.MemberFault;
 import io.minidote.sim.checker.PromiseBroken;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -49,6 +50,7 @@ public final class Simulation {
 
     private final SimulationOptions options;
     private final Run run;
+    private final Network network;
     private final Nodes nodes;
     private final List<Session> sessions = new ArrayList<>();
     private final List<QueueConsumer> takers = new ArrayList<>();
@@ -71,8 +73,9 @@ public final class Simulation {
                         options.seed() % MIXED_EVERY == 0,
                         isPaced,
                         options.seed() >= PACED_FROM
+                                && options.faulty().isEmpty()
                                 && (options.seed() - PACED_FROM) % CACHE_EVERY == CACHE_EVERY - 1);
-        var network = new Network(run, chance.split(), damage.split(), maker);
+        network = new Network(run, chance.split(), damage.split(), maker);
         nodes = new Nodes(options.replicas(), run, network, chance.split(), maker);
         operator = new Operator(run, nodes, chance.split());
         var workload =
@@ -162,6 +165,15 @@ public final class Simulation {
         faultInjector.stop();
         stopClients();
         cacheClient.stop();
+        awaitQuiet();
+        run.tell(new Event.Ended(outcomes(), faultInjector.everyLinkWorks()));
+        if (options.seed() % CLOCKS_LOOKED_AT == 0 && faultInjector.everyLinkWorks()) {
+            lookAtClocks();
+        }
+        options.faulty().ifPresent(this::turnFaulty);
+    }
+
+    private void awaitQuiet() {
         var until = run.agenda.micros() + QUIET_MICROS;
         do {
             while (run.agenda.micros() < until && !quiet()) {
@@ -169,10 +181,20 @@ public final class Simulation {
             }
             runFor(LAST_REPORTS_MICROS);
         } while (run.agenda.micros() < until && !quiet());
-        run.tell(new Event.Ended(outcomes(), faultInjector.everyLinkWorks()));
-        if (options.seed() % CLOCKS_LOOKED_AT == 0 && faultInjector.everyLinkWorks()) {
-            lookAtClocks();
+    }
+
+    /// Restores the number of nodes, upgrades and connects all, and lets one turn faulty.
+    private void turnFaulty(MemberFault fault) {
+        while (nodes.size() < options.replicas()) {
+            nodes.add();
         }
+        network.healAll();
+        nodes.forEach(SimulatedNode::finishUpgrade);
+        nodes.forEach(SimulatedNode::liftMemoryLimit);
+        awaitQuiet();
+        runFor(2 * LAST_REPORTS_MICROS);
+        new FaultyMember(run, nodes, network, new Chance(options.seed() + 9).split())
+                .act(fault, this::runFor);
     }
 
     /// Checks the time at all nodes, after all clocks have been corrected.

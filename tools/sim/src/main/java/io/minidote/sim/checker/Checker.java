@@ -26,6 +26,11 @@ public abstract class Checker {
 
     public abstract void on(Event event);
 
+    /// Whether its promise also holds while a member is faulty.
+    public boolean judgesFaultyMembers() {
+        return false;
+    }
+
     /// @param message names the thing, the value, and what would have been right
     protected final void check(boolean holds, String message, Object... values) {
         checks++;

@@ -24,6 +24,8 @@ public final class Checkers {
                 new P11Bounded(),
                 new P12Intact(),
                 new OneDotOnePayload(),
+                new NoFalseAlarm(),
+                new FaultIsNoticed(),
                 new NothingUntold(),
                 new NothingGoneTooEarly(),
                 new LivesEndWithTheirValues(),

@@ -173,6 +173,15 @@ public sealed interface Event {
         }
     }
 
+    /// A member turns faulty, after the run has [Ended] without one.
+    record TurnedFaulty(ReplicaId member, MemberFault fault) implements Event {}
+
+    /// The others have had the time to notice the faulty member. It is expelled next.
+    record Expelling(List<ReplicaId> others) implements Event {}
+
+    /// They have had the time to expel it.
+    record Expelled(List<Outcome> others) implements Event {}
+
     /// The final state of a replica.
     record Outcome(ReplicaId at, View view) {}
 
