@@ -1,8 +1,8 @@
 # Three nodes on one machine, for Redis clients at 127.0.0.1:6381 to 6383 and consoles at 8081 to 8083.
 #
-#     deploy/bin/minidote-certificates deploy/container/secrets localhost
+#     deploy/bin/minidote-certificates --nodes a,b,c deploy/container/secrets
 #     mv deploy/container/secrets/ca.key ~
-#     head -c 18 /dev/urandom | base64 >deploy/container/secrets/password
+#     head -c 18 /dev/urandom | base64 | tee deploy/container/secrets/{a,b,c}/password
 #     chown -R 10001 deploy/container/secrets
 #     docker compose --file deploy/container/compose.yaml up --detach
 #
@@ -30,16 +30,16 @@ services:
     <<: *node
     environment: { <<: *settings, MINIDOTE_NODE_NAME: a }
     ports: ["127.0.0.1:6381:6379", "127.0.0.1:8081:8080"]
-    volumes: ["a:/var/lib/minidote", "./secrets:/secrets:ro"]
+    volumes: ["a:/var/lib/minidote", "./secrets/a:/secrets:ro"]
   b:
     <<: *node
     environment: { <<: *settings, MINIDOTE_NODE_NAME: b }
     ports: ["127.0.0.1:6382:6379", "127.0.0.1:8082:8080"]
-    volumes: ["b:/var/lib/minidote", "./secrets:/secrets:ro"]
+    volumes: ["b:/var/lib/minidote", "./secrets/b:/secrets:ro"]
   c:
     <<: *node
     environment: { <<: *settings, MINIDOTE_NODE_NAME: c }
     ports: ["127.0.0.1:6383:6379", "127.0.0.1:8083:8080"]
-    volumes: ["c:/var/lib/minidote", "./secrets:/secrets:ro"]
+    volumes: ["c:/var/lib/minidote", "./secrets/c:/secrets:ro"]
 
 volumes: { a: {}, b: {}, c: {} }

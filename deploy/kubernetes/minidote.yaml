@@ -1,9 +1,13 @@
 # Three replicas with stable names and volumes.
 #
-#     deploy/bin/minidote-certificates secrets minidote
-#     kubectl create secret generic minidote --from-file=secrets/node.pem --from-file=secrets/node.key \
+#     deploy/bin/minidote-certificates --nodes minidote-0,minidote-1,minidote-2 secrets minidote
+#     kubectl create secret generic minidote \
+#         $(for n in minidote-{0,1,2}; do echo --from-file=$n.pem=secrets/$n/node.pem --from-file=$n.key=secrets/$n/node.key; done) \
 #         --from-file=secrets/ca.pem --from-literal=password="$(head -c 18 /dev/urandom | base64)"
 #     kubectl apply --filename deploy/kubernetes/minidote.yaml
+#
+# Each pod mounts only its own key. Such mounts do not follow the secret: restart the pods after changing it. Add the
+# certificate of a further replica before scaling up.
 #
 # To remove the last replica; Kubernetes starts its pod once more after it has left:
 #
@@ -75,7 +79,10 @@ spec:
           resources: { requests: { cpu: 500m, memory: 1Gi }, limits: { memory: 2Gi } }
           volumeMounts:
             - { name: data, mountPath: /var/lib/minidote }
-            - { name: secrets, mountPath: /secrets, readOnly: true }
+            - { name: secrets, mountPath: /secrets/node.pem, subPathExpr: "$(MINIDOTE_NODE_NAME).pem", readOnly: true }
+            - { name: secrets, mountPath: /secrets/node.key, subPathExpr: "$(MINIDOTE_NODE_NAME).key", readOnly: true }
+            - { name: secrets, mountPath: /secrets/ca.pem, subPath: ca.pem, readOnly: true }
+            - { name: secrets, mountPath: /secrets/password, subPath: password, readOnly: true }
             - { name: tmp, mountPath: /tmp }
       volumes:
         - { name: secrets, secret: { secretName: minidote, defaultMode: 0440 } }

@@ -176,3 +176,34 @@ tests:
             exp_annotations:
               summary: 'A pattern of strong keys is not in force at a'
               description: 'Every member has to confirm it. minidote strong list names the missing ones.'
+
+  - interval: 1m
+    input_series:
+      - {series: 'minidote_held_origins{instance="a"}', values: '1+0x5'}
+      - {series: 'minidote_held_origins{instance="b"}', values: '0+0x5'}
+      - {series: 'minidote_forked_origins{instance="a"}', values: '1+0x5'}
+      - {series: 'minidote_forked_origins{instance="b"}', values: '0+0x5'}
+      - {series: 'minidote_disputed_claims{instance="a"}', values: '1+0x5'}
+      - {series: 'minidote_disputed_claims{instance="b"}', values: '0+0x5'}
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: MinidoteOriginHeld
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: a}
+            exp_annotations:
+              summary: 'a cannot apply an update of a peer'
+              description: 'Later updates of its origin wait. minidote status names the origin and the way out.'
+      - eval_time: 2m
+        alertname: MinidoteTwoHistories
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: a}
+            exp_annotations:
+              summary: 'a and a peer have different updates under one name'
+              description: 'minidote status names the origin. Run minidote verify, expel the faulty member, and rebuild those that differ.'
+      - eval_time: 2m
+        alertname: MinidoteClaimDisputed
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a}
+            exp_annotations:
+              summary: 'A member told a to drop its data, and others contradict it'
+              description: 'minidote status names the member. If all links work and this repeats, expel it.'

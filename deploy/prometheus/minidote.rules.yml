@@ -173,6 +173,28 @@ groups:
           summary: 'One update in a hundred takes {{ $value | humanizeDuration }} at {{ $labels.instance }}'
           description: 'Compare minidote_log_sync_duration_seconds: if syncs are as slow, it is the disk.'
 
+      - alert: MinidoteOriginHeld
+        expr: minidote_held_origins > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: '{{ $labels.instance }} cannot apply an update of a peer'
+          description: 'Later updates of its origin wait. minidote status names the origin and the way out.'
+
+      - alert: MinidoteTwoHistories
+        expr: minidote_forked_origins > 0
+        labels: {severity: critical}
+        annotations:
+          summary: '{{ $labels.instance }} and a peer have different updates under one name'
+          description: 'minidote status names the origin. Run minidote verify, expel the faulty member, and rebuild those that differ.'
+
+      - alert: MinidoteClaimDisputed
+        expr: minidote_disputed_claims > 0
+        labels: {severity: warning}
+        annotations:
+          summary: 'A member told {{ $labels.instance }} to drop its data, and others contradict it'
+          description: 'minidote status names the member. If all links work and this repeats, expel it.'
+
       - alert: MinidoteDamagedMessages
         expr: increase(minidote_troubles_total{kind=~".*malformed"}[15m]) > 0
         labels: {severity: warning}

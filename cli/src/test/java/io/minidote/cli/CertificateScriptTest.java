@@ -1,9 +1,12 @@
 package io.minidote.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 import static org.awaitility.Awaitility.await;
 
+import io.minidote.link.TlsFiles;
+import io.minidote.link.tls.Tls;
 import io.minidote.local.FreePorts;
 import io.minidote.node.Configuration;
 import io.minidote.programs.Program;
@@ -124,5 +127,34 @@ class CertificateScriptTest {
                 .map(line -> line.split(" ", 2))
                 .forEach(words -> metrics.put(words[0], Double.valueOf(words[1])));
         return metrics;
+    }
+
+    @Test
+    void eachNodeGetsACertificateForItsName() throws Exception {
+        shell.run("minidote-certificates --nodes a@10.0.0.1,b own db.example");
+        var key = shell.run("cat own/a/node.key");
+        shell.run("minidote-certificates --add --nodes c own; minidote-certificates --renew own");
+        assertThat(shell.run("cat own/a/node.key"))
+                .isEqualTo(key)
+                .isNotEqualTo(shell.run("cat own/b/node.key"));
+        shell.run(
+                "openssl verify -x509_strict -trusted own/c/ca.pem -verify_ip 10.0.0.1 own/a/node.pem");
+        assertThat(shell.run("openssl x509 -noout -text -in own/b/node.pem"))
+                .contains("db.example")
+                .doesNotContain("10.0.0.1");
+        var ofC = folder.resolve("own/c");
+        var files =
+                new TlsFiles(
+                        ofC.resolve("node.pem"), ofC.resolve("node.key"), ofC.resolve("ca.pem"));
+        new Tls("c", files).read();
+        assertThatThrownBy(new Tls("a", files)::read)
+                .hasMessageContaining("it is for the node 'c'");
+
+        assertThat(shell.run(1, "minidote-certificates --add --nodes d ."))
+                .contains("shared certificate");
+        assertThat(shell.run(2, "minidote-certificates --nodes a,a new")).contains("twice");
+        assertThat(shell.run(2, "minidote-certificates --nodes ../a new"))
+                .contains("expected names");
+        assertThat(folder.resolve("new")).doesNotExist();
     }
 }

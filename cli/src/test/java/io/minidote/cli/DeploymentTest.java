@@ -121,7 +121,7 @@ class DeploymentTest {
             assertThat(volumes)
                     .containsExactly(
                             service.getKey() + ":" + configuration.text(Setting.DATA_DIR),
-                            "./secrets:/secrets:ro");
+                            "./secrets/%s:/secrets:ro".formatted(service.getKey()));
             List<String> ports = at(service.getValue(), "ports");
             assertThat(ports).allMatch(port -> PORTS.contains(Integer.valueOf(port.split(":")[2])));
         }
@@ -155,7 +155,10 @@ class DeploymentTest {
 
         List<Map<String, Object>> mounts = at(container, "volumeMounts");
         assertThat(mounts.stream().map(mount -> mount.get("mountPath")))
-                .contains(configuration.text(Setting.DATA_DIR), "/secrets", "/tmp");
+                .contains(configuration.text(Setting.DATA_DIR), "/tmp")
+                .containsAll(SECRETS.stream().map(file -> "/secrets/" + file).toList());
+        assertThat(mounts.stream().map(mount -> mount.get("subPathExpr")))
+                .contains("$(MINIDOTE_NODE_NAME).pem", "$(MINIDOTE_NODE_NAME).key");
         List<Map<String, Object>> ports = at(container, "ports");
         assertThat(ports.stream().<Object>map(port -> port.get("containerPort")))
                 .containsExactlyElementsOf(PORTS);

@@ -56,6 +56,7 @@ public final class PeerCodec {
 
     /// Belongs to format level 2.
     private static final int COMPARISON = 40;
+
     private static final int CHAINS = 41;
     private static final int ACCUSED = 42;
 

@@ -79,6 +79,7 @@ class HashChainsTest {
         var chains = new HashChains();
         chains.add(frame(0, "short"));
         chains.add(frame(1, "longer than two blocks of sixteen bytes"));
-        assertThat(chains.ends().get(A).marks()).containsExactly(new Chain.Mark(6, -8_276_507_195_696_683_833L));
+        assertThat(chains.ends().get(A).marks())
+                .containsExactly(new Chain.Mark(6, -8_276_507_195_696_683_833L));
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
+import io.minidote.broadcast.Chain;
 import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.Frame;
 import io.minidote.broadcast.PeerMessage;
@@ -340,5 +341,21 @@ class PeerCodecTest {
                                         + "01"
                                         + "ffffffff07");
         assertThat(PeerCodec.read(Bytes.owning(head)).toString()).contains("a count of frames");
+    }
+
+    @Test
+    void goldenBytesOfTheMessagesAboutFaults() {
+        var chain = new Chain(1, List.of(new Chain.Mark(256, 7), new Chain.Mark(300, -1)));
+        Map.of(
+                        new PeerMessage.Chains(new TreeMap<>(Map.of(A, chain))),
+                        "2901010102" + "80020000000000000007" + "ac02ffffffffffffffff",
+                        new PeerMessage.Accused(),
+                        "2a")
+                .forEach((message, hex) -> {
+                    var envelope = new Envelope(A, 0xC1, message);
+                    var bytes = PeerCodec.write(envelope);
+                    assertThat(HexFormat.of().formatHex(bytes.toArray())).endsWith("c1" + hex);
+                    assertThat(PeerCodec.read(bytes)).isEqualTo(new Decoded.Value<>(envelope));
+                });
     }
 }

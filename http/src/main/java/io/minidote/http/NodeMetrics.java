@@ -8,6 +8,7 @@ import io.minidote.link.LinkStatus;
 import io.minidote.membership.Member;
 import io.minidote.membership.Member.Standing;
 import io.minidote.node.NodeStatistics;
+import io.minidote.replica.Faults;
 import io.minidote.replica.GroupStatus;
 import io.minidote.replica.ReplicaAccess.Serving;
 import io.minidote.replica.Status;
@@ -54,6 +55,7 @@ final class NodeMetrics implements MultiCollector {
                     transfers(node, metrics);
                     comparison(node, metrics);
                     troubles(node, metrics);
+                    faults(node.replica().faults(), metrics);
                 });
         return metrics.build();
     }
@@ -374,6 +376,25 @@ final class NodeMetrics implements MultiCollector {
                 "Bytes of whole states exchanged with members.",
                 "direction",
                 new TreeMap<>(Map.of("in", states.bytesFetched(), "out", states.bytesGiven())));
+    }
+
+    private static void faults(Faults faults, Snapshots metrics) {
+        metrics.gauge(
+                "minidote_held_origins",
+                "Origins whose updates wait behind one that can't be decoded or applied.",
+                faults.held().size());
+        metrics.gauge(
+                "minidote_forked_origins",
+                "Origins of which a peer has other updates than this node.",
+                faults.forks().stream().map(fork -> fork.upTo().replica()).distinct().count());
+        metrics.gauge(
+                "minidote_disputed_claims",
+                "Members that told this node to drop its data in the last ten minutes, and were contradicted.",
+                faults.disputes().size());
+        metrics.gauge(
+                "minidote_banned_nodes",
+                "Names that are expelled, or listed in peer.banned.",
+                faults.banned().size());
     }
 
     private static void troubles(NodeStatistics node, Snapshots metrics) {

@@ -41,18 +41,6 @@ record SettingType<T>(String right, Function<String, T> parse, Function<T, Strin
     static final SettingType<String> NAME =
             text("1 to 64 letters, digits, dots, dashes and underscores", ReplicaId::isName);
 
-    static final SettingType<List<String>> NAMES =
-            new SettingType<>(
-                    "a list of names of nodes, such as n3,n5",
-                    text ->
-                            text.isBlank()
-                                    ? List.of()
-                                    : Arrays.stream(text.split(",", -1))
-                                            .map(String::strip)
-                                            .map(NAME.parse())
-                                            .toList(),
-                    names -> String.join(",", names));
-
     /// Any text; what it is, is shown nowhere.
     static final SettingType<String> SECRET = text("a password", _ -> true);
 

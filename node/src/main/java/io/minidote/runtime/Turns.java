@@ -1,8 +1,8 @@
 package io.minidote.runtime;
 
 import io.minidote.broadcast.Frame;
-import io.minidote.comparison.ComparisonSettings;
 import io.minidote.clock.ReplicaId;
+import io.minidote.comparison.ComparisonSettings;
 import io.minidote.engine.UpdateFailed;
 import io.minidote.replica.Action;
 import io.minidote.replica.Input;

@@ -56,6 +56,14 @@ function* troubles(status) {
     yield [share > 0.95 ? 'bad' : 'warn', `The data takes ${Math.round(100 * share)} % of the memory that it may`,
       `Beyond ${bytes(status.memory.max)} updates are refused. Remove data, or raise memory.max.`];
   }
+  for (const { kind, replica, text } of status.faults.findings) {
+    const title = { held: 'has an update that cannot be applied', fork: 'has two histories', dispute: 'is contradicted by other members' }[kind];
+    yield [kind === 'dispute' ? 'warn' : 'bad', `${short(replica)} ${title}`, text];
+  }
+  if (status.faults.unnamed_certificates.length) {
+    yield ['warn', `The certificates of ${status.faults.unnamed_certificates.join(', ')} name no node`,
+      'An expelled node can return under another name. minidote-certificates --nodes makes one for each node.'];
+  }
   if (status.clock_trouble) {
     yield ['warn', `The clocks differ: ${status.clock_trouble}`, 'Set the clocks of the machines, best by NTP. Until then, later writes may lose.'];
   }
