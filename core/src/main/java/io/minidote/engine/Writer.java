@@ -296,7 +296,14 @@ final class Writer {
             CallId id, @Nullable View view, Intent intent, TransactionBuilder builder) {
         var request = intent.request();
         var outcome = intent.on(builder);
-        if (builder.needsGroup() && !(outcome instanceof Intent.Outcome.Expects)) {
+        if (view != null
+                && unchanged.stream()
+                        .anyMatch(key -> builder.strong().covers(key.bucket(), key.key()))) {
+            builder.requireStrong();
+        }
+        if (builder.needsGroup()
+                && !Intent.Outcome.DROPPED.equals(outcome)
+                && !(outcome instanceof Intent.Outcome.Expects)) {
             context.strong()
                     .run(
                             id,

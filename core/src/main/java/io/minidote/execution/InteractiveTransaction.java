@@ -179,6 +179,21 @@ public final class InteractiveTransaction implements Writing {
         return List.copyOf(all);
     }
 
+    /// The objects that its commit requires to be unchanged. If it decides something on strong
+    /// keys, these include the strong ones that it has read.
+    ///
+    /// @param all whether the client requires that of all objects that it has read
+    public List<Key<?, ?, ?>> unchanged(boolean all) {
+        if (all) {
+            return looked();
+        }
+        return builder.needsGroup()
+                ? looked().stream()
+                        .filter(key -> builder.strong().covers(key.bucket(), key.key()))
+                        .toList()
+                : List.of();
+    }
+
     /// The intent that repeats all operations and answers `result`.
     public Intent intent(Object result) {
         var doing = Change.all(changes);

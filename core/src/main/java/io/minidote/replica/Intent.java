@@ -84,6 +84,8 @@ public interface Intent {
 
     /// The result of an intent. Unless it is done, nothing of it has happened.
     sealed interface Outcome {
+        /// Ends a trial. Unlike other refusals, it stays local even after a change of a strong key.
+        Refused DROPPED = new Refused("it was only tried");
 
         /// @param result what the asker is told; means nothing to the replica
         record Done(Object result) implements Outcome {}

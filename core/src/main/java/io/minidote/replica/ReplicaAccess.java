@@ -1,5 +1,6 @@
 package io.minidote.replica;
 
+import io.minidote.base.Bytes;
 import io.minidote.broadcast.Topic;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Key;
@@ -12,6 +13,7 @@ import io.minidote.transaction.Announcement;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -55,6 +57,46 @@ public interface ReplicaAccess {
 
     /// Queues updates that follow each other: see [Input.Updates]. Answers [Response.UpdatedEach].
     void updateEach(VectorClock atLeast, Instant deadline, Batch batch, Consumer<Response> answer);
+
+    /// Queues commands for the leader of the strong keys: see [Input.Strong].
+    default void strong(
+            VectorClock atLeast,
+            Instant deadline,
+            List<Bytes> commands,
+            Consumer<Response> answer) {
+        answer.accept(new Response.Refused("this replica has no strong keys"));
+    }
+
+    /// Sets the function by which this replica runs such commands: see [Input.Evaluate].
+    default void evaluateWith(Function<Bytes, Intent> intents) {}
+
+    /// Answers [Response.Covered] once the view shows every strong write that any replica has
+    /// answered so far, or [Response.NoQuorum].
+    default void newest(Consumer<Response> answer) {
+        var deadline = now(); // an empty clock is never late
+        if (view().strong().isEmpty()) {
+            await(VectorClock.EMPTY, deadline, answer);
+            return;
+        }
+        strong(
+                VectorClock.EMPTY,
+                deadline,
+                List.of(Bytes.EMPTY),
+                response -> {
+                    var result =
+                            response instanceof Response.UpdatedEach each
+                                    ? each.results().getFirst()
+                                    : response;
+                    answer.accept(
+                            switch (result) {
+                                case Response.Unknown _ ->
+                                        new Response.NoQuorum("no answer within strong.timeout");
+                                case Response failure -> failure;
+                                default -> new Response.Covered(view());
+                            });
+                });
+        flush();
+    }
 
     /// Queues an update that may block until an object exists ([Intent.Outcome.Expects]).
     ///

@@ -80,6 +80,9 @@ final class Dispatcher {
         found.route().demandKnown(found.call());
         var needsUser = found.route().right() != Right.NONE;
         var call = needsUser ? found.call().as(gate.login(found.call())) : found.call();
+        if (needsUser) {
+            gate.awaitNewest(call);
+        }
         var handler = found.route().handler();
         var shards = gate.shards();
         return shards == null

@@ -8,6 +8,7 @@ import io.minidote.doors.users.Identity;
 import io.minidote.doors.users.UserData;
 import io.minidote.doors.users.Users;
 import io.minidote.replica.ReplicaAccess;
+import io.minidote.replica.Response;
 import io.minidote.shard.ShardMap;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
@@ -79,6 +80,19 @@ final class Gate {
             throw new Problem(ProblemType.UNKNOWN_USER, "the user or the password is wrong");
         }
         return Optional.of(users.get().identity(name));
+    }
+
+    /// Waits for the newest writes of strong keys if the request's clock is `now`. All later views
+    /// show them, so the request continues without a clock.
+    void awaitNewest(Call call) {
+        if (call.headers().contains(Call.CLOCK, "now", true)) {
+            var response = new CompletableFuture<Response>();
+            replica.newest(response::complete);
+            if (!(response.join() instanceof Response.Covered)) {
+                throw Problem.of(response.join());
+            }
+            call.headers().remove(Call.CLOCK);
+        }
     }
 
     private static String decode(String credentials) {

@@ -21,7 +21,10 @@ import io.minidote.state.PointInTime;
 import io.minidote.state.Scope;
 import io.minidote.state.View;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import tools.jackson.databind.JsonNode;
@@ -53,9 +56,13 @@ final class ObjectUpdate {
     private final List<Key<?, ?, ?>> keys;
     private final boolean minimal;
 
-    /// The objects directly after the updates, as far as the reply needs them; empty for a
-    /// repetition.
-    private volatile Optional<List<Crdt<?, ?, ?>>> states = Optional.empty();
+    /// The result of the intent: the objects directly after the updates, as far as the reply needs
+    /// them.
+    private record Applied(List<Crdt<?, ?, ?>> states) {}
+
+    /// The results by the answers that a request with an id remembers. An update of strong keys
+    /// runs several times, and any run may count.
+    private final Map<Object, Applied> runs = Collections.synchronizedMap(new IdentityHashMap<>(1));
 
     /// The reason why the user lacks a right; empty if it has all rights.
     private volatile Optional<Problem> denied = Optional.empty();
@@ -112,13 +119,15 @@ final class ObjectUpdate {
                                 "the user lacks the right to this update");
                     }
                     var outcome = all.on(writing);
-                    if (outcome instanceof Intent.Outcome.Done) {
-                        states = Optional.of(minimal ? List.of() : read(writing::read));
-                    }
-                    return outcome;
+                    return outcome instanceof Intent.Outcome.Done
+                            ? new Intent.Outcome.Done(
+                                    new Applied(minimal ? List.of() : read(writing::read)))
+                            : outcome;
                 };
         var intent = checked.holding(size.bytes());
-        return call.requestId().map(id -> intent.once(named(id), _ -> remembered())).orElse(intent);
+        return call.requestId()
+                .map(id -> intent.once(named(id), result -> remember((Applied) result)))
+                .orElse(intent);
     }
 
     private List<Crdt<?, ?, ?>> read(Function<Key<?, ?, ?>, Crdt<?, ?, ?>> objects) {
@@ -131,8 +140,13 @@ final class ObjectUpdate {
         return NamedRequest.of(id, user, OperationParts.addTo(content, changes), false);
     }
 
-    private Bytes remembered() {
-        var after = states.orElseThrow();
+    private Bytes remember(Applied applied) {
+        var answer = Bytes.owning(remembered(applied.states()).toArray());
+        runs.put(answer, applied);
+        return answer;
+    }
+
+    private Bytes remembered(List<Crdt<?, ?, ?>> after) {
         if (minimal || size.bytes() + Weighed.list(after) > HEAVIEST_PRINTED) {
             return NamedRequest.CLOCK_AS_ANSWER;
         }
@@ -145,6 +159,12 @@ final class ObjectUpdate {
             throw denied.orElseGet(() -> Problem.of(response));
         }
         RequestMemory.keepOnly(2 * size.bytes()); // the changes, with their lists and records
+        var states =
+                Optional.ofNullable(
+                                updated.result() instanceof Applied applied
+                                        ? applied
+                                        : runs.get(updated.result()))
+                        .map(Applied::states);
         var isRepeated = states.isEmpty();
         if (isRepeated) {
             replica.gate().demand(call, UserData.of(replica.access().view()), Gate.UPDATE, uses());
@@ -152,11 +172,11 @@ final class ObjectUpdate {
         var reply =
                 minimal
                         ? Reply.json(Json.object()).with("Preference-Applied", "return=minimal")
-                        : new Reply(200, Reply.JSON, body(updated.result()));
+                        : new Reply(200, Reply.JSON, body(updated.result(), states));
         return (isRepeated ? reply.with(REPEATED, "true") : reply).at(replica.seen(call, updated));
     }
 
-    private byte[] body(Object result) {
+    private byte[] body(Object result, Optional<List<Crdt<?, ?, ?>>> states) {
         if (result instanceof Bytes body && body.length() > 0 && body.at(0) == '{') {
             return body.toArray();
         }

@@ -115,7 +115,7 @@ final class OpenApi {
                 parameters.putObject("Clock"),
                 Call.CLOCK,
                 "The clock of an earlier reply. The request waits until this node has everything that it"
-                        + " covers.");
+                        + " covers. `now` waits for the newest writes of strong keys.");
         header(
                 parameters.putObject("Prefer"),
                 "Prefer",

@@ -87,8 +87,8 @@ final class Problem extends RuntimeException {
             case Response.Loading(var progress) -> new Problem(ProblemType.LOADING, progress);
             case Response.Busy(var limit, var why) ->
                     new Problem(ProblemType.BUSY, why).with("limit", limit);
-            case Response.NoQuorum(var why) -> of(new Response.Loading(why));
-            case Response.Unknown(var why) -> of(new Response.Stopped(why));
+            case Response.NoQuorum(var why) -> new Problem(ProblemType.NO_QUORUM, why);
+            case Response.Unknown(var why) -> new Problem(ProblemType.UNKNOWN_RESULT, why);
             case Response.NoRoom() -> new Problem(ProblemType.FULL, "the disk is full");
             case Response.OutOfMemory(var used, var max) ->
                     new Problem(

@@ -99,11 +99,21 @@ enum ProblemType {
             "A limit is reached",
             "`limit` is its name in the configuration. Nothing has happened.",
             "Try again in a moment."),
+    NO_QUORUM(
+            503,
+            "The node reaches no majority for strong keys",
+            "Nothing has happened. Reads and updates of other keys still work.",
+            "Try again later, or at another node."),
     STOPPED(
             503,
             "The node is stopping",
             "Whether an update has happened is not known.",
             "Repeat it at another node with the same `Idempotency-Key`."),
+    UNKNOWN_RESULT(
+            504,
+            "An update of strong keys has no result in time",
+            "It may have happened, or happen later.",
+            "Repeat it with the same `Idempotency-Key`, at any node."),
     TOO_LONG(
             507,
             "The reply is too long",

@@ -228,6 +228,16 @@ public final class Minidote extends Database implements AutoCloseable {
         throw NotDone.because(response);
     }
 
+    /// Waits until this replica shows every update of strong keys that any replica has
+    /// acknowledged.
+    ///
+    /// @return a clock that covers them
+    /// @throws NotDone.NoQuorum without a majority
+    public VectorClock awaitNewest() {
+        var view = covered(ask(answer -> node.newest(answer)).join());
+        return view.membership().abridged(view.clock());
+    }
+
     /// A view that covers `clock`, at once where there is one.
     View view(VectorClock clock) {
         var newest = node.view().at(node::now);

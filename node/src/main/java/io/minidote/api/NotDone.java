@@ -97,11 +97,25 @@ public abstract sealed class NotDone extends RuntimeException {
     }
 
     /// The replica does not have everything yet and serves no client.
-    public static final class Loading extends NotDone {
+    public static sealed class Loading extends NotDone {
         private static final long serialVersionUID = 1;
 
         Loading(String progress) {
             super("this replica is still loading: " + progress);
+        }
+
+        private Loading(Response.NoQuorum refusal) {
+            super("no quorum for strong keys: " + refusal.why() + "; nothing has happened");
+        }
+    }
+
+    /// The replica reaches no majority for strong keys. It serves reads and all other keys. Try
+    /// again later, or at another replica.
+    public static final class NoQuorum extends Loading {
+        private static final long serialVersionUID = 1;
+
+        NoQuorum(Response.NoQuorum refusal) {
+            super(refusal);
         }
     }
 
@@ -137,11 +151,21 @@ public abstract sealed class NotDone extends RuntimeException {
 
     /// The node has stopped. Whether an update has happened is not known: it may be there when the
     /// node comes back.
-    public static final class Stopped extends NotDone {
+    public static sealed class Stopped extends NotDone {
         private static final long serialVersionUID = 1;
 
         Stopped(String why) {
             super(why);
+        }
+    }
+
+    /// An update of strong keys has no result within `strong.timeout`; the node continues to run.
+    /// The update may have happened, or happen later. Repeat it only with its request id.
+    public static final class Unknown extends Stopped {
+        private static final long serialVersionUID = 1;
+
+        Unknown(String why) {
+            super("the update may have happened: " + why);
         }
     }
 
@@ -153,8 +177,8 @@ public abstract sealed class NotDone extends RuntimeException {
             case Response.TooEarly(var oldest, var since) -> new TooEarly(oldest, since);
             case Response.Loading(var progress) -> new Loading(progress);
             case Response.Busy(var limit, var why) -> new Busy(limit, why);
-            case Response.NoQuorum(var why) -> new Loading(why);
-            case Response.Unknown(var why) -> new Stopped(why);
+            case Response.NoQuorum refusal -> new NoQuorum(refusal);
+            case Response.Unknown(var why) -> new Unknown(why);
             case Response.NoRoom() -> new NoRoom();
             case Response.OutOfMemory(var used, var max) -> new OutOfMemory(used, max);
             case Response.Stopped(var why) -> new Stopped(why);

@@ -65,7 +65,7 @@ public final class Transaction extends Database implements AutoCloseable {
     }
 
     private List<Key<?, ?, ?>> unchanged() {
-        return ifUnchanged ? sketch.looked() : List.of();
+        return sketch.unchanged(ifUnchanged);
     }
 
     void onCommit(Consumer<VectorClock> action) {

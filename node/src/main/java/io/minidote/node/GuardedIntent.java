@@ -1,5 +1,6 @@
 package io.minidote.node;
 
+import io.minidote.base.Bytes;
 import io.minidote.base.Invariant.InvariantBroken;
 import io.minidote.execution.TransactionBuilder;
 import io.minidote.replica.Intent;
@@ -9,6 +10,7 @@ import io.minidote.shard.ShardMap;
 import io.minidote.shard.Slots;
 import io.minidote.state.Location;
 import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,6 +20,16 @@ import org.slf4j.LoggerFactory;
 record GuardedIntent(Intent intent, @Nullable ShardMap shards) implements Intent {
 
     private static final Logger LOG = LoggerFactory.getLogger(Node.class);
+
+    /// The intent of a forwarded command, or a refusal if the command can't be read.
+    static Intent decode(Function<Bytes, Intent> intents, Bytes command) {
+        try {
+            return intents.apply(command);
+        } catch (RuntimeException thrown) {
+            LOG.error("a forwarded command can't be read", thrown);
+            return _ -> new Outcome.Refused("the leader can't read the command: " + thrown);
+        }
+    }
 
     @Override
     public Outcome on(Writing writing) {

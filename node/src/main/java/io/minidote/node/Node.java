@@ -1,5 +1,7 @@
 package io.minidote.node;
 
+import io.minidote.base.Bytes;
+import io.minidote.base.Weighed;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.broadcast.Tagged;
 import io.minidote.broadcast.Topic;
@@ -76,6 +78,8 @@ public final class Node implements ReplicaAccess, AutoCloseable {
     private final List<Consumer<Announcement>> earlyListeners = new ArrayList<>();
 
     private final List<Consumer<KeyChange>> earlyNoticing = new ArrayList<>();
+
+    private Optional<Input.Evaluate> evaluation = Optional.empty();
 
     /// Absent until the data has been read.
     private volatile @Nullable NodeRuntime runtime;
@@ -163,6 +167,7 @@ public final class Node implements ReplicaAccess, AutoCloseable {
     private synchronized void serveWith(NodeRuntime started) {
         earlyListeners.forEach(started.loop().gateway()::listen);
         earlyNoticing.forEach(listener -> notice(started, listener));
+        evaluation.ifPresent(started.loop()::evaluateWith);
         earlyListeners.clear();
         earlyNoticing.clear();
         runtime = started;
@@ -317,6 +322,29 @@ public final class Node implements ReplicaAccess, AutoCloseable {
                         clock.deadline(deadline),
                         new GuardedIntent(intent, shards())));
         return () -> tell(new Input.GiveUp(call));
+    }
+
+    @Override
+    public void strong(
+            VectorClock atLeast,
+            Instant deadline,
+            List<Bytes> commands,
+            Consumer<Response> answer) {
+        var call = new PendingCall(answer, Weighed.list(commands), System.nanoTime());
+        offerWithinBudget(
+                call, answer, new Input.Strong(call, atLeast, clock.deadline(deadline), commands));
+    }
+
+    @Override
+    public synchronized void evaluateWith(Function<Bytes, Intent> intents) {
+        evaluation =
+                Optional.of(
+                        new Input.Evaluate(command ->
+                                new GuardedIntent(
+                                        GuardedIntent.decode(intents, command), shards())));
+        if (isStarted()) {
+            evaluation.ifPresent(loop()::evaluateWith);
+        }
     }
 
     /// Passes on an input that has no response.

@@ -1,6 +1,7 @@
 package io.minidote.runtime;
 
 import io.minidote.replica.Action;
+import io.minidote.replica.Input;
 import io.minidote.replica.KeyChange;
 import io.minidote.replica.ReplicaAccess.Serving;
 import io.minidote.replica.Response;
@@ -54,6 +55,9 @@ public final class ClientGateway {
 
     /// The bytes that unanswered updates hold.
     private final ByteBudget unanswered;
+
+    /// Runs forwarded commands; empty without a Redis door.
+    volatile Optional<Input.Evaluate> evaluation = Optional.empty();
 
     private final LatencyHistogram updates = new LatencyHistogram();
 

@@ -216,4 +216,10 @@ public final class Loop implements Runnable {
                 && !turnLock.isHeldByCurrentThread()
                 && node.mailbox.hasOnlyFewAndBrief();
     }
+
+    /// Gives the function for forwarded commands to this incarnation and all later ones.
+    public void evaluateWith(Input.Evaluate evaluation) {
+        gateway().evaluation = Optional.of(evaluation);
+        tell(evaluation);
+    }
 }

@@ -198,6 +198,7 @@ public final class Mailbox {
         return request instanceof Input.Update
                         || request instanceof Input.Updates
                         || request instanceof Input.Commit
+                        || request instanceof Input.Strong
                 ? mostRequests - mostRequests / 8
                 : mostRequests;
     }

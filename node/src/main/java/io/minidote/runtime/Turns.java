@@ -104,6 +104,7 @@ final class Turns {
         inputs.add(new Input.Ban(node.options.bans()));
         inputs.add(new Input.Expelled(toldExpelled));
         inputs.addAll(holds.values());
+        node.gateway.evaluation.ifPresent(inputs::add);
         if (node.link.isPresent()) {
             inputs.add(new Input.CheckIdentity(IDENTITY_CHECK));
             inputs.add(new Input.Compare(ComparisonSettings.usual(node.options.compareEvery())));

@@ -13,6 +13,7 @@ import io.minidote.doors.redis.statistics.ClientInfo;
 import io.minidote.doors.redis.statistics.DoorStatistics;
 import io.minidote.doors.redis.statistics.Rates;
 import io.minidote.doors.redis.statistics.SlowLog;
+import io.minidote.doors.redis.strong.Evaluation;
 import io.minidote.doors.sockets.Transport;
 import io.minidote.doors.users.Users;
 import io.minidote.replica.ReplicaAccess;
@@ -53,6 +54,7 @@ public final class RedisDoor implements AutoCloseable {
 
     private RedisDoor(DoorContext context) throws IOException {
         this.context = context;
+        context.replica().evaluateWith(new Evaluation(context, context.users()));
         var options = context.options();
         var bootstrap =
                 Transport.best()

@@ -1,5 +1,6 @@
 package io.minidote.doors.redis;
 
+import io.minidote.base.Bytes;
 import io.minidote.broadcast.Frame;
 import io.minidote.broadcast.Topic;
 import io.minidote.clock.ReplicaId;
@@ -12,6 +13,7 @@ import io.minidote.execution.PointInTimeReplay;
 import io.minidote.replica.Action;
 import io.minidote.replica.Batch;
 import io.minidote.replica.CallId;
+import io.minidote.replica.GroupStatus;
 import io.minidote.replica.Input;
 import io.minidote.replica.Intent;
 import io.minidote.replica.KeyChange;
@@ -24,8 +26,10 @@ import io.minidote.state.MemoryLimit;
 import io.minidote.state.PointInTime;
 import io.minidote.state.SavedState;
 import io.minidote.state.Scope;
+import io.minidote.state.StrongRule;
 import io.minidote.state.View;
 import io.minidote.store.Layout;
+import io.minidote.strong.GroupEntry;
 import io.minidote.transaction.Announcement;
 import java.time.Duration;
 import java.time.Instant;
@@ -35,8 +39,12 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.ObjIntConsumer;
 
 /// Real replicas in one thread at a time, with disks and a network made of lists.
@@ -52,6 +60,12 @@ public final class Replicas {
     private final Map<String, Node> nodes = new LinkedHashMap<>();
     private final Deque<Delivery> deliveries = new ArrayDeque<>();
     private boolean connected = true;
+
+    /// The entries that the group of strong keys has not committed.
+    private final Deque<Action.Propose> proposed = new ArrayDeque<>();
+
+    private boolean commits = true;
+    private long fence;
 
     /// How much more time has passed here than outside.
     private Duration passed = Duration.ZERO;
@@ -121,12 +135,61 @@ public final class Replicas {
         nodes.values().forEach(node -> tellOf(node, -1));
     }
 
-    synchronized void heal() {
+    synchronized void reconnect() {
         connected = true;
         nodes.values().forEach(node -> tellOf(node, 1));
+        commit();
+    }
+
+    synchronized void heal() {
+        reconnect();
         var now = now();
         for (var i = 0; i < 20; i++) {
             tick(now.plusSeconds(i));
+        }
+    }
+
+    /// Makes keys of database 0 strong. The first replica leads, and all vote.
+    synchronized void makeStrong(String pattern) {
+        var leader = nodes.values().iterator().next();
+        var rule = new StrongRule(Bytes.of(0), Bytes.of(pattern));
+        tick(now());
+        run(leader, new Input.ChangeRule(new Asked(_ -> {}), rule, true));
+        pass(Duration.ofMillis(100));
+        var group = leader.view.strong().group().orElseThrow();
+        var voters = new TreeSet<>(nodes.values().stream().map(Node::replica).toList());
+        for (var node : nodes.values()) {
+            run(
+                    node,
+                    new Input.GroupChanged(
+                            new GroupStatus(
+                                    group,
+                                    1,
+                                    Optional.of(leader.replica()),
+                                    voters,
+                                    node == leader)));
+        }
+        for (var i = 0; i < 10; i++) {
+            pass(Duration.ofMillis(100));
+        }
+    }
+
+    /// Stops or resumes the commits of the group.
+    synchronized void commits(boolean now) {
+        commits = now;
+        commit();
+        tick(now());
+    }
+
+    private void commit() {
+        while (commits && connected && !proposed.isEmpty()) {
+            var next = proposed.remove();
+            var before = fence;
+            fence = GroupEntry.fence(before, next.entry());
+            if (fence != before) {
+                var committed = new Input.Committed(next.group(), next.entry());
+                nodes.values().forEach(node -> deliveries.add(new Delivery(node, committed)));
+            }
         }
     }
 
@@ -154,6 +217,9 @@ public final class Replicas {
     final class Node implements ReplicaAccess {
 
         private final AtomicInteger batches = new AtomicInteger();
+
+        /// The commands that doors have forwarded.
+        final List<Bytes> forwarded = new CopyOnWriteArrayList<>();
 
         private final Replica replica;
         private final Eviction eviction;
@@ -328,6 +394,25 @@ public final class Replicas {
                         new Input.Updates(
                                 new Asked(answer), atLeast, deadline.plus(passed), batch));
             }
+        }
+
+        @Override
+        public void strong(
+                VectorClock atLeast,
+                Instant deadline,
+                List<Bytes> commands,
+                Consumer<Response> answer) {
+            synchronized (Replicas.this) {
+                forwarded.addAll(commands);
+                asked.add(
+                        new Input.Strong(
+                                new Asked(answer), atLeast, deadline.plus(passed), commands));
+            }
+        }
+
+        @Override
+        public void evaluateWith(Function<Bytes, Intent> intents) {
+            run(this, new Input.Evaluate(intents));
         }
 
         /// The number of batches that doors have sent.
@@ -527,6 +612,10 @@ public final class Replicas {
                     }
                     case Action.Draft(var slice, _) ->
                             deliveries.add(new Delivery(this, new Input.Drafted(slice)));
+                    case Action.Propose propose -> {
+                        proposed.add(propose);
+                        Replicas.this.commit();
+                    }
                     case Action.EndState _,
                             Action.DropDraft _,
                             Action.ToGroup _,

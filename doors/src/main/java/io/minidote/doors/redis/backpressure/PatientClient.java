@@ -1,5 +1,6 @@
 package io.minidote.doors.redis.backpressure;
 
+import io.minidote.base.Bytes;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Key;
 import io.minidote.replica.Batch;
@@ -190,6 +191,18 @@ public final class PatientClient {
     public void updateEach(
             VectorClock atLeast, Instant deadline, Batch batch, Consumer<Response> answer) {
         ask(answer, heard -> replica.updateEach(atLeast, deadline, batch, heard));
+    }
+
+    public void strong(
+            VectorClock atLeast,
+            Instant deadline,
+            List<Bytes> commands,
+            Consumer<Response> answer) {
+        ask(answer, heard -> replica.strong(atLeast, deadline, commands, heard));
+    }
+
+    public void newest(Consumer<Response> answer) {
+        ask(answer, replica::newest);
     }
 
     public Runnable expect(

@@ -17,6 +17,7 @@ import io.minidote.replica.Intent;
 import io.minidote.replica.ReadMark;
 import io.minidote.replica.Writing;
 import io.minidote.state.Bucket;
+import io.minidote.state.StrongKeys;
 import io.minidote.transaction.Announcement;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// Runs commands inside a transaction. If a command fails after it has made some of its changes,
 /// the whole transaction fails, because no part of a command may remain. So it does if the heap has
 /// no room for a command.
-public final class Attempt implements Writing, ReadContext {
+public class Attempt implements Writing, ReadContext {
 
     /// The heap for a key in the index of blocked commands.
     private static final long PER_AWAITED = 500;
@@ -179,6 +180,16 @@ public final class Attempt implements Writing, ReadContext {
     @Override
     public boolean touched(List<ReadMark> looks) {
         return writing.touched(looks);
+    }
+
+    @Override
+    public StrongKeys strong() {
+        return writing.strong();
+    }
+
+    @Override
+    public void requireStrong() {
+        writing.requireStrong();
     }
 
     @Override

@@ -10,7 +10,6 @@ import io.minidote.replica.Intent;
 import io.minidote.replica.NamedRequest;
 import io.minidote.replica.RequestId;
 import io.minidote.replica.Response;
-import io.netty.buffer.Unpooled;
 import java.util.Optional;
 
 /// An update that is done once under the name its client gave it, and answered each time as it was
@@ -60,7 +59,7 @@ public final class StoredReply {
         return keeping(intent)
                 .once(
                         NamedRequest.of(request, user, content, readsAll),
-                        answer -> write((Answer) answer));
+                        answer -> write((Answer) answer, new RespWriter(longest)));
     }
 
     private Intent keeping(Intent intent) {
@@ -76,28 +75,28 @@ public final class StoredReply {
                 });
     }
 
-    private static boolean isNothing(Answer answer) {
+    /// Whether an update with this answer has done nothing.
+    public static boolean isNothing(Answer answer) {
         return answer instanceof Answer.Failure || answer == Answer.NO_ARRAY;
     }
 
     /// The answer of an update that has done nothing, or else `otherwise`.
     public Answer answer(Response response, Answer otherwise) {
+        if (response instanceof Response.Unknown) {
+            var id = Errors.shortened(request.bytes());
+            return new Answer.Failure(
+                    "UNKNOWN %s may have happened; repeat it with MINIDOTE.ONCE %s"
+                            .formatted(id, id));
+        }
         return response instanceof Response.Refused ? notDone.orElse(otherwise) : otherwise;
     }
 
-    private Bytes write(Answer answer) {
+    /// An answer as it is kept.
+    public static Bytes write(Answer answer, RespWriter writer) {
         var bytes = new ByteWriter();
-        bytes.writeBytes(write(answer, RespWriter.RESP2));
-        bytes.writeBytes(write(answer, RespWriter.RESP3));
+        bytes.writeBytes(writer.bytes(answer, RespWriter.RESP2));
+        bytes.writeBytes(writer.bytes(answer, RespWriter.RESP3));
         return bytes.toBytes();
-    }
-
-    private Bytes write(Answer answer, int protocol) {
-        var out = Unpooled.buffer();
-        new RespWriter(longest).write(answer, protocol, out);
-        var written = new byte[out.readableBytes()];
-        out.readBytes(written);
-        return Bytes.owning(written);
     }
 
     /// The stored answer. If a client that stores no answers of this kind was first, it is only

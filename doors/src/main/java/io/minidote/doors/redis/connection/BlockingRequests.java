@@ -126,6 +126,10 @@ public final class BlockingRequests {
             }
             patience = Duration.ofMillis(millis.getAsLong());
         }
+
+        if (asksForNewest(request)) {
+            return Optional.of(new Until(VectorClock.EMPTY, patience));
+        }
         return switch (SessionToken.parse(request.door().shards(), request.word(1).text())) {
             case Decoded.Malformed<VectorClock> malformed -> {
                 replyQueue.reply(Answer.error("this is no clock: " + malformed));
@@ -135,10 +139,38 @@ public final class BlockingRequests {
         };
     }
 
+    private static boolean asksForNewest(Request request) {
+        return request.keyword(0).equals("MINIDOTE.AFTER") && request.keyword(1).equals("NOW");
+    }
+
+    /// MINIDOTE.AFTER NOW
+    private void afterNewest(Until until) {
+        var waiting =
+                waiting((Response response) -> {
+                    if (response instanceof Response.Covered(var view)) {
+                        session.saw(view.clock());
+                    }
+                    return answer(response);
+                });
+        Runnable timeOut =
+                () -> {
+                    if (!waiting.ready()) {
+                        waiting.accept(new Response.NoQuorum("no answer within the timeout"));
+                    }
+                };
+        await(waiting, timeOut);
+        var cancel = client.later(until.patience(), timeOut);
+        client.replica().newest(waiting.andThen(_ -> cancel.run()));
+    }
+
     /// MINIDOTE.AFTER
     public void after(Request request) {
         if (request.size() > 3) {
             replyQueue.reply(Errors.wrongArity("minidote.after"));
+            return;
+        }
+        if (asksForNewest(request)) {
+            until(request).ifPresent(this::afterNewest);
             return;
         }
         until(request)

@@ -4,6 +4,7 @@ import io.minidote.doors.heap.HeapFull;
 import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.protocol.Answer;
+import io.minidote.doors.redis.strong.Forwardable;
 import io.minidote.doors.users.User;
 import io.minidote.replica.Intent;
 import io.minidote.replica.Writing;
@@ -11,7 +12,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// A command or a transaction as the [Intent] that the writer runs, in a batch or alone.
-abstract class Call implements Intent {
+abstract class Call implements Intent, Forwardable {
 
     private static final Outcome NOT_RUN = new Outcome.Refused("it was given up");
 

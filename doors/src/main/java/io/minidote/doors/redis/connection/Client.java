@@ -31,6 +31,7 @@ final class Client {
     private volatile boolean left;
     private boolean closing;
     private boolean stillSends;
+    private boolean isSilent;
 
     /// @param proceed continues the requests and replies of the connection
     Client(DoorContext door, Channel channel, long id, Connected connected, Runnable proceed) {
@@ -132,6 +133,18 @@ final class Client {
     Answer endWithoutReply() {
         endAfterThis();
         return new Answer.Silence();
+    }
+
+    /// The same, and later requests get no replies either. Clients take a lost connection for an
+    /// unknown result, and an error for a failure.
+    Answer endWithoutReplies() {
+        isSilent = true;
+        stillSends = true;
+        return endWithoutReply();
+    }
+
+    boolean isSilent() {
+        return isSilent;
     }
 
     /// Closes the connection after the reply to the current request.

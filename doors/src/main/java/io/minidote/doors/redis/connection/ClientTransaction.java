@@ -232,9 +232,9 @@ public final class ClientTransaction {
             return;
         }
         if (said.talks()) {
-            updates.updateAlone(said.bytes(), said, said::talk);
+            updates.updateAlone(said, said::talk);
         } else if (kept.isPresent()) {
-            updates.update(said.bytes(), said, kept);
+            updates.update(said, said, kept);
         } else {
             updates.add(said);
         }

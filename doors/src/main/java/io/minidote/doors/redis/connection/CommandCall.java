@@ -6,10 +6,16 @@ import io.minidote.doors.redis.command.Permissions;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.protocol.Answer;
+import io.minidote.doors.redis.strong.Forwarded;
+import io.minidote.doors.redis.strong.Placement;
+import io.minidote.doors.redis.strong.StrongWait;
 import io.minidote.doors.users.User;
 import io.minidote.replica.Intent;
 import io.minidote.replica.Writing;
 import io.minidote.state.Location;
+import io.minidote.state.StrongKeys;
+import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
 /// One command that the writer runs: an update, or a read behind one.
@@ -127,5 +133,30 @@ final class CommandCall extends Call {
     @Override
     public boolean isBrief() {
         return route.isBrief();
+    }
+
+    // --- strong keys
+
+    @Override
+    public Placement placement(StrongKeys strong, ReadContext context, boolean wasDiverted) {
+        return onlyLooks && !route.isRead()
+                ? Placement.LOCAL
+                : Placement.of(route.command(), request, strong, context, wasDiverted);
+    }
+
+    @Override
+    public Forwarded forwarded() {
+        runners.here().forwards(route, request);
+        return new Forwarded(Forwarded.Kind.COMMAND, List.of(request), List.of());
+    }
+
+    @Override
+    public void ranAtLeader(Answer answer) {
+        runners.here().ranAtLeader(route, request, answer);
+    }
+
+    /// See [StrongWait#limit].
+    Optional<Duration> longestWait() {
+        return StrongWait.limit(route.command(), request);
     }
 }

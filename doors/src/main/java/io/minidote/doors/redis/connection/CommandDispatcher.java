@@ -189,9 +189,9 @@ public final class CommandDispatcher {
         var call = new CommandCall(runners, route, request, false);
         var intent = door.keyEvents().attributed(command, request, call);
         if (call.mayBlock() && (kept.isPresent() || !updates.triesInBatch())) {
-            updates.updateOrBlock(request.weight(), intent, kept);
+            updates.updateOrBlock(call, intent, kept);
         } else if (kept.isPresent()) {
-            updates.update(request.weight(), intent, kept);
+            updates.update(call, intent, kept);
         } else {
             updates.add(call, intent);
         }

@@ -157,4 +157,14 @@ final class CommandRunner {
             client.door().use().note(route.command().keys(), request, client.roundBegan());
         }
     }
+
+    /// Precedes the forwarding of a command.
+    void forwards(Route route, Request request) {
+        client.door().invalidations().readsElsewhere(route.command(), request);
+    }
+
+    /// Shows and counts a command that the leader has run.
+    void ranAtLeader(Route route, Request request, Answer answer) {
+        var _ = done(route, request, begin(route, request), answer);
+    }
 }

@@ -13,10 +13,13 @@ import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.protocol.Limits;
+import io.minidote.doors.redis.strong.Forwarded;
+import io.minidote.doors.redis.strong.Placement;
 import io.minidote.doors.users.User;
 import io.minidote.replica.Writing;
 import io.minidote.shard.Slots;
 import io.minidote.state.Location;
+import io.minidote.state.StrongKeys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -369,5 +372,54 @@ final class Multi extends Call {
         return queue.isEmpty()
                 ? Optional.empty()
                 : queue.getFirst().route().firstKey(queue.getFirst().request());
+    }
+
+    // --- strong keys
+
+    @Override
+    public Placement placement(StrongKeys strong, ReadContext context, boolean wasDiverted) {
+        var placement = Placement.LOCAL;
+        for (var call : watched) {
+            if (call.hasStrongKey(strong)) {
+                return Placement.LEADER;
+            }
+        }
+        for (var each : queue) {
+            placement =
+                    placement.and(
+                            Placement.of(
+                                    each.command(), each.request(), strong, context, wasDiverted));
+        }
+        return placement;
+    }
+
+    @Override
+    public boolean awaitsWriter() {
+        return WatchCall.marks(watched) == null;
+    }
+
+    @Override
+    public Forwarded forwarded() {
+        queue.forEach(each -> runners.here().forwards(each.route(), each.request()));
+        var marks = WatchCall.marks(watched);
+        return marks == null
+                ? new Forwarded(Forwarded.Kind.UNWATCHABLE, requests(), List.of())
+                : new Forwarded(Forwarded.Kind.TRANSACTION, requests(), marks);
+    }
+
+    @Override
+    public void ranAtLeader(Answer answer) {
+        if (answer instanceof Answer.Many(var answers)) {
+            for (var i = 0; i < queue.size(); i++) {
+                var each = queue.get(i);
+                if (each.route().isOnData()) {
+                    runners.here()
+                            .ranAtLeader(each.route(), each.request(), counted(answers.get(i)));
+                } else {
+                    client.show(each.command(), each.request());
+                }
+            }
+        }
+        showExec.run();
     }
 }

@@ -114,8 +114,8 @@ final class OpenTransaction {
         return bytes;
     }
 
-    List<Key<?, ?, ?>> looked() {
-        return sketch.map(InteractiveTransaction::looked).orElse(List.of());
+    List<Key<?, ?, ?>> unchanged(boolean all) {
+        return sketch.map(open -> open.unchanged(all)).orElse(List.of());
     }
 
     /// All changes, as one intent.

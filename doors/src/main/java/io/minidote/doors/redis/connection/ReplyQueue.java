@@ -135,6 +135,10 @@ public final class ReplyQueue {
             } else if (outgoing.hasRoom()) {
                 var next = pending.element();
                 var answer = next.answer();
+                if (client.isSilent()) {
+                    clear();
+                    return;
+                }
                 if (next.isOver()) {
                     pending.remove();
                 } else {

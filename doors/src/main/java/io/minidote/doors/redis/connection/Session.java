@@ -36,7 +36,7 @@ public final class Session {
 
     void wrote(VectorClock clock) {
         saw(clock);
-        wrote = clock;
+        wrote = clock.isEmpty() ? wrote : clock;
     }
 
     /// Covers every reply to this client, and the clocks that it has sent.

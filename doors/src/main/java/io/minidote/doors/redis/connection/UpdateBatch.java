@@ -101,6 +101,21 @@ final class UpdateBatch implements Batch, Pending, Consumer<Response> {
         send.accept(this);
     }
 
+    List<Call> calls() {
+        var calls = new ArrayList<Call>(size());
+        for (var request : requests) {
+            if (request instanceof Call call) {
+                calls.add(call);
+            }
+        }
+        return calls;
+    }
+
+    /// From now on it can't be given up.
+    void begin() {
+        var _ = run.begin();
+    }
+
     // --- on the writer's thread
 
     @Override
@@ -174,8 +189,11 @@ final class UpdateBatch implements Batch, Pending, Consumer<Response> {
                 response instanceof Response.UpdatedEach(_, var results)
                         ? results.get(index)
                         : Objects.requireNonNull(response);
-        return result instanceof Answer answer
-                ? answer
+        if (result instanceof Answer answer) {
+            return answer;
+        }
+        return result instanceof Response.Unknown
+                ? client.endWithoutReplies()
                 : refused(call, Errors.of((Response) result));
     }
 

@@ -16,6 +16,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /// The requests of one client to the writer.
 ///
@@ -46,6 +47,9 @@ public final class Updates {
     /// Its reply if no element arrives.
     private Answer withoutElement = Answer.NO_ARRAY;
 
+    /// Null while no key is strong.
+    private @Nullable StrongUpdates strong;
+
     Updates(
             Client client,
             Incoming incoming,
@@ -57,6 +61,27 @@ public final class Updates {
         this.replyQueue = replyQueue;
         this.session = session;
         this.flushUpdates = flushUpdates;
+    }
+
+    private @Nullable StrongUpdates strong() {
+        if (!client.replica().view().strong().isEmpty()) {
+            if (strong == null) {
+                strong = new StrongUpdates(client, session, flushUpdates);
+            }
+        } else if (strong != null && strong.isIdle()) {
+            strong = null;
+        }
+        return strong;
+    }
+
+    /// Begins a request when no earlier one is at the leader or waits for it.
+    private void afterStrong(Runnable begin) {
+        replyQueue.sendBatch();
+        if (strong == null) {
+            begin.run();
+        } else {
+            replyQueue.hold(strong::isIdle, begin);
+        }
     }
 
     // --- batches
@@ -84,7 +109,9 @@ public final class Updates {
     /// travel with it.
     boolean triesInBatch() {
         return mayBlock()
-                || !incoming.isEmpty() && client.replyMode().protocol() != RespWriter.SILENCE;
+                || !incoming.isEmpty()
+                        && client.replyMode().protocol() != RespWriter.SILENCE
+                        && strong() == null;
     }
 
     /// Whether the batch that is being filled has a command that may block. Only requests that can
@@ -107,6 +134,10 @@ public final class Updates {
 
     private void send(UpdateBatch batch) {
         batchSize = batch.size();
+        var forwarding = batch.mayBlock() ? null : strong();
+        if (forwarding != null && forwarding.offer(batch)) {
+            return;
+        }
         client.replica().updateEach(session.seen(), deadline(), batch, batch);
         flushUpdates.run();
         if (batch.mayBlock()) {
@@ -128,7 +159,7 @@ public final class Updates {
         var blocked = rest.getFirst();
         blocked.leaveBatch();
         client.clientInfo().began(blocked.route().name());
-        updateOrBlock(blocked.bytes(), batch.intent(batch.size() - rest.size()), Optional.empty());
+        updateOrBlock(blocked, batch.intent(batch.size() - rest.size()), Optional.empty());
     }
 
     // --- single requests
@@ -136,14 +167,14 @@ public final class Updates {
     void update(Intent intent) {
         var waiting = waiting(this::updated);
         replyQueue.add(waiting);
-        ask(intent, waiting);
+        ask(List.of(), intent, waiting);
     }
 
     /// Runs an update once if `kept` has a request id.
-    void update(long bytes, Intent intent, Optional<StoredReply> kept) {
+    void update(Call call, Intent intent, Optional<StoredReply> kept) {
         var waiting = waiting(response -> answer(response, kept));
         replyQueue.add(waiting);
-        ask(named(intent, kept).holding(bytes), waiting);
+        ask(List.of(call), named(intent, kept).holding(call.bytes()), waiting);
     }
 
     private static Intent named(Intent intent, Optional<StoredReply> kept) {
@@ -151,31 +182,38 @@ public final class Updates {
     }
 
     private Answer answer(Response response, Optional<StoredReply> kept) {
-        var answer = updated(response);
-        return kept.isPresent() ? kept.get().answer(response, answer) : answer;
+        return kept.isPresent() ? kept.get().answer(response, reply(response)) : updated(response);
     }
 
     /// Commits an interactive transaction.
     ///
     /// @param unchanged whether it fails if an object that it has read has changed
     void commit(OpenTransaction transaction, boolean unchanged, Optional<StoredReply> kept) {
+        afterStrong(() -> commitNow(transaction, unchanged, kept));
+    }
+
+    private void commitNow(
+            OpenTransaction transaction, boolean unchanged, Optional<StoredReply> kept) {
         var waiting = waiting(response -> answer(response, kept));
         replyQueue.add(waiting);
         client.replica()
                 .commit(
                         transaction.number(),
-                        unchanged ? transaction.looked() : List.of(),
+                        transaction.unchanged(unchanged),
                         own(named(transaction.intent(), kept).holding(transaction.weight())),
                         waiting);
+        if (strong() != null) {
+            replyQueue.whenAlone(() -> {}); // later updates must not overtake a strong commit
+        }
     }
 
     /// An update that all later requests wait for.
     ///
     /// @param meaning makes the reply from the result of the intent
-    void updateAlone(long bytes, Intent intent, UnaryOperator<Answer> meaning) {
+    void updateAlone(Call call, UnaryOperator<Answer> meaning) {
         var waiting = waiting(response -> replyQueue.liftBarrier(meaning.apply(updated(response))));
         replyQueue.addBarrier(waiting);
-        ask(intent.holding(bytes), waiting);
+        ask(List.of(call), call.holding(call.bytes()), waiting);
     }
 
     /// The same intent; its changes are attributed to this client, if any client tracks keys.
@@ -183,15 +221,23 @@ public final class Updates {
         return client.door().invalidations().attributed(client.clientInfo().id, intent);
     }
 
-    private void ask(Intent intent, Pending.Waiting<Response> waiting) {
-        client.replica()
-                .update(session.seen(), deadline(), replyQueue.metered(own(intent)), waiting);
-        flushUpdates.run();
+    /// @param calls the call of the intent, if it has one
+    private void ask(List<Call> calls, Intent intent, Pending.Waiting<Response> waiting) {
+        var metered = replyQueue.metered(own(intent));
+        var forwarding = strong();
+        if (forwarding == null || !forwarding.offer(calls, metered, waiting)) {
+            client.replica().update(session.seen(), deadline(), metered, waiting);
+            flushUpdates.run();
+        }
     }
 
     /// A blocking command such as BLPOP: it may wait for an element, and all later requests wait
     /// for its reply.
-    void updateOrBlock(long bytes, Intent intent, Optional<StoredReply> kept) {
+    void updateOrBlock(CommandCall call, Intent intent, Optional<StoredReply> kept) {
+        afterStrong(() -> block(call, own(named(intent, kept).holding(call.bytes())), kept));
+    }
+
+    private void block(CommandCall call, Intent intent, Optional<StoredReply> kept) {
         withoutElement = Answer.NO_ARRAY;
         var waiting =
                 waiting(response -> {
@@ -202,15 +248,14 @@ public final class Updates {
                     return answer == Answer.NO_ARRAY ? withoutElement : answer;
                 });
         replyQueue.addBlocked(waiting, this::unblocked);
-        blockedBytes = bytes;
+        blockedBytes = call.bytes();
+        var forwarding = strong();
         giveUp =
                 Optional.of(
-                        client.replica()
-                                .expect(
-                                        session.seen(),
-                                        deadline(),
-                                        own(named(intent, kept).holding(bytes)),
-                                        waiting));
+                        forwarding == null || forwarding.isLocal(call)
+                                ? client.replica()
+                                        .expect(session.seen(), deadline(), intent, waiting)
+                                : forwarding.block(call, intent, waiting));
         flushUpdates.run();
         if (client.hasEnded()) {
             var _ = unblock(Answer.NO_ARRAY);
@@ -249,6 +294,10 @@ public final class Updates {
     ///
     /// @param thread the connection's
     public void flushDatabases(Request request, Executor thread) {
+        afterStrong(() -> flush(request, thread));
+    }
+
+    private void flush(Request request, Executor thread) {
         var buckets = Databases.flushed(request);
         if (buckets.isEmpty()) {
             replyQueue.reply(Errors.SYNTAX);
@@ -272,6 +321,10 @@ public final class Updates {
     }
 
     private Answer updated(Response response) {
+        return response instanceof Response.Unknown ? client.endWithoutReplies() : reply(response);
+    }
+
+    private Answer reply(Response response) {
         if (response instanceof Response.Updated(var clock, _)) {
             session.wrote(clock);
         }

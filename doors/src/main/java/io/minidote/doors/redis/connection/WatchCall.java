@@ -4,9 +4,12 @@ import io.minidote.base.Bytes;
 import io.minidote.clock.VectorClock;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.protocol.Answer;
+import io.minidote.doors.redis.strong.Forwarded;
+import io.minidote.doors.redis.strong.Placement;
 import io.minidote.doors.users.User;
 import io.minidote.replica.ReadMark;
 import io.minidote.replica.Writing;
+import io.minidote.state.StrongKeys;
 import io.minidote.state.View;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,15 +34,21 @@ final class WatchCall extends Call {
 
     /// Whether a key of these calls may have changed. It may if the writer has refused a call.
     static boolean touched(List<WatchCall> calls, Writing writing) {
+        var all = marks(calls);
+        return all == null || writing.touched(all);
+    }
+
+    /// The marks of these calls; null if one of them has not run.
+    static @Nullable List<ReadMark> marks(List<WatchCall> calls) {
         var all = new ArrayList<ReadMark>();
         for (var call : calls) {
             var known = call.marks;
             if (known == null) {
-                return true;
+                return null;
             }
             all.addAll(known);
         }
-        return writing.touched(all);
+        return all;
     }
 
     @Override
@@ -95,5 +104,26 @@ final class WatchCall extends Call {
     @Override
     public boolean isBrief() {
         return true;
+    }
+
+    // --- strong keys
+
+    boolean hasStrongKey(StrongKeys strong) {
+        return keys.stream().anyMatch(key -> strong.covers(bucket, key));
+    }
+
+    @Override
+    public Placement placement(StrongKeys strong, ReadContext context, boolean wasDiverted) {
+        return Placement.LOCAL;
+    }
+
+    @Override
+    public Forwarded forwarded() {
+        throw new IllegalStateException("WATCH is local");
+    }
+
+    @Override
+    public void ranAtLeader(Answer answer) {
+        throw new IllegalStateException("WATCH is local");
     }
 }

@@ -120,11 +120,11 @@ public final class ControlCommands {
                                     .queued((connection, request) ->
                                             connection.session().clock(request))),
                     MINIDOTE.flow(
-                            "minidote.after clock [timeout-ms]",
+                            "minidote.after clock|NOW [timeout-ms]",
                             Manner.READS,
                             "Waits until this replica has everything that a clock covers; later "
                                     + "requests of this connection wait too. The default timeout is "
-                                    + "session.timeout (5 s).",
+                                    + "session.timeout (5 s). NOW waits for the newest writes of strong keys.",
                             ConnectionStep.waiting(BlockingRequests::after).withData()),
                     MINIDOTE.flow(
                             "minidote.begin [clock [timeout-ms]]",

@@ -123,6 +123,9 @@ public final class Ingest {
 
     /// Another replica may not have the newest position, and would apply items again.
     private static String obstacle(Writing writing) {
+        if (writing.isStrong()) {
+            return "it has strong keys: add their rule after the import";
+        }
         var replica = get(writing, REPLICA).text();
         if (!replica.isEmpty() && !replica.equals(writing.next().replica().toString())) {
             return "it runs at the replica " + replica;

@@ -6,6 +6,7 @@ import io.minidote.crdt.StringValue;
 import io.minidote.doors.heap.FreeHeap;
 import io.minidote.doors.heap.ObjectSize;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import java.math.BigInteger;
 import java.util.Collection;
 import java.util.List;
@@ -54,6 +55,15 @@ public final class RespWriter {
         out.begin(target);
         write(answer, protocol);
         out.flush();
+    }
+
+    /// @throws TooLong if the answer exceeds the limit
+    public Bytes bytes(Answer answer, int protocol) {
+        var target = Unpooled.buffer();
+        write(answer, protocol, target);
+        var written = new byte[target.readableBytes()];
+        target.readBytes(written);
+        return Bytes.owning(written);
     }
 
     /// The most frequent kinds come first, in a method that is short enough to be inlined.

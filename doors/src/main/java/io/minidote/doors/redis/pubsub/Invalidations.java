@@ -207,6 +207,14 @@ public final class Invalidations {
         }
     }
 
+    /// Enters the declared keys of a script that another replica will run.
+    public void readsElsewhere(Command command, Request request) {
+        if (request.reader() != NOBODY && command.group().equals("scripting")) {
+            RequestKeys.of(command, request.from(0))
+                    .ifPresent(keys -> read(keys, request.reader()));
+        }
+    }
+
     /// Keys that would take a large part of the table are invalidated at once instead.
     private void read(List<Bytes> keys, long reader) {
         if (keys.size() > mostBytes / EACH / 4) {
@@ -256,6 +264,9 @@ public final class Invalidations {
     public Intent attributed(long id, Intent intent) {
         return asksForAuthors
                 ? intent.instead(writing -> {
+                    if (writing.isStrong()) {
+                        return intent.on(writing);
+                    }
                     var first = writing.next();
                     var outcome = intent.on(writing);
                     if (outcome instanceof Intent.Outcome.Expects expects) {

@@ -109,10 +109,10 @@ public final class KeyEvents {
                 : intent;
     }
 
-    /// Attributes the next changes to this command. An interactive transaction has no final dots
-    /// yet.
+    /// Attributes the next changes to this command. An interactive or strong transaction has no
+    /// final dots yet.
     public void note(Writing writing, Command command, Request request) {
-        if (wantsChanges && !Attempt.isInteractive(writing)) {
+        if (wantsChanges && !Attempt.isInteractive(writing) && !writing.isStrong()) {
             said.note(writing.next(), new Said(command, request));
         }
     }

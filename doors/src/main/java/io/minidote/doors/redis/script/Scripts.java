@@ -1,6 +1,7 @@
 package io.minidote.doors.redis.script;
 
 import io.minidote.base.Bytes;
+import io.minidote.doors.heap.HeapFull;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Command.Keys;
 import io.minidote.doors.redis.command.Command.Manner;
@@ -159,7 +160,7 @@ public final class Scripts {
     // --- known scripts
 
     private static Optional<Bytes> text(ReadContext context, Request request, Bytes given) {
-        var hash = Bytes.of(given.text().toLowerCase(Locale.ROOT));
+        var hash = lower(given);
         return ScriptContext.of(request)
                 .scripts()
                 .find(hash)
@@ -177,6 +178,36 @@ public final class Scripts {
                     }
                     return new Answer.Bulk(script.hash());
                 });
+    }
+
+    /// Caches the script of an EVAL that another replica will run, so that EVALSHA finds it here.
+    ///
+    /// @return false for an EVALSHA whose script has to be [shared][#share] first
+    public static boolean prepareForLeader(Request request, ReadContext context) {
+        var name = request.keyword(0);
+        if (name.equals("EVAL") || name.equals("EVAL_RO")) {
+            try {
+                var _ = parse(request, request.word(1), _ -> Answer.OK);
+            } catch (HeapFull _) {
+                // The leader has the text, and a later EVALSHA gets NOSCRIPT.
+            }
+        }
+        return !name.startsWith("EVALSHA")
+                || LOADED.find(context, lower(request.word(1))).isPresent();
+    }
+
+    /// Loads the cached script of an EVALSHA at all replicas. Its text then travels once, and not
+    /// with each call.
+    public static void share(Writing writing, Request request) {
+        var context = ReadContext.of(writing);
+        if (!prepareForLeader(request, context)) {
+            text(context, request, request.word(1))
+                    .ifPresent(text -> LOADED.put(writing, lower(request.word(1)), text));
+        }
+    }
+
+    private static Bytes lower(Bytes hash) {
+        return Bytes.of(hash.text().toLowerCase(Locale.ROOT));
     }
 
     private static Answer exist(ReadContext context, Request request) {

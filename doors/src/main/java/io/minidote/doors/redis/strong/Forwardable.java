@@ -1,0 +1,22 @@
+package io.minidote.doors.redis.strong;
+
+import io.minidote.doors.redis.command.ReadContext;
+import io.minidote.doors.redis.protocol.Answer;
+import io.minidote.state.StrongKeys;
+
+/// A command or transaction of a client that may have to run at the leader.
+public interface Forwardable {
+
+    /// @param wasDiverted whether a [Probe] has found that it uses a strong key
+    Placement placement(StrongKeys strong, ReadContext context, boolean wasDiverted);
+
+    /// Whether [#forwarded] must wait until the writer has run the client's earlier requests.
+    default boolean awaitsWriter() {
+        return false;
+    }
+
+    Forwarded forwarded();
+
+    /// Counts it, and shows it to the monitors of its own door.
+    void ranAtLeader(Answer answer);
+}

@@ -1,0 +1,84 @@
+package io.minidote.doors.redis.strong;
+
+import io.minidote.doors.redis.command.Command;
+import io.minidote.doors.redis.command.ReadContext;
+import io.minidote.doors.redis.command.Request;
+import io.minidote.doors.redis.data.RequestKeys;
+import io.minidote.doors.redis.script.Scripts;
+import io.minidote.state.StrongKeys;
+import java.util.List;
+import java.util.Set;
+
+/// The replica at which a request runs if some keys are strong. A transaction has the last
+/// placement of its commands, in this order.
+public enum Placement {
+    /// A small read, or an addition to a strong list or stream. It runs at its own replica, but
+    /// between strong commands of a pipeline it travels with them.
+    EITHER,
+
+    LOCAL,
+
+    /// It may use keys that it does not name. It begins at its own replica, and is forwarded at its
+    /// first use of a strong key.
+    TRIED,
+
+    LEADER;
+
+    /// Commands that use a key of another database.
+    private static final Set<String> ACROSS_DATABASES = Set.of("copy", "move");
+
+    /// @param wasDiverted whether a [Probe] has found that the request uses a strong key
+    public static Placement of(
+            Command command,
+            Request request,
+            StrongKeys strong,
+            ReadContext context,
+            boolean wasDiverted) {
+        if (command.changing().isEmpty()) {
+            return command.isSmall() ? EITHER : LOCAL;
+        }
+        if (!wasDiverted && !namesStrongKey(command, request, strong)) {
+            return hidesKeys(command) ? TRIED : LOCAL;
+        }
+        if (onlyAdds(command, request)) {
+            return EITHER;
+        }
+        return Scripts.onlyReads(command, request, context) ? LOCAL : LEADER;
+    }
+
+    public Placement and(Placement other) {
+        return compareTo(other) >= 0 ? this : other;
+    }
+
+    public boolean isLocal() {
+        return this == EITHER || this == LOCAL;
+    }
+
+    private static boolean namesStrongKey(Command command, Request request, StrongKeys strong) {
+        if (command.keys() == Command.Keys.ONE) {
+            return strong.covers(request.bucket(), request.word(1));
+        }
+        for (var key : RequestKeys.of(command, request.from(0)).orElse(List.of())) {
+            if (strong.covers(request.bucket(), key)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean hidesKeys(Command command) {
+        return command.runsScripts()
+                || command.group().equals("minidote")
+                || ACROSS_DATABASES.contains(command.name())
+                || !command.hasKeys() && command.manner() != Command.Manner.PUBLISHES;
+    }
+
+    /// Whether a request adds new elements, so that its reply decides nothing.
+    private static boolean onlyAdds(Command command, Request request) {
+        return switch (command.name()) {
+            case "lpush", "rpush" -> true;
+            case "xadd" -> request.keyword(2).equals("*");
+            default -> false;
+        };
+    }
+}

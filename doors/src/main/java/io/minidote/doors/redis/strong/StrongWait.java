@@ -1,0 +1,173 @@
+package io.minidote.doors.redis.strong;
+
+import io.minidote.base.Bytes;
+import io.minidote.clock.VectorClock;
+import io.minidote.doors.redis.command.Command;
+import io.minidote.doors.redis.command.Request;
+import io.minidote.doors.redis.protocol.Answer;
+import io.minidote.replica.Intent;
+import io.minidote.replica.Response;
+import io.minidote.replica.Writing;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/// A blocking command on strong keys, such as BLPOP.
+///
+/// It waits at its own replica until it could be answered there, and then runs at the leader. If
+/// another client was faster, or there is no majority, it continues to wait. Runs on the
+/// connection's event loop.
+public final class StrongWait {
+
+    /// The time between two attempts without a majority.
+    private static final Duration PAUSE = Duration.ofMillis(100);
+
+    private static final Response READY = new Response.Refused(Intent.Outcome.DROPPED.why());
+
+    private final Asker asker;
+    private final Forwardable call;
+    private final Intent intent;
+    private final Forwarded.Sender sender;
+    private final Duration limit;
+    private final Consumer<Response> answer;
+    private final long began = System.nanoTime();
+
+    /// Covers the attempts at the leader.
+    private VectorClock clock;
+
+    private boolean hasRunAtLeader;
+    private boolean isGivenUp;
+    private Runnable endLocalWait = () -> {};
+
+    /// @param intent runs the call at this replica
+    /// @param limit see [#limit]
+    public StrongWait(
+            Asker asker,
+            Forwardable call,
+            Intent intent,
+            Forwarded.Sender sender,
+            Duration limit,
+            Consumer<Response> answer) {
+        this.asker = asker;
+        this.call = call;
+        this.intent = intent;
+        this.sender = sender;
+        this.limit = limit;
+        this.answer = answer;
+        clock = asker.seen();
+    }
+
+    /// The maximum wait of a blocking command; empty if the request does not wait, or is invalid.
+    public static Optional<Duration> limit(Command command, Request request) {
+        var last = request.size() - 1;
+        if (command.keys() != Command.Keys.STREAMS) {
+            return duration(request.word(command.usage().startsWith("timeout") ? 1 : last), 1_000);
+        }
+        for (var i = 1; i < last && request.keyword(last).equals(">"); i++) {
+            var limit =
+                    request.keyword(i).equals("BLOCK")
+                            ? duration(request.word(i + 1), 1)
+                            : Optional.<Duration>empty();
+            if (limit.isPresent()) {
+                return limit;
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static Optional<Duration> duration(Bytes word, int unitMillis) {
+        var millis = Math.ceil(word.number().orElse(-1) * unitMillis);
+        if (millis == 0) {
+            return Optional.of(Intent.Outcome.Expects.FOR_EVER);
+        }
+        return millis > 0 ? Optional.of(Duration.ofMillis((long) millis)) : Optional.empty();
+    }
+
+    /// @return ends the wait; an attempt at the leader is still answered
+    public Runnable begin() {
+        waitHere();
+        return () -> {
+            isGivenUp = true;
+            endLocalWait.run();
+        };
+    }
+
+    private Duration left() {
+        return limit.minusNanos(System.nanoTime() - began);
+    }
+
+    private void waitHere() {
+        var left = left();
+        var isFirst = !hasRunAtLeader;
+        endLocalWait =
+                asker.replica()
+                        .expect(
+                                clock,
+                                asker.deadline(),
+                                intent.instead(writing -> probe(intent, writing, left, isFirst)),
+                                asker.onLoop(this::waited));
+        asker.flush();
+    }
+
+    /// Runs the command, and drops its changes. The changes that begin a wait, such as the creation
+    /// of a consumer, need one run at the leader.
+    private static Intent.Outcome probe(
+            Intent intent, Writing writing, Duration left, boolean isFirst) {
+        if (intent.on(writing) instanceof Intent.Outcome.Expects expects
+                && (expects.meanwhile().isEmpty() || !isFirst)) {
+            return new Intent.Outcome.Expects(
+                    expects.objects(),
+                    left,
+                    expects.otherwise(),
+                    later -> probe(expects.again(), later, left, false),
+                    List.of(),
+                    expects.retry());
+        }
+        return Intent.Outcome.DROPPED;
+    }
+
+    private void waited(Response response) {
+        endLocalWait = () -> {};
+        if (!response.equals(READY)) {
+            answer.accept(response);
+        } else if (asker.hasLeft()) {
+            endWithoutElement();
+        } else {
+            asker.replica()
+                    .strong(
+                            clock,
+                            asker.deadline(),
+                            List.of(call.forwarded().write(sender)),
+                            asker.onLoop(this::forwarded));
+            asker.flush();
+        }
+    }
+
+    private void forwarded(Response response) {
+        if (response instanceof Response.UpdatedEach each) {
+            clock = clock.join(each.clock());
+        }
+        switch (LeaderReply.read(response, 0, sender)) {
+            case Answer.NilArray _ -> {
+                hasRunAtLeader = true;
+                waitAgain();
+            }
+            case Response.NoQuorum _ -> asker.later(PAUSE, this::waitAgain);
+            case Response failure -> answer.accept(failure);
+            case Object reply -> answer.accept(new Response.Updated(clock, reply));
+        }
+    }
+
+    private void waitAgain() {
+        if (isGivenUp || !left().isPositive()) {
+            endWithoutElement();
+        } else {
+            waitHere();
+        }
+    }
+
+    private void endWithoutElement() {
+        answer.accept(new Response.Updated(clock, Answer.NO_ARRAY));
+    }
+}

@@ -1,0 +1,277 @@
+package io.minidote.doors.redis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.minidote.base.Bytes;
+import io.minidote.doors.redis.command.ScriptHash;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// Commands on the strong keys `s:*`, at replicas that do not lead.
+class StrongCommandsTest {
+
+    private static final String NO_QUORUM =
+            "-LOADING NOQUORUM 1 of 3 voters reachable; nothing has happened";
+
+    private StrongDoors doors;
+    private RespClient b;
+    private RespClient c;
+
+    @BeforeEach
+    void open() throws IOException {
+        doors = new StrongDoors("s:*");
+        b = doors.client("b");
+        c = doors.client("c");
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        doors.close();
+    }
+
+    /// Sends a pipeline. `; ` separates its commands, and `~` is a space within a word.
+    private static int send(RespClient client, String commands) throws IOException {
+        var requests =
+                Stream.of(commands.split("; "))
+                        .map(line ->
+                                Stream.of(line.split(" "))
+                                        .map(word -> word.replace('~', ' '))
+                                        .toList())
+                        .toList();
+        client.say(requests);
+        return requests.size();
+    }
+
+    private static String replies(RespClient client, int count) throws IOException {
+        var replies = new ArrayList<String>();
+        for (var i = 0; i < count; i++) {
+            replies.add(client.answer().replace("\"", ""));
+        }
+        return String.join("; ", replies);
+    }
+
+    private static void check(RespClient client, String commands, String replies)
+            throws IOException {
+        assertThat(replies(client, send(client, commands))).as(commands).isEqualTo(replies);
+    }
+
+    private List<Bytes> forwarded(String replica) {
+        return doors.replicas.node(replica).forwarded;
+    }
+
+    private static void until(Callable<Boolean> condition) throws Exception {
+        for (var left = 20_000; !condition.call(); left--) {
+            assertThat(left).isPositive();
+            TimeUnit.MILLISECONDS.sleep(1);
+        }
+    }
+
+    private void cut() {
+        doors.replicas.cut();
+        doors.passSeconds(20);
+    }
+
+    private void heal() {
+        doors.replicas.reconnect();
+        doors.passSeconds(3);
+    }
+
+    @Test
+    void readsAdditionsAndOtherKeysStayLocal() throws IOException {
+        check(
+                b,
+                "RPUSH s:q x; LPUSH s:q y; GET s:k; INCR n; SORT s:q ALPHA; EVAL_RO return~redis.call('LLEN','s:q') 1 s:q; EVAL #!lua~flags=no-writes\nreturn~redis.call('LLEN','s:q') 0; EVAL return~redis.call('INCR','n') 0",
+                ":1; :2; nil; :1; [x, y]; :2; :2; :2");
+        check(
+                b,
+                "MULTI; RPUSH s:q z; GET s:k; INCR n; EXEC; SELECT 1; INCR s:k; SELECT 0",
+                "+OK; +QUEUED; +QUEUED; +QUEUED; [:3, nil, :3]; +OK; :1; +OK");
+        assertThat(b.ask("XADD", "s:log", "*", "f", "v")).startsWith("\"");
+        assertThat(forwarded("b")).isEmpty();
+    }
+
+    @Test
+    void aPipelineIsForwardedWithoutWaitingAndLocalWritesFollowIt() throws Exception {
+        doors.replicas.commits(false);
+        send(b, String.join("; ", Collections.nCopies(200, "INCR s:n")));
+        until(() -> forwarded("b").size() == 200);
+        send(
+                b,
+                "GET s:n; RPUSH s:q x; LPOP s:q; SET after 1; INCR s:n; BLPOP none 0.001; FLUSHDB; GET s:n");
+        until(() -> forwarded("b").size() == 203);
+        check(doors.client("b"), "GET after", "nil");
+        doors.replicas.commits(true);
+        for (var i = 1; i <= 200; i++) {
+            assertThat(b.answer()).isEqualTo(":" + i);
+        }
+        assertThat(replies(b, 8)).isEqualTo("200; :1; x; +OK; :201; nil array; +OK; nil");
+    }
+
+    @Test
+    void ofTwoWatchingTransactionsOneWins() throws Exception {
+        check(b, "WATCH s:k", "+OK");
+        check(c, "SET other 1; WATCH s:k", "+OK; +OK");
+        doors.replicas.commits(false);
+        for (var client : List.of(b, c)) {
+            check(client, "MULTI; SET s:k 1; INCR wins; PING", "+OK; +QUEUED; +QUEUED; +QUEUED");
+            send(client, "EXEC");
+        }
+        until(() -> forwarded("b").size() + forwarded("c").size() == 2);
+        doors.replicas.commits(true);
+        assertThat(List.of(b.answer(), c.answer()))
+                .containsExactlyInAnyOrder("[+OK, :1, +PONG]", "nil array");
+        check(b, "INCR s:k; WATCH s:k; MULTI; INCR wins; EXEC", ":2; +OK; +OK; +QUEUED; [:2]");
+        assertThat(forwarded("b")).hasSize(3);
+    }
+
+    @Test
+    void aScriptWithUndeclaredKeysRunsOnceAndPublishesOnce() throws IOException {
+        check(c, "SUBSCRIBE news", "[subscribe, news, :1]");
+        check(
+                b,
+                "EVAL redis.call('INCR','n')~redis.call('PUBLISH','news','one')~return~{pcall(redis.call,'INCR','s:n')} 0; INCR n; PUBLISH news two",
+                "[:1, :1]; :2; :1");
+        assertThat(replies(c, 2)).isEqualTo("[message, news, one]; [message, news, two]");
+        check(
+                b,
+                "FUNCTION LOAD #!lua~name=lib\nredis.register_function('f',function(k)~return~redis.call('INCR',k[1])~end); FCALL f 1 s:n",
+                "lib; :2");
+        assertThat(forwarded("b")).hasSize(2);
+    }
+
+    @Test
+    void theTextOfACachedScriptDoesNotTravelWithEachCall() throws IOException {
+        var script = "return~redis.call('INCR',KEYS[1])--" + "x".repeat(5_000);
+        var call = "EVALSHA " + ScriptHash.of(Bytes.of(script.replace('~', ' '))).text() + " 1 s:n";
+        check(
+                b,
+                call + "; EVAL " + script + " 1 n; " + call + "; " + call,
+                "-NOSCRIPT No matching script. Please use EVAL.; :1; :1; :2");
+        assertThat(forwarded("b")).allMatch(command -> command.length() < 200);
+    }
+
+    @Test
+    void theLeaderChecksTheRightsOfTheUser() throws IOException {
+        assertThat(b.ask("ACL", "SETUSER", "ann", "on", "nopass", "~s:ann*", "+@all"))
+                .isEqualTo("+OK");
+        check(
+                b,
+                "AUTH ann x; INCR s:ann; EVAL return~redis.pcall('INCR','s:bob') 1 s:ann",
+                "+OK; :1; -ERR ACL failure in script: No permissions to access a key");
+    }
+
+    @Test
+    void theLoserOfABlockingPopContinuesToWait() throws Exception {
+        var a = doors.client("a");
+        doors.replicas.commits(false);
+        send(b, "BLPOP s:q 0");
+        send(c, "BLMPOP 0 1 s:q LEFT");
+        check(a, "RPUSH s:q first", ":1");
+        until(() -> forwarded("b").size() + forwarded("c").size() == 2);
+        doors.replicas.commits(true);
+        until(() -> b.hasAnswer() || c.hasAnswer());
+        check(a, "RPUSH s:q second", ":1");
+        assertThat(b.answer() + c.answer()).contains("first", "second");
+    }
+
+    @Test
+    void aWaitingConsumerExistsEverywhere() throws Exception {
+        check(b, "XGROUP CREATE s:log g $ MKSTREAM", "+OK");
+        send(b, "XREADGROUP GROUP g ann BLOCK 0 STREAMS s:log >");
+        until(() -> c.ask("XINFO", "CONSUMERS", "s:log", "g").contains("ann"));
+        check(c, "XADD s:log 1-1 f v", "1-1");
+        assertThat(replies(b, 1)).isEqualTo("[[s:log, [[1-1, [f, v]]]]]");
+        check(
+                c,
+                "XREADGROUP GROUP g bob BLOCK 1 STREAMS s:log >; XACK s:log g 1-1",
+                "nil array; :1");
+    }
+
+    @Test
+    void theMinorityRefusesStrongWritesAndServesTheRest() throws IOException {
+        cut();
+        check(
+                b,
+                "INCR s:n; RPUSH s:q x; LLEN s:q; LPOP s:q; INCR n; MINIDOTE.AFTER NOW; BLPOP s:q 0.01",
+                "%1$s; :1; :1; %1$s; :1; %1$s; nil array".formatted(NO_QUORUM));
+        send(b, "BLPOP s:q 0");
+        heal();
+        assertThat(replies(b, 1)).isEqualTo("[s:q, x]");
+        check(c, "MINIDOTE.AFTER NOW; EXISTS s:q s:n", "+OK; :0");
+    }
+
+    @Test
+    void anUnknownResultClosesTheConnectionUnlessItHasAnId() throws Exception {
+        doors.replicas.commits(false);
+        send(b, "INCR before; INCR s:b; PING; INCR after");
+        send(c, "MINIDOTE.ONCE id INCR s:c");
+        until(() -> forwarded("b").size() + forwarded("c").size() == 2);
+        until(() -> {
+            doors.passSeconds(1);
+            return c.hasAnswer();
+        });
+        assertThat(c.answer())
+                .isEqualTo("-UNKNOWN id may have happened; repeat it with MINIDOTE.ONCE id");
+        assertThat(replies(b, 2)).isEqualTo(":1; closed");
+        doors.replicas.commits(true);
+        check(doors.client("b"), "MINIDOTE.ONCE id INCR s:c; GET s:c; GET after", ":1; 1; nil");
+    }
+
+    @Test
+    void aRequestIdIsUsedOnlyByARequestThatSucceeds() throws IOException {
+        check(
+                b,
+                "SET s:k x; MINIDOTE.ONCE id INCR s:k; DEL s:k; MINIDOTE.ONCE id INCR s:k; RPUSH s:q x y",
+                "+OK; -ERR value is not an integer or out of range; :1; :1; :2");
+        for (var client : List.of(b, c)) {
+            check(
+                    client,
+                    "MULTI; INCR s:k; MINIDOTE.ONCE exec EXEC; MINIDOTE.ONCE pop BLPOP s:q 0",
+                    "+OK; +QUEUED; [:2]; [s:q, x]");
+        }
+        assertThat(c.ask("MINIDOTE.ONCE", "id", "DEL", "s:k")).contains("used for another request");
+    }
+
+    @Test
+    void aCommitNeedsTheStrongKeysThatItHasReadUnchanged() throws IOException {
+        check(b, "MINIDOTE.BEGIN; GET s:x; SET s:y 1", "+OK; nil; +OK");
+        check(
+                c,
+                "MINIDOTE.BEGIN; GET s:y; SET s:x 1; INCR n; MINIDOTE.COMMIT; INCR n",
+                "+OK; nil; +OK; :1; +OK; :2");
+        assertThat(b.ask("MINIDOTE.COMMIT")).startsWith("-CHANGED");
+        cut();
+        check(
+                b,
+                "MINIDOTE.BEGIN; GET s:y; SET k 1; MINIDOTE.COMMIT UNCHANGED",
+                "+OK; nil; +OK; " + NO_QUORUM);
+        check(b, "MINIDOTE.BEGIN; GET s:y; RPUSH s:q 1; MINIDOTE.COMMIT", "+OK; nil; :1; +OK");
+    }
+
+    @Test
+    void keyEventsAndStatisticsShowStrongWrites() throws IOException {
+        var listeners = List.of(doors.client("a"), doors.client("b"), c);
+        for (var each : listeners) {
+            check(
+                    each,
+                    "CONFIG SET notify-keyspace-events KA; PSUBSCRIBE *",
+                    "+OK; [psubscribe, *, :1]");
+        }
+        check(b, "SET s:k 1 EX 100; INCR s:k; INCR s:k; DEL s:k", "+OK; :2; :3; :1");
+        for (var each : listeners) {
+            for (var event : List.of("set", "expire", "incrby", "incrby", "del")) {
+                assertThat(replies(each, 1))
+                        .isEqualTo("[pmessage, *, __keyspace@0__:s:k, " + event + "]");
+            }
+        }
+        assertThat(b.ask("INFO", "commandstats")).contains("cmdstat_incr:calls=2,");
+    }
+}
