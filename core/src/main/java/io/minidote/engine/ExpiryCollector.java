@@ -17,6 +17,7 @@ import io.minidote.state.ExpiryHold;
 import io.minidote.state.Location;
 import io.minidote.state.Slot;
 import io.minidote.state.View;
+import io.minidote.transaction.Transaction;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -95,6 +96,9 @@ final class ExpiryCollector {
 
     private long removedKeys;
 
+    /// The clock after a strong transaction that silent members can't deliver, if there is one.
+    private VectorClock undeliverable = VectorClock.EMPTY;
+
     /// The number of delivered events after the last tick.
     private long eventsAtTick;
 
@@ -162,10 +166,8 @@ final class ExpiryCollector {
         if (expired.isEmpty() && more) {
             more = false;
             var then = reached.island();
-            var latest = island();
-            if (then.isPresent()
-                    && latest.isPresent()
-                    && context.state.strong().group().isEmpty()) {
+            var latest = island().map(this::withStrongGroup);
+            if (then.isPresent() && latest.isPresent()) {
                 expired =
                         expiredWithin(
                                 latest.get(),
@@ -276,7 +278,38 @@ final class ExpiryCollector {
                         known[0] = known[0].with(origin, counter);
                     }
                 });
-        return known[0];
+        return context.state
+                .strong()
+                .group()
+                .map(group -> withStrongGroup(group, known[0]))
+                .orElse(known[0]);
+    }
+
+    /// The group of strong keys can extend lives like a reachable member.
+    private Stability.Island withStrongGroup(Stability.Island island) {
+        var group = context.state.strong().group();
+        if (group.isEmpty()) {
+            return island;
+        }
+        var head = context.broadcast.head(group.get());
+        return new Stability.Island(
+                island.group(),
+                head.time().compareTo(island.time()) < 0 ? head.time() : island.time(),
+                island.stable().meet(head.after().with(group.get(), head.counter())),
+                island.given());
+    }
+
+    /// Entries of the group may reach a silent member unnoticed. But it can deliver none that
+    /// depends on an event that it can't know. If there is no such event, this replica issues one.
+    private VectorClock withStrongGroup(ReplicaId group, VectorClock known) {
+        if (known.covers(undeliverable) || undeliverable.get(group) == 0) {
+            var head = context.broadcast.head(group);
+            undeliverable = head.after().with(group, head.counter());
+        }
+        if (known.covers(context.delivered())) {
+            var _ = writer.issue(new Transaction.Changes(List.of()));
+        }
+        return known.cutTo(group, undeliverable.get(group));
     }
 
     /// The undone totals of counters need not wait for silent members: no member can add to the

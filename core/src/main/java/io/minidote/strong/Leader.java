@@ -161,6 +161,7 @@ final class Leader {
         var expiring = host.state().expiryIndex();
         var now = host.expiryTime().millis();
         return !head.after().with(quorum.group, head.counter()).covers(host.delivered())
+                || expiring.keys().after(head.time().millis()).orElse(Long.MAX_VALUE) <= now
                 || host.stability().time().compareTo(head.time()) >= 0
                         && (expiring.keys().isAnyDue(now)
                                 || !expiring.maps().upTo(now, 1).isEmpty());

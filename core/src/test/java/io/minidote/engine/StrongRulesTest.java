@@ -6,14 +6,18 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minidote.base.Bytes;
 import io.minidote.crdt.Deletions;
+import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Sequence;
+import io.minidote.crdt.StringValue;
 import io.minidote.replica.Action;
 import io.minidote.replica.Change;
 import io.minidote.replica.GroupPlan;
 import io.minidote.replica.Input;
+import io.minidote.replica.Intent;
 import io.minidote.replica.StrongStatus;
 import io.minidote.state.Location;
 import io.minidote.state.StrongRule;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -133,5 +137,42 @@ class StrongRulesTest extends StrongScenario {
         elect(a, a, b);
         pass(1_000);
         assertEquals("Left", left.get());
+    }
+
+    private static Intent lease(String name, Instant until) {
+        return Change.all(
+                List.of(
+                        new Change<>(
+                                string(name), new StringValue.Operation.Assign(Bytes.of("me"))),
+                        extension(name, until)));
+    }
+
+    private static Change<?, ?, ?> extension(String name, Instant until) {
+        return new Change<>(
+                Location.of(string(name)).expiry(),
+                new Expiry.Operation.ExpireAt(until.toEpochMilli()));
+    }
+
+    @Test
+    void lockIsNotRemovedWhileItsRenewalIsUnderWay() {
+        var _ = update(a, lease("s:lock", cluster.now.plusSeconds(2)));
+        pass(1_000);
+        var _ = update(a, Change.all(List.of(extension("s:lock", cluster.now.plusSeconds(60)))));
+        cluster.settle();
+        commitAll();
+        assertEquals(Bytes.of("me"), c.value(string("s:lock")));
+    }
+
+    @Test
+    void newKeysAreRemovedAfterTheirExpiryWhileAMemberIsSilent() {
+        var _ = update(a, lease("s:old", cluster.now.plusSeconds(5)));
+        pass(500);
+        cluster.isolate("c");
+        elect(a, a, b);
+        pass(12_000);
+        var _ = update(a, lease("s:new", cluster.now.plusSeconds(1)));
+        pass(8_000);
+        assertTrue(a.view.objects().get(string("s:old")).exists());
+        assertFalse(a.view.objects().get(string("s:new")).exists());
     }
 }
