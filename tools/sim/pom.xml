@@ -25,7 +25,6 @@
         <dependency>
             <groupId>io.minidote</groupId>
             <artifactId>minidote-history</artifactId>
-            <scope>test</scope>
         </dependency>
     </dependencies>
 

@@ -2,6 +2,7 @@
 @org.jspecify.annotations.NullMarked
 module io.minidote.sim {
     requires static org.jspecify;
+    requires io.minidote.history;
     requires transitive io.minidote.core;
     requires transitive io.minidote.storage;
 

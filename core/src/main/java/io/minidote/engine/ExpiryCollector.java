@@ -135,6 +135,11 @@ final class ExpiryCollector {
         if (!context.steadyTime.isBefore(nextSpan)) {
             beginSpan();
             island().ifPresent(this::forgetUndone);
+            context.state
+                    .strong()
+                    .group()
+                    .ifPresent(group ->
+                            island().ifPresent(island -> findUndeliverable(group, island)));
         }
         if (index().isEmpty()) {
             coming.clear();
@@ -281,7 +286,8 @@ final class ExpiryCollector {
         return context.state
                 .strong()
                 .group()
-                .map(group -> withStrongGroup(group, known[0]))
+                .filter(group -> isUndeliverable(group, known[0]))
+                .map(group -> known[0].cutTo(group, undeliverable.get(group)))
                 .orElse(known[0]);
     }
 
@@ -301,15 +307,19 @@ final class ExpiryCollector {
 
     /// Entries of the group may reach a silent member unnoticed. But it can deliver none that
     /// depends on an event that it can't know. If there is no such event, this replica issues one.
-    private VectorClock withStrongGroup(ReplicaId group, VectorClock known) {
-        if (known.covers(undeliverable) || undeliverable.get(group) == 0) {
+    private void findUndeliverable(ReplicaId group, Stability.Island island) {
+        var known = knownElsewhere(island).with(group, context.delivered().get(group));
+        if (!isUndeliverable(group, known)) {
             var head = context.broadcast.head(group);
             undeliverable = head.after().with(group, head.counter());
         }
-        if (known.covers(context.delivered())) {
+        if (known.covers(context.delivered()) && context.serves() && context.leave.isEmpty()) {
             var _ = writer.issue(new Transaction.Changes(List.of()));
         }
-        return known.cutTo(group, undeliverable.get(group));
+    }
+
+    private boolean isUndeliverable(ReplicaId group, VectorClock known) {
+        return undeliverable.get(group) > 0 && !known.covers(undeliverable);
     }
 
     /// The undone totals of counters need not wait for silent members: no member can add to the

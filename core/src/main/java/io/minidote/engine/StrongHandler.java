@@ -360,6 +360,13 @@ final class StrongHandler {
                 open.size(),
                 done,
                 refused,
-                unknown);
+                unknown,
+                context.state
+                        .strong()
+                        .group()
+                        .map(group ->
+                                context.delivered().total()
+                                        - context.stability.counted(group).total())
+                        .orElse(0L));
     }
 }

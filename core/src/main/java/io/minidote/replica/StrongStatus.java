@@ -13,6 +13,7 @@ import java.util.Optional;
 /// @param done number of those that were carried out since the start
 /// @param refused number of [Response.NoQuorum] since the start
 /// @param unknown number of [Response.Unknown] since the start
+/// @param behind number of delivered updates that can't be stable before the group's next entry
 public record StrongStatus(
         List<Rule> rules,
         Optional<GroupStatus> group,
@@ -20,9 +21,10 @@ public record StrongStatus(
         int waiting,
         long done,
         long refused,
-        long unknown) {
+        long unknown,
+        long behind) {
     public static final StrongStatus NONE =
-            new StrongStatus(List.of(), Optional.empty(), 0, 0, 0, 0, 0);
+            new StrongStatus(List.of(), Optional.empty(), 0, 0, 0, 0, 0, 0);
 
     /// @param isInForce whether writes of its keys are linearizable
     /// @param missing the members that have not confirmed it

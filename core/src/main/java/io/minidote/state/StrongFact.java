@@ -17,6 +17,7 @@ import java.util.List;
 /// @param by the event that has added it; for [Kind#IN_FORCE] the event that has added the rule
 /// @param rule [#NO_RULE] if it is about the group
 public record StrongFact(long version, Kind kind, Dot by, StrongRule rule) {
+    public static final String GROUP_NAME = "strong";
     public static final StrongRule NO_RULE = new StrongRule(Bytes.EMPTY, Bytes.EMPTY);
 
     /// The last fact about a rule, or about the group, counts.
@@ -44,7 +45,7 @@ public record StrongFact(long version, Kind kind, Dot by, StrongRule rule) {
     /// The name in clocks of the group that this fact begins.
     public ReplicaId origin() {
         return new ReplicaId(
-                "strong",
+                GROUP_NAME,
                 (by.replica().incarnation() * 31 + by.replica().name().hashCode())
                                 * 0x9E3779B97F4A7C15L
                         + by.counter());

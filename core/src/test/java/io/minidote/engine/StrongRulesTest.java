@@ -5,10 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minidote.base.Bytes;
+import io.minidote.broadcast.Tagged;
+import io.minidote.clock.Dot;
+import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Deletions;
 import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Sequence;
 import io.minidote.crdt.StringValue;
+import io.minidote.eviction.EvictionPolicy;
 import io.minidote.replica.Action;
 import io.minidote.replica.Change;
 import io.minidote.replica.GroupPlan;
@@ -17,6 +21,8 @@ import io.minidote.replica.Intent;
 import io.minidote.replica.StrongStatus;
 import io.minidote.state.Location;
 import io.minidote.state.StrongRule;
+import io.minidote.transaction.Effect;
+import io.minidote.transaction.Transaction;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -174,5 +180,42 @@ class StrongRulesTest extends StrongScenario {
         pass(8_000);
         assertTrue(a.view.objects().get(string("s:old")).exists());
         assertFalse(a.view.objects().get(string("s:new")).exists());
+    }
+
+    @Test
+    void evictionPassesOverStrongKeys() {
+        var _ = send(a, "s:n", "causal");
+        commitAll();
+        a.settings.eviction().cover(BUCKET::equals);
+        a.settings.eviction().policy(EvictionPolicy.of("allkeys-random").orElseThrow());
+        a.settings.eviction().lowerLimit(1);
+        pass(1_000);
+        assertFalse(a.view.read(string("causal")).exists());
+        assertTrue(a.view.read(string("s:n")).exists());
+    }
+
+    @Test
+    void writeOfAForgottenReplicaIsNotReissuedAtAStrongKey() {
+        cluster.isolate("c");
+        elect(a, a, b);
+        pass(12_000);
+        var _ = a.forget("c");
+        pass(5_000);
+        var write =
+                new Transaction.Changes(
+                        List.of(
+                                new Effect<>(
+                                        0,
+                                        string("s:n"),
+                                        new StringValue.Effect.Assign(Bytes.of(1), List.of()))));
+        var update =
+                new Tagged<Transaction>(
+                        new Dot(c.id, 1),
+                        1,
+                        VectorClock.EMPTY,
+                        VectorClock.EMPTY,
+                        a.view.time(),
+                        write);
+        assertEquals("NotReissued", ask(a, id -> new Input.Reissue(id, update, List.of())).get());
     }
 }

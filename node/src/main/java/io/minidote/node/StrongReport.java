@@ -24,6 +24,7 @@ record StrongReport(StrongStatus strong) {
         values.put("done", strong.done());
         values.put("refused", strong.refused());
         values.put("unknown", strong.unknown());
+        values.put("behind", strong.behind());
         return values;
     }
 

@@ -10,6 +10,7 @@ import java.util.List;
 final class FaultInjector {
 
     private static final int MOST_UPHEAVALS = 4;
+    private static final int UPHEAVAL = 15;
     private static final int MOST_DAMAGES = 3;
     private static final long LULL_MICROS = 500_000;
 
@@ -41,9 +42,16 @@ final class FaultInjector {
         this.operator = operator;
         this.chance = chance;
         this.damage = damage;
-        calmMicros = chance.pick(List.of(40_000L, 120_000L, 400_000L));
-        next();
-        nextDamage();
+        if (run.groups.engine == Groups.Engine.NONE) {
+            calmMicros = chance.pick(List.of(40_000L, 120_000L, 400_000L));
+            next();
+            nextDamage();
+        } else { // a group needs all members to begin, and a majority to continue
+            calmMicros = chance.pick(List.of(200_000L, 400_000L, 800_000L));
+            var start = chance.percent(20) ? 0 : 1_200_000;
+            run.agenda.in(start, this::next);
+            run.agenda.in(start + 4 * calmMicros, this::nextDamage);
+        }
     }
 
     private void next() {
@@ -125,7 +133,9 @@ final class FaultInjector {
     private void strike() {
         var node = nodes.pick(chance);
         var other = nodes.pick(chance);
-        switch (chance.below(19)) {
+        switch (run.groups.engine != Groups.Engine.NONE && chance.percent(8)
+                ? UPHEAVAL
+                : chance.below(19)) {
             case 0 -> crash(node, true);
             case 1 -> crash(node, false);
             case 2 -> {
@@ -153,7 +163,7 @@ final class FaultInjector {
                 }
             }
             case 14 -> part();
-            case 15, 16 -> {
+            case UPHEAVAL, 16 -> {
                 if (upheavals < MOST_UPHEAVALS
                         && nodes.stream().filter(SimulatedNode::hasServed).count() >= 2) {
                     upheavals++;

@@ -149,6 +149,7 @@ final class NodeDisk {
         for (var each : tagged) {
             check(each.payload().level(), each);
             trace("appends", each, each.time().packed());
+            run.groups.beforeAppend(each);
             run.tell(new Event.Appended(self, each));
             each.payload().effects().forEach(effect -> count(effect, each.first().replica()));
         }

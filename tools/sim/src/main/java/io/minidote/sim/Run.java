@@ -10,6 +10,7 @@ final class Run {
     final Agenda agenda = new Agenda();
     final Trace trace = new Trace(agenda);
     final Tally tally = new Tally();
+    final Groups groups = new Groups(this);
     private final List<Checker> checkers;
     private long requests;
     private boolean hasFaultyMember;

@@ -107,6 +107,9 @@ final class RunningNode {
     private final Revisits revisits;
     private boolean serves;
 
+    /// Empty in a run without strong keys.
+    Optional<NodeGroup> group = Optional.empty();
+
     /// The number of frames when a snapshot was last requested.
     private long captured;
 
@@ -198,7 +201,11 @@ final class RunningNode {
                             subject.replay(frame);
                         },
                         Progress.SILENT);
-        return new RunningNode(node, settings, subject, log, snapshots, heads);
+        var life = new RunningNode(node, settings, subject, log, snapshots, heads);
+        if (node.run().groups.engine != Groups.Engine.NONE) {
+            life.group = Optional.of(new NodeGroup(node, life, maker, disk, freshCluster));
+        }
+        return life;
     }
 
     /// The layout of the objects. Some nodes keep them in tables, with freed memory poisoned;
@@ -433,7 +440,7 @@ final class RunningNode {
                 disk.draft(objects);
                 later(chance.between(50, 10_000), () -> take(new Input.Drafted(slice)));
             }
-            case Action.ToGroup _ -> {}
+            case Action.ToGroup order -> group.orElseThrow().perform(order);
             case Action.DropDraft() -> disk.dropDraft();
             case Action.Adopt(var saved) -> disk.adopt(saved);
             case Action.Save(var saved) -> later(chance.between(50, 20_000), () -> save(saved));

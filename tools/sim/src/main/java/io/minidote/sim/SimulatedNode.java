@@ -227,6 +227,7 @@ final class SimulatedNode {
 
     private void tick() {
         running.ifPresent(RunningNode::tick);
+        running.flatMap(life -> life.group).ifPresent(NodeGroup::tick);
         asides.stream().filter(aside -> !aside.isDone()).findFirst().ifPresent(ArchivedDisk::goOn);
         run.agenda.in(TICK_MICROS + chance.below(2_000), this::tick);
     }
@@ -496,7 +497,11 @@ final class SimulatedNode {
         running.ifPresent(life -> {
             trace("receives", envelope, fingerprint);
             run.tell(new Event.Received(self, envelope, altered));
-            life.take(new Input.Received(envelope));
+            if (envelope.message() instanceof PeerMessage.Consensus(var bytes)) {
+                life.group.orElseThrow().receive(envelope, bytes);
+            } else {
+                life.take(new Input.Received(envelope));
+            }
         });
     }
 

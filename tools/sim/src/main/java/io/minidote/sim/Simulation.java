@@ -46,6 +46,13 @@ public final class Simulation {
     /// From there on, the last of this number of seeds has full caches, and only a [CacheClient].
     static final int CACHE_EVERY = 11;
 
+    /// This and the next million seeds have strong keys: even ones with the real library, odd ones
+    /// with a [LateLog]. They have twice the steps.
+    static final long STRONG_FROM = 14_000_000;
+
+    /// Number of these seeds of which one has all other clients, too. The others have one session.
+    private static final int ALL_CLIENTS_EVERY = 9;
+
     private static final String NO_PROMISE = "no promise, but";
 
     private final SimulationOptions options;
@@ -60,21 +67,28 @@ public final class Simulation {
     private final ExpiryClient expiryClient;
     private final CacheClient cacheClient;
     private final FaultInjector faultInjector;
+    private final Optional<StrongOperator> strongOperator;
     private long events;
 
     private Simulation(SimulationOptions options, Subject.Maker maker, List<Checker> checkers) {
         this.options = options;
         var chance = new Chance(options.seed());
         var damage = new Chance(~options.seed());
+        var isStrong = options.seed() / 1_000_000 == STRONG_FROM / 1_000_000;
         var isPaced = options.seed() >= PACED_FROM && options.seed() % 3 == 0;
         run =
                 new Run(
                         checkers,
-                        options.seed() % MIXED_EVERY == 0,
+                        options.seed() % MIXED_EVERY == 0 && !isStrong,
                         isPaced,
                         options.seed() >= PACED_FROM
+                                && (options.seed() - PACED_FROM) % CACHE_EVERY == CACHE_EVERY - 1
                                 && options.faulty().isEmpty()
-                                && (options.seed() - PACED_FROM) % CACHE_EVERY == CACHE_EVERY - 1);
+                                && !isStrong);
+        if (isStrong) {
+            run.groups.engine =
+                    options.seed() % 2 == 0 ? Groups.Engine.LIBRARY : Groups.Engine.LATE_LOG;
+        }
         network = new Network(run, chance.split(), damage.split(), maker);
         nodes = new Nodes(options.replicas(), run, network, chance.split(), maker);
         operator = new Operator(run, nodes, chance.split());
@@ -111,6 +125,11 @@ public final class Simulation {
         faultInjector =
                 new FaultInjector(
                         run, nodes, sessions, network, operator, chance.split(), damage.split());
+
+        strongOperator =
+                isStrong
+                        ? Optional.of(new StrongOperator(run, nodes, chance.split(), workload))
+                        : Optional.empty();
         for (var node : nodes) {
             run.agenda.in(chance.between(0, 300_000), node::start);
         }
@@ -155,16 +174,24 @@ public final class Simulation {
     }
 
     private void live() {
+        if (strongOperator.isPresent() && options.seed() % ALL_CLIENTS_EVERY != 0) {
+            sessions.stream().skip(1).forEach(Session::stop);
+            takers.forEach(QueueConsumer::stop);
+            followers.forEach(Follower::stop);
+            buyer.stop();
+            expiryClient.stop();
+        }
         if (run.isCache) {
             stopClients();
             cacheClient.act();
         }
-        while (events < options.steps()) {
+        while (events < options.steps() * (strongOperator.isPresent() ? 2L : 1L)) {
             next();
         }
         faultInjector.stop();
         stopClients();
         cacheClient.stop();
+        strongOperator.ifPresent(it -> it.stop(faultInjector.everyLinkWorks()));
         awaitQuiet();
         run.tell(new Event.Ended(outcomes(), faultInjector.everyLinkWorks()));
         if (options.seed() % CLOCKS_LOOKED_AT == 0 && faultInjector.everyLinkWorks()) {
@@ -230,6 +257,7 @@ public final class Simulation {
         var clock = nodes.iterator().next().published().clock();
         return !clock.isEmpty()
                 && operator.isDone()
+                && strongOperator.map(StrongOperator::isDone).orElse(true)
                 && nodes.stream()
                         .allMatch(node ->
                                 node.isIdle()

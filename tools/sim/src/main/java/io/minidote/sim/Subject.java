@@ -10,6 +10,7 @@ import io.minidote.replica.Input;
 import io.minidote.replica.Settings;
 import io.minidote.state.SavedState;
 import io.minidote.storage.Disk;
+import io.minidote.strong.GroupEntry;
 import java.util.List;
 
 /// The simulated replica: a [Replica], or one with a deliberate error around it, which the checkers
@@ -32,6 +33,11 @@ public interface Subject {
         /// Whether the seal of a received message is correct.
         default boolean isWhole(Bytes sealed) {
             return Seal.fits(sealed.toArray());
+        }
+
+        /// The fence of strong keys.
+        default long fence(long last, Bytes entry) {
+            return GroupEntry.fence(last, entry);
         }
 
         /// The disk as the node sees it.

@@ -26,6 +26,9 @@ class SimulationTest {
         for (var i = 0; i < SEEDS / 4; i++) {
             runs.add(SimulationOptions.of(Simulation.PACED_FROM + i));
         }
+        for (var i = 0; i < SEEDS / 6; i++) {
+            runs.add(SimulationOptions.of(Simulation.STRONG_FROM + i));
+        }
 
         var tally = new Tally();
         for (var result : results(runs)) {

@@ -23,6 +23,7 @@ public final class Checkers {
                 new P10Identity(),
                 new P11Bounded(),
                 new P12Intact(),
+                new P14Linearizable(),
                 new OneDotOnePayload(),
                 new NoFalseAlarm(),
                 new FaultIsNoticed(),

@@ -182,6 +182,25 @@ public sealed interface Event {
     /// They have had the time to expel it.
     record Expelled(List<Outcome> others) implements Event {}
 
+    /// A command on strong keys is answered, or may have happened.
+    ///
+    /// @param answer empty if it may have happened
+    /// @param begin virtual time in microseconds, as `end`
+    /// @param published what reads see at its replica at the end
+    record Decided(
+            Decision decision,
+            Optional<Decision.Answer> answer,
+            long begin,
+            long end,
+            VectorClock session,
+            View published)
+            implements Event {}
+
+    /// The group of strong keys has not answered for long, although the faults have stopped.
+    ///
+    /// @param isExcused whether a majority of its voters was lost or forgotten
+    record GroupStuck(ReplicaId group, boolean isExcused) implements Event {}
+
     /// The final state of a replica.
     record Outcome(ReplicaId at, View view) {}
 
@@ -225,6 +244,8 @@ public sealed interface Event {
         INSPECT,
         FORGET,
         LEAVE,
+        /// A request of the operator about strong keys.
+        STRONG,
         AGAIN
     }
 }

@@ -3,6 +3,7 @@ package io.minidote.sim.checker;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
+import io.minidote.state.StrongKeys;
 import io.minidote.transaction.Announcement;
 import io.minidote.transaction.Transaction;
 import java.util.HashMap;
@@ -41,7 +42,7 @@ final class HeardInOrder extends Checker {
             }
             case Event.Appended(var at, var tagged) -> {
                 var announced = tagged.payload().announced();
-                if (!announced.isEmpty()) {
+                if (!announced.isEmpty() && !StrongKeys.hasAnswers(tagged.payload())) {
                     due.computeIfAbsent(at, _ -> new LinkedHashMap<>()).put(announced, tagged);
                 }
             }

@@ -11,6 +11,7 @@ import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Field;
 import io.minidote.crdt.RecursiveResetMap;
 import io.minidote.crdt.StringValue;
+import io.minidote.state.StrongFact;
 import io.minidote.transaction.Transaction;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -299,6 +300,7 @@ final class NothingGoneTooEarly extends Checker {
     }
 
     private boolean isMember(ReplicaId replica, Taken what) {
-        return joins.getOrDefault(replica, Set.of()).stream().anyMatch(what.seen()::contains);
+        return replica.name().equals(StrongFact.GROUP_NAME)
+                || joins.getOrDefault(replica, Set.of()).stream().anyMatch(what.seen()::contains);
     }
 }

@@ -59,6 +59,7 @@ final class P11Bounded extends Checker {
                     limits.windowBytes() + limits.transactionBytes());
         }
         if (measured.blocked()
+                && status.strong().behind() == 0
                 && status.members().stream().allMatch(member -> member.behind() == 0)) {
             var times = unnamed.merge(at, 1, Integer::sum);
             check(

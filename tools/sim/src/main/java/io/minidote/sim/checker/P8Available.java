@@ -126,7 +126,7 @@ public final class P8Available extends Checker {
     private static boolean isAnybodys(Event.Kind kind) {
         return switch (kind) {
             case UPDATE, TAKE, READ, OPEN, COMMIT, ABORT, INSPECT -> true;
-            case FORGET, LEAVE, AGAIN -> false;
+            case FORGET, LEAVE, STRONG, AGAIN -> false;
         };
     }
 

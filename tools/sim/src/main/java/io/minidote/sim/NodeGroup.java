@@ -1,0 +1,131 @@
+package io.minidote.sim;
+
+import io.minidote.base.Bytes;
+import io.minidote.broadcast.Envelope;
+import io.minidote.broadcast.PeerMessage;
+import io.minidote.clock.ReplicaId;
+import io.minidote.consensus.Group;
+import io.minidote.consensus.GroupOptions;
+import io.minidote.replica.Action;
+import io.minidote.replica.GroupPlan;
+import io.minidote.replica.Input;
+import io.minidote.sim.checker.Decision;
+import io.minidote.storage.Disk;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/// Connects a running node to the group of strong keys: to the real library on the node's disk and
+/// links, or to a [LateLog].
+final class NodeGroup implements Group.Host {
+    /// The timers of the library run this much faster, like those of the replica.
+    private static final int SPEED = 10;
+
+    private final SimulatedNode node;
+    private final RunningNode life;
+    private final Run run;
+    private final Subject.Maker maker;
+    private final Chance chance;
+    private final Group library;
+    private Optional<GroupPlan> plan = Optional.empty();
+
+    NodeGroup(SimulatedNode node, RunningNode life, Subject.Maker maker, Disk disk, long seed) {
+        this.node = node;
+        this.life = life;
+        this.maker = maker;
+        run = node.run();
+        chance = new Chance(seed);
+        library =
+                new Group(
+                        node.self(),
+                        disk,
+                        new GroupOptions(List.of(), 16, 2_048, maker::fence),
+                        seed,
+                        this);
+        life.take(new Input.StrongTimeout(Duration.ofMillis(700)));
+        life.take(new Input.Evaluate(command -> Decision.read(command).intent(run.groups::era)));
+    }
+
+    /// Empty if the node runs no group, or has crashed.
+    Optional<GroupPlan> plan() {
+        return plan.filter(_ -> node.isRunning(life));
+    }
+
+    void perform(Action.ToGroup action) throws IOException {
+        if (run.groups.engine == Groups.Engine.LIBRARY) {
+            library.perform(action);
+            return;
+        }
+        var logs = run.groups.lateLogs;
+        switch (action) {
+            case Action.Configure(var next) -> {
+                plan = next;
+                next.ifPresent(it ->
+                        logs.computeIfAbsent(it.group(), _ -> new LateLog(run, chance, maker, it))
+                                .join(node.self(), this));
+            }
+            case Action.Propose(var group, var entry) ->
+                    Optional.ofNullable(logs.get(group)).ifPresent(log -> log.propose(entry));
+            case Action.ReleaseEntries(var group, var upTo) ->
+                    Optional.ofNullable(logs.get(group)).ifPresent(log -> log.release(upTo));
+        }
+    }
+
+    void receive(Envelope envelope, Bytes message) {
+        try {
+            library.receive(envelope.from(), message);
+            library.tick();
+        } catch (IOException failed) {
+            node.failed(failed);
+        }
+    }
+
+    void tick() {
+        try {
+            library.tick();
+        } catch (IOException failed) {
+            node.failed(failed);
+        }
+    }
+
+    @Override
+    public long millis() {
+        return Duration.between(DriftingClock.BEGINNING.minusSeconds(60), node.clock().now())
+                .multipliedBy(SPEED)
+                .toMillis();
+    }
+
+    @Override
+    public void send(ReplicaId to, Bytes message) {
+        if (!to.name().equals(node.name())) {
+            node.network()
+                    .send(
+                            node.name(),
+                            to.name(),
+                            new Envelope(
+                                    node.self(),
+                                    life.published().membership().cluster(),
+                                    new PeerMessage.Consensus(message)));
+        }
+    }
+
+    @Override
+    public void tell(Input.OfGroup input) {
+        if (input instanceof Input.GroupChanged(var status)) {
+            run.trace.step(node.name(), "learns", status, status.term());
+            run.groups.reported(status);
+        }
+        life.take(input);
+    }
+
+    @Override
+    public boolean hasBegun(ReplicaId group) {
+        return life.published().clock().get(group) > 0;
+    }
+
+    @Override
+    public void warn(String problem) {
+        run.trace.step(node.name(), "warns", problem, 0);
+    }
+}

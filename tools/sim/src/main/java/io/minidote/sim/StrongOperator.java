@@ -1,0 +1,143 @@
+package io.minidote.sim;
+
+import io.minidote.base.Bytes;
+import io.minidote.clock.ReplicaId;
+import io.minidote.clock.VectorClock;
+import io.minidote.replica.CallId;
+import io.minidote.replica.Input;
+import io.minidote.replica.Response;
+import io.minidote.sim.checker.Decision;
+import io.minidote.sim.checker.Event;
+import io.minidote.state.StrongKeys;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+
+/// Makes keys strong, at several nodes at once, and restarts their group. After the faults it asks
+/// every node until the group answers, and in some runs removes the rule.
+final class StrongOperator {
+    private static final long AGAIN_MICROS = 100_000;
+
+    /// Number of rounds without an answer after which the group counts as stuck.
+    private static final int PATIENCE = 60;
+
+    private final Run run;
+    private final Nodes nodes;
+    private final Chance chance;
+    private final List<StrongClient> clients = new ArrayList<>();
+    private final Set<ReplicaId> answered = new TreeSet<>();
+    private final boolean isRash;
+    private final boolean removes;
+    private boolean isCalm;
+    private boolean isDone;
+    private int rounds;
+
+    StrongOperator(Run run, Nodes nodes, Chance chance, Workload workload) {
+        this.run = run;
+        this.nodes = nodes;
+        this.chance = chance;
+        isRash = chance.percent(15);
+        removes = chance.percent(30);
+        for (var name : List.of("p", "q", "r")) {
+            clients.add(new StrongClient(name, nodes, run, chance.split(), workload));
+        }
+        clients.forEach(StrongClient::act);
+        run.agenda.in(AGAIN_MICROS, this::act);
+    }
+
+    /// @param everyLinkWorks whether every node must get an answer
+    void stop(boolean everyLinkWorks) {
+        clients.forEach(StrongClient::stop);
+        isCalm = true;
+        isDone =
+                !everyLinkWorks
+                        || nodes.stream().allMatch(node -> node.published().strong().isEmpty());
+    }
+
+    boolean isDone() {
+        return isDone;
+    }
+
+    private void act() {
+        if (isDone) {
+            return;
+        }
+        run.agenda.in(AGAIN_MICROS, this::act);
+        for (var node : nodes) {
+            if (node.published().strong().isEmpty() && chance.percent(60)) {
+                ask(node, id -> new Input.ChangeRule(id, Decision.RULE, true), Asker.NOBODY);
+            }
+        }
+        if (isCalm) {
+            probe();
+        } else if (isRash && chance.percent(3)) {
+            restart(nodes.pick(chance));
+        }
+    }
+
+    private void probe() {
+        var members = new TreeSet<>(nodes.stream().map(SimulatedNode::self).toList());
+        var node = nodes.pick(chance);
+        if (!node.published().membership().members().equals(members)) {
+            return;
+        }
+        if (answered.containsAll(members) || node.published().level() < StrongKeys.LEVEL) {
+            isDone = true;
+            if (removes) {
+                ask(node, id -> new Input.ChangeRule(id, Decision.RULE, false), Asker.NOBODY);
+            }
+        } else if (++rounds % PATIENCE == 0) {
+            node.published()
+                    .strong()
+                    .group()
+                    .ifPresent(group ->
+                            run.tell(
+                                    new Event.GroupStuck(
+                                            group, run.groups.hasLostMajority(group, members))));
+            restart(node);
+        } else {
+            nodes.stream()
+                    .filter(each -> !answered.contains(each.self()))
+                    .forEach(this::readNewest);
+        }
+    }
+
+    private void readNewest(SimulatedNode node) {
+        ask(
+                node,
+                id -> new Input.Strong(id, VectorClock.EMPTY, Instant.EPOCH, List.of(Bytes.EMPTY)),
+                new Asker() {
+                    @Override
+                    public void answered(Response response) {
+                        if (response instanceof Response.Updated) {
+                            answered.add(node.self());
+                        }
+                    }
+
+                    @Override
+                    public void lost() {}
+                });
+    }
+
+    private void restart(SimulatedNode node) {
+        run.tally.add(Count.GROUP_RESTARTED);
+        ask(node, Input.RestartGroup::new, Asker.NOBODY);
+    }
+
+    private static void ask(
+            SimulatedNode node, Function<CallId, Input.Request> input, Asker asker) {
+        node.ask(
+                Operator.NAME,
+                Event.Kind.STRONG,
+                VectorClock.EMPTY,
+                Duration.ofSeconds(5),
+                List.of(),
+                List.of(),
+                (id, _) -> input.apply(id),
+                asker);
+    }
+}
