@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -26,7 +27,7 @@ import picocli.CommandLine.Spec;
         description = {
             "Saves all data of a running cluster in one file: the data that the node had at one moment,"
                     + " with whole transactions and nothing without its cause. The cluster continues to"
-                    + " work.",
+                    + " work. Of a database with shards it saves all, each at a moment of its own.",
             "",
             "`minidote restore` brings it back, into this or another cluster. Users and their passwords"
                     + " are in the file only with --users.",
@@ -53,6 +54,9 @@ final class BackupCommand implements Callable<Integer> {
             description = "Also save the users, with the hashes of their passwords.")
     private boolean users;
 
+    @Option(names = Shards.ONE_SHARD, description = "Save only the shard of the node.")
+    private boolean oneShard;
+
     @Parameters(
             paramLabel = "FILE",
             description = "The file to write; an existing one is replaced.")
@@ -61,7 +65,7 @@ final class BackupCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         var line = spec.commandLine();
-        var keys = save(target, Optional.ofNullable(moment), users, file, line.getErr());
+        var keys = save(target, oneShard, Optional.ofNullable(moment), users, file, line.getErr());
         line.getOut()
                 .println(
                         String.format(
@@ -73,42 +77,55 @@ final class BackupCommand implements Callable<Integer> {
         return ExitCode.OK.number();
     }
 
-    /// Saves the data of a node to a file.
+    /// Saves the data of a database to a file.
     ///
     /// @param moment a time or clock, for the data of an earlier moment
     /// @return the number of keys
     static long save(
-            Target target, Optional<String> moment, boolean users, Path file, PrintWriter err)
+            Target target,
+            boolean oneShard,
+            Optional<String> moment,
+            boolean users,
+            Path file,
+            PrintWriter err)
             throws IOException {
-        try (var connection = target.connect().inBytes().waiting(RespConnection.FOR_EVER)) {
-            var lines =
-                    users
-                            ? answered(call(connection, moment, "ACL", "LIST")).texts()
-                            : List.<String>of();
-            var begun = call(connection, moment, "MINIDOTE.EXPORT", "BEGIN", "PARTS");
-            if (begun.failsWith("ERR wrong number of arguments")) { // from an earlier release
-                begun = call(connection, moment, "MINIDOTE.EXPORT", "BEGIN");
+        try (var shards = Shards.connect(target, oneShard, RespConnection.FOR_EVER)) {
+            var exports = new ArrayList<Export>();
+            for (var shard : shards.all()) {
+                exports.add(begin(shard, moment, users));
             }
-            var head = answered(begun).many();
-            var progress = new ProgressLine(err, "saved", head.get(1).number());
-            try (var backup = new BackupFile.Writer(file, head.get(0).text())) {
+            var progress =
+                    new ProgressLine(err, "saved", exports.stream().mapToLong(Export::keys).sum());
+            try (var backup =
+                    new BackupFile.Writer(
+                            file,
+                            exports.stream().map(Export::clock).collect(Collectors.joining(",")))) {
+                var selection = new BackupSelection(err);
                 var keys = 0L;
-                // Requests the next entries while the present ones are written.
-                connection.send("MINIDOTE.EXPORT", "NEXT");
-                connection.flush();
-                for (var entries = entries(connection.receive());
-                        !entries.isEmpty();
-                        entries = entries(connection.receive())) {
+                for (var export : exports) {
+                    var connection = export.shard().connection();
+                    // Requests the next entries while the present ones are written.
                     connection.send("MINIDOTE.EXPORT", "NEXT");
                     connection.flush();
-                    for (var entry : entries) {
-                        backup.add(entry);
-                        keys += entry.continues() ? 0 : 1;
+                    for (var entries = entries(connection.receive());
+                            !entries.isEmpty();
+                            entries = entries(connection.receive())) {
+                        connection.send("MINIDOTE.EXPORT", "NEXT");
+                        connection.flush();
+                        for (var entry : entries) {
+                            if (selection.takes(entry, export.shard().owner())) {
+                                backup.add(entry);
+                                keys += entry.continues() ? 0 : 1;
+                            }
+                        }
+                        progress.at(keys);
                     }
-                    progress.at(keys);
-                }
-                for (var line : lines) {
-                    backup.add(BackupUsers.entry(line));
+                    connection.close(); // releases the view
+                    for (var user : export.users()) {
+                        if (selection.takes(user, export.shard().owner())) {
+                            backup.add(user);
+                        }
+                    }
                 }
                 backup.complete();
                 return keys;
@@ -118,6 +135,29 @@ final class BackupCommand implements Callable<Integer> {
         } catch (IOException lost) {
             throw lost(lost, "no backup was written");
         }
+    }
+
+    /// The moment of one shard.
+    private record Export(
+            Shards.Member shard, String clock, long keys, List<BackupFile.Entry> users) {}
+
+    private static Export begin(Shards.Member shard, Optional<String> moment, boolean users)
+            throws IOException {
+        var connection = shard.connection();
+        var lines =
+                users
+                        ? answered(call(connection, moment, "ACL", "LIST")).texts()
+                        : List.<String>of();
+        var begun = call(connection, moment, "MINIDOTE.EXPORT", "BEGIN", "PARTS");
+        if (begun.failsWith("ERR wrong number of arguments")) { // from an earlier release
+            begun = call(connection, moment, "MINIDOTE.EXPORT", "BEGIN");
+        }
+        var head = answered(begun).many();
+        return new Export(
+                shard,
+                head.get(0).text(),
+                head.get(1).number(),
+                lines.stream().map(BackupUsers::entry).toList());
     }
 
     private static Reply call(RespConnection connection, Optional<String> moment, String... command)

@@ -1,5 +1,6 @@
 package io.minidote.cli;
 
+import io.minidote.cli.importing.SlotOwner;
 import io.minidote.doors.redis.backup.Part;
 import io.minidote.doors.redis.backup.Piece;
 import java.io.IOException;
@@ -8,6 +9,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -67,6 +69,27 @@ final class BackupContents {
                 + part.pieces().stream().mapToLong(Piece::indivisibleBytes).max().orElse(0);
     }
 
+    /// The size of each shard's part, if the backup was read thoroughly.
+    List<RestoredSize> sizes(List<SlotOwner> shards) throws IOException {
+        if (shards.equals(List.of(SlotOwner.ONLY))) {
+            return List.of(size);
+        }
+        var sizes = shards.stream().map(_ -> new RestoredSize()).toList();
+        BackupFile.read(
+                file,
+                entry -> {
+                    var slot = entry.name().slot();
+                    for (var i = 0; i < shards.size(); i++) {
+                        if (shards.get(i).owns(slot)
+                                && !entry.isUser()
+                                && !damaged.contains(entry.name())) {
+                            sizes.get(i).add(entry, entry.part().orElseThrow());
+                        }
+                    }
+                });
+        return sizes;
+    }
+
     long keys() {
         return keys;
     }
@@ -75,8 +98,9 @@ final class BackupContents {
         return hasConcurrentValues;
     }
 
-    /// The keys that can't be restored in parts of at most `most` bytes, each with the reason.
-    Map<BackupFile.Name, String> unfit(long most) throws IOException {
+    /// The keys of a shard that can't be restored in parts of at most `most` bytes, each with the
+    /// reason.
+    Map<BackupFile.Name, String> unfit(long most, SlotOwner shard) throws IOException {
         var unfit = new LinkedHashMap<BackupFile.Name, String>();
         damaged.forEach(name -> unfit.put(name, "its data is damaged, or of a later release"));
         if (largestPiece > most) {
@@ -92,6 +116,7 @@ final class BackupContents {
                         }
                     });
         }
+        unfit.keySet().removeIf(name -> !shard.owns(name.slot()));
         return unfit;
     }
 }

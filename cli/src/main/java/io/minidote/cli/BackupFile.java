@@ -3,6 +3,7 @@ package io.minidote.cli;
 import io.minidote.base.Bytes;
 import io.minidote.doors.redis.backup.Part;
 import io.minidote.doors.users.Users;
+import io.minidote.shard.Slots;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
@@ -37,6 +38,11 @@ final class BackupFile {
     static final String USERS = Users.BUCKET.text();
 
     record Name(String bucket, String key) {
+
+        /// [Slots#NONE] for the data that each shard has for itself, such as functions and users.
+        int slot() {
+            return Slots.of(BackupFile.bytes(bucket), BackupFile.bytes(key));
+        }
 
         long bytes() {
             return (long) bucket.length() + key.length();

@@ -1,11 +1,8 @@
 package io.minidote.cli;
 
-import io.minidote.base.Bytes;
-import io.minidote.local.RespConnection;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -27,7 +24,7 @@ import picocli.CommandLine.Spec;
         name = "export",
         description = {
             "Writes the data that a node has at one moment as an RDB file, which Redis 7.0 or later and"
-                    + " Valkey load. It lists everything that they can't hold.",
+                    + " Valkey load. It lists everything that they can't hold. The file has all shards, each at a moment of its own.",
             "",
             "To move without stopping, let Redis follow a node by REPLICAOF, and then use --switch.",
             "",
@@ -71,6 +68,9 @@ final class ExportCommand implements Callable<Integer> {
             description = "With --switch: the Redis ports of all other members.")
     private List<String> others = new ArrayList<>();
 
+    @Option(names = Shards.ONE_SHARD, description = "Export or switch only the shard of the node.")
+    private boolean oneShard;
+
     @Parameters(
             paramLabel = "FILE",
             arity = "0..1",
@@ -87,6 +87,13 @@ final class ExportCommand implements Callable<Integer> {
         if (file != null && follower == null && others.isEmpty()) {
             write(file, out);
         } else if (file == null && follower != null) {
+            try (var node = target.connect()) {
+                if (!oneShard && Shards.isShard(node)) {
+                    throw new CommandFailed(
+                            ExitCode.FAILED,
+                            "the node is a shard, so its follower has only a part of the keys; --one-shard switches that part");
+                }
+            }
             try (var back = new SwitchBack()) {
                 var held =
                         back.run(
@@ -109,49 +116,25 @@ final class ExportCommand implements Callable<Integer> {
     private void write(Path file, PrintWriter out) throws IOException {
         var unfinished = file.resolveSibling(file.getFileName() + ".unfinished");
         BackupFile.Writer.create(unfinished);
-        try (var connection = target.connect().inBytes().waiting(Duration.ofMinutes(1));
+        try (var shards = Shards.reach(target, oneShard, Duration.ofMinutes(1));
                 var stream = new FileOutputStream(unfinished.toFile())) {
-            connection.send("MINIDOTE.RDB", server);
-            connection.flush();
-            var omitted = 0L;
-            var reply = receive(connection);
-            for (; !reply.getFirst().equals("end"); reply = receive(connection)) {
-                if (reply.getFirst().equals("data")) {
-                    stream.write(reply.get(1).getBytes(StandardCharsets.ISO_8859_1));
-                } else {
-                    omitted++;
-                    out.println(
-                            "left out of %s/%s: %s"
-                                    .formatted(
-                                            shown(reply.get(1)),
-                                            shown(reply.get(2)),
-                                            reply.get(3)));
-                }
+            var joined = new JoinedRdb(stream, server, out);
+            for (var shard : shards.all()) {
+                joined.append(shard.connection());
             }
+            joined.end();
             stream.getFD().sync();
             Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
             out.println(
                     String.format(
                             Locale.ROOT,
                             "exported %,d keys to %s (%,d bytes); left out: %,d",
-                            Long.parseLong(reply.get(1)),
+                            joined.keys,
                             file,
                             Files.size(file),
-                            omitted));
+                            joined.omitted));
         } finally {
             Files.deleteIfExists(unfinished);
-        }
-    }
-
-    private static Bytes shown(String bytes) {
-        return Bytes.owning(bytes.getBytes(StandardCharsets.ISO_8859_1));
-    }
-
-    private static List<String> receive(RespConnection connection) {
-        try {
-            return BackupCommand.answered(connection.receive()).texts();
-        } catch (IOException lost) {
-            throw BackupCommand.lost(lost, "no file was written");
         }
     }
 }

@@ -1,15 +1,15 @@
 package io.minidote.cli;
 
-import io.minidote.cli.importing.Capacity;
-import io.minidote.cli.importing.Destination;
 import io.minidote.cli.importing.DryRun;
 import io.minidote.cli.importing.FileImport;
+import io.minidote.cli.importing.Import;
 import io.minidote.cli.importing.ImportFailed;
-import io.minidote.cli.importing.Loader;
+import io.minidote.cli.importing.Load;
 import io.minidote.cli.importing.Progress;
 import io.minidote.cli.importing.Replication;
+import io.minidote.cli.importing.Router;
 import io.minidote.cli.importing.ScanImport;
-import io.minidote.cli.importing.SourceServer;
+import io.minidote.cli.importing.Sources;
 import io.minidote.cli.importing.Switchover;
 import io.minidote.cli.importing.TargetNode;
 import io.minidote.doors.heap.HeapFull;
@@ -19,7 +19,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -33,7 +32,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "import",
         description = {
-            "Copies the data of Redis or Valkey into the cluster of a running node.",
+            "Copies the data of Redis or Valkey into the cluster of a running node, or into all its shards.",
             "",
             "The same command resumes an interrupted import. Skipped keys are listed, and make the exit code 1.",
             "",
@@ -62,7 +61,8 @@ final class ImportCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "SOURCE",
             arity = "0..1",
-            description = "An RDB file, an append-only file or folder, or redis[s]://HOST[:PORT].")
+            description =
+                    "An RDB file, an append-only file or folder, or redis[s]://HOST[:PORT]. One node of a Redis Cluster stands for all.")
     private String source = "";
 
     @Option(
@@ -149,10 +149,11 @@ final class ImportCommand implements Callable<Integer> {
         checkOptions(server != null);
         var progress = new Progress(spec.commandLine().getOut(), spec.commandLine().getErr());
         try {
+            var sources = server == null ? Sources.NONE : Sources.of(server);
             var isComplete =
                     dryRun && !has("--at")
-                            ? copy(server, new DryRun(Capacity.USUAL, progress))
-                            : runAtNode(server, progress);
+                            ? copy(sources, new DryRun(Router.USUAL, sources, progress))
+                            : runAtNodes(sources, progress);
             return (isComplete ? ExitCode.OK : ExitCode.FAILED).number();
         } catch (ImportFailed failed) {
             var exitCode =
@@ -198,44 +199,54 @@ final class ImportCommand implements Callable<Integer> {
         }
     }
 
-    private boolean runAtNode(@Nullable SourceServer server, Progress progress)
+    private boolean runAtNodes(Sources sources, Progress progress)
             throws IOException, InterruptedException {
         var patience = switches ? timeout.plus(pause).plusSeconds(1) : RespConnection.FOR_EVER;
-        try (var connection = target.connect().inBytes().waiting(patience)) {
-            var node = new TargetNode(connection);
+        try (var shards = Shards.reach(target, false, patience)) {
+            var nodes =
+                    shards.all().stream()
+                            .map(shard -> new TargetNode(shard.connection(), shard.owner()))
+                            .toList();
             var existing =
                     flush
-                            ? Loader.Existing.FLUSH
-                            : replace ? Loader.Existing.REPLACE : Loader.Existing.REFUSE;
+                            ? Load.Existing.FLUSH
+                            : replace ? Load.Existing.REPLACE : Load.Existing.REFUSE;
             if (abandon) {
-                node.endImport();
+                nodes.forEach(TargetNode::endImport);
                 spec.commandLine().getOut().println("the cluster has no unfinished import now");
-            } else if (switches && server != null) {
+            } else if (switches) {
                 Switchover.run(
-                        server,
-                        node,
+                        sources,
+                        nodes,
                         new Switchover.Options(timeout, pause, allowSkipped, publish),
                         progress);
-            } else if (follow && server != null) {
-                Replication.follow(server, new Loader(node, existing, progress), spool, mirror);
+            } else if (follow) {
+                Replication.follow(
+                        new Load(nodes, sources, existing, progress), spool, mirror, progress);
             } else {
                 return copy(
-                        server,
+                        sources,
                         dryRun
-                                ? new DryRun(node.capacity(), progress)
-                                : new Loader(node, existing, progress));
+                                ? new DryRun(Router.of(nodes), sources, progress)
+                                : new Load(nodes, sources, existing, progress));
             }
             return true;
         }
     }
 
-    private boolean copy(@Nullable SourceServer server, Destination destination)
-            throws IOException {
-        if (server == null) {
-            return FileImport.run(Path.of(source), destination);
+    private boolean copy(Sources sources, Import work) throws IOException {
+        var servers = sources.servers();
+        if (servers.isEmpty()) {
+            FileImport.run(Path.of(source), work.destination(0));
         }
-        return scan
-                ? ScanImport.run(server, destination)
-                : new Replication(server, destination, spool).copy();
+        for (var i = 0; i < servers.size(); i++) {
+            if (scan) {
+                ScanImport.run(servers.get(i), work.destination(i));
+            } else {
+                new Replication(servers.get(i), work.destination(i), spool).copy();
+            }
+        }
+        sources.requireSameSlots();
+        return work.finish();
     }
 }

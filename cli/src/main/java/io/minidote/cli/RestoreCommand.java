@@ -5,10 +5,11 @@ import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +26,8 @@ import picocli.CommandLine.Spec;
         name = "restore",
         description = {
             "Gives each key of a backup the data it had then, in the cluster of a running node. All nodes"
-                    + " of the cluster receive it. Keys that are not in the backup stay, unless --flush is given.",
+                    + " of the cluster receive it. Keys that are not in the backup stay, unless --flush is given."
+                    + " With shards, each key goes to the owner of its slot.",
             "",
             "The file is read to its end before anything is changed, and --flush deletes nothing unless the"
                     + " cluster can take the whole backup. If the work is interrupted, start it again.",
@@ -68,10 +70,25 @@ final class RestoreCommand implements Callable<Integer> {
                     "Restore an earlier moment of this cluster, as far back as the node's history reaches.")
     private @Nullable String moment;
 
+    @Option(names = Shards.ONE_SHARD, description = "Restore only the slots of the node's shard.")
+    private boolean oneShard;
+
     @Parameters(paramLabel = "FILE", arity = "0..1", description = "The backup.")
     private @Nullable Path file;
 
     private long sent;
+
+    /// The work at one shard.
+    private record Share(
+            Shards.Member shard,
+            ImportLimits limits,
+            RestorePipeline pipeline,
+            RestoredKeys keys,
+            List<List<String>> userRequests) {
+        RestoreFlush deletion(BackupContents backup) {
+            return new RestoreFlush(shard.connection(), shard.owner(), limits, backup);
+        }
+    }
 
     @Override
     public Integer call() throws IOException, InterruptedException {
@@ -84,7 +101,8 @@ final class RestoreCommand implements Callable<Integer> {
         }
         var saved = Files.createTempFile("minidote-", ".backup");
         try {
-            BackupCommand.save(target, Optional.ofNullable(moment), users, saved, line.getErr());
+            BackupCommand.save(
+                    target, oneShard, Optional.ofNullable(moment), users, saved, line.getErr());
             return run(saved).number();
         } finally {
             Files.deleteIfExists(saved);
@@ -109,8 +127,12 @@ final class RestoreCommand implements Callable<Integer> {
                 return ExitCode.OK;
             }
         }
-        try (var connection = target.connect().inBytes().waiting(RespConnection.FOR_EVER)) {
-            return restore(backup, connection);
+        try (var shards = Shards.connect(target, oneShard, RespConnection.FOR_EVER)) {
+            var shares = new ArrayList<Share>();
+            for (var shard : shards.all()) {
+                shares.add(share(backup, shard));
+            }
+            return restore(backup, shares);
         } catch (FileSystemException failed) {
             throw failed;
         } catch (IOException lost) {
@@ -121,66 +143,102 @@ final class RestoreCommand implements Callable<Integer> {
         }
     }
 
-    private ExitCode restore(BackupContents backup, RespConnection connection)
+    private Share share(BackupContents backup, Shards.Member shard) throws IOException {
+        var limits = ImportLimits.ask(shard.connection(), flush);
+        var pipeline = new RestorePipeline(shard.connection(), limits);
+        return new Share(
+                shard,
+                limits,
+                pipeline,
+                new RestoredKeys(shard.target(), pipeline, limits),
+                users ? backup.users.requests(shard.connection(), flush) : List.of());
+    }
+
+    private ExitCode restore(BackupContents backup, List<Share> shares)
             throws IOException, InterruptedException {
-        var limits = ImportLimits.ask(connection, flush);
-        var userRequests =
-                users ? backup.users.requests(connection, flush) : List.<List<String>>of();
-        var pipeline = new RestorePipeline(connection, limits);
         if (flush) {
-            var deletion = new RestoreFlush(connection, limits, backup);
-            deletion.check();
+            var sizes = backup.sizes(shares.stream().map(share -> share.shard().owner()).toList());
+            for (var i = 0; i < shares.size(); i++) {
+                shares.get(i).deletion(backup).check(sizes.get(i));
+            }
             if (check) {
                 say("the cluster can take it");
                 return ExitCode.OK;
             }
-            deletion.delete(pipeline);
+            for (var share : shares) {
+                share.deletion(backup).delete(share.pipeline());
+            }
         }
-        var undeleted = reasons(pipeline.problems);
-        pipeline.problems.clear();
-        restoreKeys(backup, pipeline, limits);
-        for (var request : userRequests) {
-            BackupCommand.answered(connection.call(request));
+        var undeleted = takeProblems(shares);
+        restoreKeys(backup, shares);
+        var unrestored = takeProblems(shares);
+        say("restored %,d keys", sent - unrestored.size());
+        for (var share : shares) {
+            for (var request : share.userRequests()) {
+                BackupCommand.answered(share.shard().connection().call(request));
+            }
         }
         if (users) {
             say("restored %,d users", backup.users.count());
         } else if (backup.users.count() > 0) {
             say("the backup also has %,d users, which --users restores", backup.users.count());
         }
-        list("merged with the backup, because nothing can empty their sets", pipeline.kept);
+        list(
+                "merged with the backup, because nothing can empty their sets",
+                shares.stream().flatMap(share -> share.pipeline().kept.stream()).toList());
         list("not deleted", undeleted);
-        list("not restored", reasons(pipeline.problems));
-        return undeleted.isEmpty() && pipeline.problems.isEmpty() ? ExitCode.OK : ExitCode.FAILED;
+        list("not restored", unrestored);
+        return undeleted.isEmpty() && unrestored.isEmpty() ? ExitCode.OK : ExitCode.FAILED;
     }
 
-    private void restoreKeys(BackupContents backup, RestorePipeline pipeline, ImportLimits limits)
-            throws IOException {
+    private void restoreKeys(BackupContents backup, List<Share> shares) throws IOException {
         var progress = new ProgressLine(spec.commandLine().getErr(), "restored", backup.keys());
-        pipeline.problems.putAll(backup.unfit(limits.part()));
-        try (var keys = new RestoredKeys(target, pipeline, limits)) {
+        for (var share : shares) {
+            share.pipeline()
+                    .problems
+                    .putAll(backup.unfit(share.limits().part(), share.shard().owner()));
+        }
+        try {
             BackupFile.read(
                     backup.file,
                     entry -> {
                         if (!entry.isUser()) {
-                            sent += entry.continues() ? 0 : 1;
-                            keys.restore(entry);
+                            route(entry, shares);
                             progress.at(sent);
                         }
                     });
+        } finally {
+            shares.forEach(share -> share.keys().close());
         }
-        pipeline.finish();
-        for (var name : pipeline.incomplete) {
-            pipeline.problems.putIfAbsent(
-                    name, "it lacks the elements that its set_2p has removed for ever");
+        for (var share : shares) {
+            var pipeline = share.pipeline();
+            pipeline.finish();
+            for (var name : pipeline.incomplete) {
+                pipeline.problems.putIfAbsent(
+                        name, "it lacks the elements that its set_2p has removed for ever");
+            }
         }
-        say("restored %,d keys", backup.keys() - pipeline.problems.size());
+    }
+
+    private void route(BackupFile.Entry entry, List<Share> shares) throws IOException {
+        var slot = entry.name().slot();
+        var owners = shares.stream().filter(share -> share.shard().owner().owns(slot)).toList();
+        sent += entry.continues() || owners.isEmpty() ? 0 : 1;
+        for (var share : owners) {
+            share.keys().restore(entry);
+        }
     }
 
     private void say(String format, Object... values) {
         spec.commandLine().getOut().println(String.format(Locale.ROOT, format, values));
     }
 
-    private static List<String> reasons(Map<BackupFile.Name, String> problems) {
+    private static List<String> takeProblems(List<Share> shares) {
+        var problems = new LinkedHashMap<BackupFile.Name, String>();
+        for (var share : shares) {
+            problems.putAll(share.pipeline().problems);
+            share.pipeline().problems.clear();
+        }
         return problems.entrySet().stream()
                 .map(each -> each.getKey() + ": " + each.getValue())
                 .toList();

@@ -1,5 +1,6 @@
 package io.minidote.cli;
 
+import io.minidote.cli.importing.SlotOwner;
 import io.minidote.local.Reply;
 import io.minidote.local.RespConnection;
 import java.io.IOException;
@@ -9,17 +10,18 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /// `restore --flush`: checks that a cluster can take a backup, and empties the keys of all buckets.
-record RestoreFlush(RespConnection connection, ImportLimits limits, BackupContents backup) {
+record RestoreFlush(
+        RespConnection connection, SlotOwner shard, ImportLimits limits, BackupContents backup) {
 
     /// Changes nothing.
     ///
     /// @throws CommandFailed if a part of the restore would fail
-    void check() throws IOException, InterruptedException {
-        var unfit = backup.unfit(limits.part()).entrySet().stream().findFirst();
+    void check(RestoredSize size) throws IOException, InterruptedException {
+        var unfit = backup.unfit(limits.part(), shard).entrySet().stream().findFirst();
         if (unfit.isPresent()) {
             throw RestoreCommand.refused(unfit.get().getKey() + ": " + unfit.get().getValue());
         }
-        var reachable = backup.size.check(connection);
+        var reachable = size.check(connection, shard);
         if (!ImportLimits.ask(connection, true).isUpgraded()) {
             throw RestoreCommand.refused("a member has not been upgraded yet: see minidote status");
         }
@@ -37,7 +39,7 @@ record RestoreFlush(RespConnection connection, ImportLimits limits, BackupConten
             BackupFile.read(
                     backup.file,
                     entry -> {
-                        if (!entry.isUser()) {
+                        if (!entry.isUser() && shard.owns(entry.name().slot())) {
                             checkRight("MINIDOTE.IMPORT", entry.bucket(), entry.key(), "0", "");
                         }
                     });

@@ -2,6 +2,7 @@ package io.minidote.cli;
 
 import static io.minidote.cli.RestoreCommand.refused;
 
+import io.minidote.cli.importing.SlotOwner;
 import io.minidote.doors.redis.backup.ImportSize;
 import io.minidote.doors.redis.backup.Part;
 import io.minidote.local.RespConnection;
@@ -50,12 +51,13 @@ final class RestoredSize {
     ///
     /// @return the ids of their replicas
     /// @throws CommandFailed if a node lacks room, or has not reported its limits
-    Set<String> check(RespConnection connection) throws IOException, InterruptedException {
+    Set<String> check(RespConnection connection, SlotOwner shard)
+            throws IOException, InterruptedException {
         var self = info(connection, "replication").getOrDefault("replica", "");
         var replicas = new HashSet<>(List.of(self));
         check(
                 new Room(
-                        "this node",
+                        "this node" + shard.place(),
                         self,
                         value(info(connection, "memory"), "maxmemory"),
                         value(info(connection, "persistence"), "snapshot_max_bytes")));

@@ -57,7 +57,7 @@ final class ShardLinks implements AutoCloseable {
     private void follow(Shard shard) {
         Duration wait;
         do {
-            try (var connection = login.connect(shard)) {
+            try (var connection = login.connect(shard.host(), shard.port())) {
                 login.logIn(connection);
                 listen(shard, connection.inBytes());
                 return;

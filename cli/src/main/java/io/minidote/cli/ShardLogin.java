@@ -5,7 +5,6 @@ import io.minidote.local.Reply;
 import io.minidote.local.RespConnection;
 import io.minidote.node.Configuration;
 import io.minidote.node.Setting;
-import io.minidote.shard.Shard;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -37,11 +36,11 @@ record ShardLogin(Configuration configuration) {
         return login;
     }
 
-    RespConnection connect(Shard shard) throws IOException {
+    RespConnection connect(String host, int port) throws IOException {
         var tls = tls();
         return tls.isPresent()
-                ? RespConnection.open(shard.host(), shard.port(), PATIENCE, tls.get(), checksName())
-                : RespConnection.open(shard.host(), shard.port(), PATIENCE);
+                ? RespConnection.open(host, port, PATIENCE, tls.get(), checksName())
+                : RespConnection.open(host, port, PATIENCE);
     }
 
     /// Falls back to the user `default`, because a new shard has no other. A failure shows in the

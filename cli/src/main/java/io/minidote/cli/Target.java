@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -116,6 +117,12 @@ final class Target {
     /// The password from the terminal, for further connections.
     private Optional<String> typed = Optional.empty();
 
+    /// The address of the latest login.
+    private @Nullable Address reached;
+
+    /// The address of a shard, in place of [#at].
+    private @Nullable Address shard;
+
     @Spec(Spec.Target.MIXEE)
     private @Nullable CommandSpec command;
 
@@ -143,6 +150,15 @@ final class Target {
         other.at = address;
         other.access = access;
         other.command = command;
+        return other;
+    }
+
+    /// Another shard of the node that was reached, with the same user, password and TLS.
+    Target atShard(String host, int port) {
+        var own = Objects.requireNonNull(reached);
+        var other = at("");
+        other.shard = new Address(host, port, own.user(), own.tls(), own.configured());
+        other.typed = typed;
         return other;
     }
 
@@ -191,7 +207,10 @@ final class Target {
 
     private <T> T first(Use<T> use) {
         var failures = new ArrayList<String>();
-        var hint = "--at has another address";
+        var hint =
+                shard == null
+                        ? "--at has another address"
+                        : "the command needs every shard at its address in shard.map";
         for (var address : addresses()) {
             try {
                 var connection = open(address);
@@ -201,10 +220,11 @@ final class Target {
                     connection.close();
                     throw failed;
                 }
+                reached = address;
                 return use.apply(address, connection);
             } catch (IOException failed) {
                 failures.add("%s (%s)".formatted(address, failed.getMessage()));
-                if (failed instanceof EOFException) {
+                if (failed instanceof EOFException && shard == null) {
                     hint = "--at takes the port for Redis clients, not one for peers";
                 }
             }
@@ -215,6 +235,9 @@ final class Target {
     }
 
     private List<Address> addresses() {
+        if (shard != null) {
+            return List.of(shard);
+        }
         var configured = ConfiguredNode.find(environment()).map(Address::of);
         if (!at.isEmpty()) {
             var named = Address.parse(at);
@@ -234,6 +257,10 @@ final class Target {
     private RespConnection open(Address address) throws IOException {
         var tls = access.tls(address.tls());
         if (tls.isEmpty() && address.configured().isPresent()) {
+            if (shard != null) {
+                return new ShardLogin(address.configured().get().configuration())
+                        .connect(address.host(), address.port());
+            }
             var own = address.configured().get().tls();
             if (own.isPresent()) {
                 return RespConnection.open(

@@ -3,6 +3,7 @@ package io.minidote.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.benchmark.Bench;
+import io.minidote.programs.Program;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
@@ -58,6 +59,27 @@ class BenchCommandTest {
                         "steps/s, p99",
                         "`HLEN $k`, n = 8, expires")
                 .doesNotContain("left out: sweep");
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "minidote.long", matches = "true")
+    void anImportIsMeasuredBesideAReplica() {
+        var said =
+                Said.by(
+                        "bench",
+                        "--quick",
+                        "--only",
+                        "import",
+                        "--beside",
+                        Program.VALKEY.server(),
+                        "--folder",
+                        folder.toString());
+        assertThat(said.exitCode()).as("%s", said).isZero();
+        assertThat(said.out())
+                .contains(
+                        "5,000 mixed keys, the importer's peak memory",
+                        "during a switch",
+                        "import, Valkey");
     }
 
     /// Redis takes part where it is installed, and is left out with the reason where it is not.

@@ -129,11 +129,34 @@ class DeploymentTest {
 
     @Test
     void kubernetesStartsThreeProtectedNodes() throws IOException {
+        checkPods(read("kubernetes/minidote.yaml"), "minidote");
+    }
+
+    @Test
+    void kubernetesStartsEachShardBehindItsOwnService() throws Exception {
+        var manifests =
+                io.minidote.local.Shell.run(
+                        "bash", DEPLOY.resolve("kubernetes/shards.sh").toString(), "3");
+        for (var name : List.of("minidote-s1", "minidote-s2", "minidote-s3")) {
+            var shards = checkPods(manifests, name).shards().orElseThrow();
+            assertThat(shards.all()).hasSize(3);
+            assertThat(shards.own().address()).isEqualTo(name + ".shop.svc:6379");
+        }
+    }
+
+    private Configuration checkPods(String manifests, String name) throws IOException {
         var kinds = new HashMap<String, Object>();
-        for (var document : new Yaml().loadAll(read("kubernetes/minidote.yaml"))) {
+        for (var document : new Yaml().loadAll(manifests)) {
             kinds.put(at(document, "kind") + " " + at(document, "metadata", "name"), document);
         }
-        var set = kinds.get("StatefulSet minidote");
+        var set = kinds.get("StatefulSet " + name);
+        for (var service : List.of(name, name + "-peers")) {
+            assertThat(
+                            DeploymentTest.<Object>at(
+                                    kinds.get("Service " + service), "spec", "selector"))
+                    .isEqualTo(Map.of("app", name))
+                    .isEqualTo(at(set, "spec", "template", "metadata", "labels"));
+        }
         assertThat(kinds).containsKey("Service " + at(set, "spec", "serviceName"));
         var pod = at(set, "spec", "template", "spec");
         var container = at(pod, "containers", 0);
@@ -170,6 +193,7 @@ class DeploymentTest {
         }
         assertThat(read("container/Containerfile"))
                 .contains("--uid " + at(pod, "securityContext", "runAsUser"));
+        return configuration;
     }
 
     /// With its example lines switched on.

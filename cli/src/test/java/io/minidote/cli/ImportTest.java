@@ -9,11 +9,15 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// `minidote import` of files and of one moment of a server.
 class ImportTest extends ImportFixture {
@@ -74,8 +78,8 @@ class ImportTest extends ImportFixture {
         String[] listed = {
             "'array' in database 0: Minidote lacks the type array",
             "'vectors' in database 0: Minidote lacks the module type vectorset",
-            "'long' in database 0: a value is longer than 262,144 bytes",
-            "'list' in database 0: a value is longer",
+            "'long' in database 0: a value has 300,001 bytes; it needs limit.value = \"1 MiB\"",
+            "'list' in database 0: a value has 300,000 bytes",
             "'ä' in database 17",
             "'0x001b' in database 17",
             "'far' in database 17: the node has 16 databases"
@@ -86,6 +90,90 @@ class ImportTest extends ImportFixture {
         assertThat(node.contents()).containsOnlyKeys("0/kept");
         fails(node.imports("--flush", "--scan", source.url()), ExitCode.FAILED, listed);
         assertThat(node.contents()).containsOnlyKeys("0/kept");
+    }
+
+    /// Redis 5 has the format of 6.2, and Valkey 7 and 8 have that of Redis 7.2.
+    @ParameterizedTest
+    @ValueSource(strings = {"6.2", "7.2", "7.4"})
+    void filesAndPayloadsOfOlderServersAreRead(String version) throws IOException {
+        var samples = Path.of("src/test/resources/io/minidote/cli/older");
+        var source = source(Program.REDIS_8);
+        source.run(
+                Files.readAllLines(samples.resolve("commands.txt")).stream()
+                        .takeWhile(line -> !line.startsWith("# From") || version.equals("7.4"))
+                        .filter(line -> !line.startsWith("#"))
+                        .collect(Collectors.joining(";")));
+        succeeds(node.imports(samples.resolve("redis-" + version + ".rdb")));
+        assertThat(node.contents()).isEqualTo(source.contents());
+        node.run("FLUSHALL");
+        for (var line : Files.readAllLines(samples.resolve("redis-" + version + ".txt"))) {
+            var words = line.split(" ", 2);
+            node.connection()
+                    .call(
+                            "RESTORE",
+                            words[0],
+                            "0",
+                            new String(
+                                    Base64.getDecoder().decode(words[1]),
+                                    StandardCharsets.ISO_8859_1));
+        }
+        source.run("PERSIST number");
+        assertThat(node.contents()).isEqualTo(source.contents());
+    }
+
+    @Test
+    void detailsWithoutACounterpartAreNamedOnce() throws IOException {
+        var source = source(Program.VALKEY);
+        source.repeat(2, "XADD s# 1-1 a b; XADD s# 2-1 a b; XGROUP CREATE s# g 0");
+        assertThat(node.imports(save(source)).err()).doesNotContain("left out");
+        source.repeat(
+                2,
+                "XDEL s# 1-1; XGROUP CREATECONSUMER s# g ann; CONFIG SET maxmemory-policy allkeys-lru");
+        for (var way :
+                List.of(
+                        List.of("--dry-run", save(source)),
+                        List.of("--flush", source.url()),
+                        List.of("--flush", "--scan", source.url()))) {
+            var said = node.imports(way.toArray());
+            succeeds(said);
+            assertThat(said.err())
+                    .containsOnlyOnce("greatest deleted IDs")
+                    .containsOnlyOnce("idle times of the consumers")
+                    .containsOnlyOnce("idle times of keys");
+        }
+    }
+
+    @Test
+    void theNamedLimitAdmitsTheLongestValue() throws IOException {
+        var source = source(Program.VALKEY);
+        source.run("SETRANGE long 2097151 x");
+        var aof = commands("SET long " + "x".repeat(2 << 20));
+        var raised =
+                closing(
+                        Peer.at(
+                                closing(
+                                                NodeInTest.serving(
+                                                        folder.resolve("raised"),
+                                                        Map.of("limit.value", "2 MiB")))
+                                        .port()));
+        for (var file : List.of(save(source), aof)) {
+            fails(node.imports("--dry-run", file), ExitCode.FAILED, "limit.value = \"2 MiB\"");
+            succeeds(raised.imports("--flush", file));
+            assertThat(raised.run("STRLEN long").number()).isEqualTo(2 << 20);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "hi, no RDB file",
+        "README, no RDB file",
+        "'# a title', neither a snapshot nor a command"
+    })
+    void aShortTextIsForeign(String text, String cause) throws IOException {
+        fails(
+                node.imports("--flush", Files.writeString(folder.resolve("text"), text + "\n")),
+                ExitCode.DATA_REFUSED,
+                cause);
     }
 
     @Test

@@ -74,7 +74,10 @@ record Peer(int port, RespConnection connection) implements AutoCloseable {
     Map<String, Object> contents() throws IOException {
         var contents = new TreeMap<String, Object>();
         for (var database = 2; database >= 0; database--) {
-            for (var key : run("SELECT " + database + "; KEYS *").texts()) {
+            if (connection.call("SELECT", "" + database).failsWith("ERR")) {
+                continue; // a Redis Cluster has one database
+            }
+            for (var key : run("KEYS *").texts()) {
                 contents.put(
                         database + "/" + key,
                         List.of(value(key), connection.call("PEXPIRETIME", key)));

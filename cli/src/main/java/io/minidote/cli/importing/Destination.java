@@ -2,14 +2,17 @@ package io.minidote.cli.importing;
 
 import io.minidote.doors.redis.rdb.Item;
 
-/// Takes the items of an import.
-public abstract sealed class Destination permits Loader, DryRun {
+/// Takes the items of one source.
+public abstract class Destination {
+
+    final Router router;
 
     final Capacity capacity;
     final Progress progress;
 
-    Destination(Capacity capacity, Progress progress) {
-        this.capacity = capacity;
+    Destination(Router router, Progress progress) {
+        this.router = router;
+        capacity = router.least();
         this.progress = progress;
     }
 
@@ -21,6 +24,6 @@ public abstract sealed class Destination permits Loader, DryRun {
     /// @param before the position from which the item, with all of its key, is read again
     abstract void add(Item item, Position before);
 
-    /// Ends the import, and prints its result. Returns whether nothing is missing.
-    abstract boolean finish(Position end);
+    /// Sends the waiting items, and waits until all are on disk.
+    abstract void commit(Position reached);
 }

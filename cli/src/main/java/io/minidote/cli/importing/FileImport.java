@@ -1,7 +1,6 @@
 package io.minidote.cli.importing;
 
 import io.minidote.base.Bytes;
-import io.minidote.doors.redis.backup.ImportSize;
 import io.minidote.doors.redis.rdb.BadInput;
 import io.minidote.doors.redis.rdb.Item;
 import io.minidote.doors.redis.rdb.RdbFile;
@@ -15,7 +14,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
@@ -46,8 +44,7 @@ public final class FileImport {
         this.destination = destination;
     }
 
-    /// Returns whether nothing is missing.
-    public static boolean run(Path path, Destination destination) throws IOException {
+    public static void run(Path path, Destination destination) throws IOException {
         var work = new FileImport(destination);
         try {
             for (var file : list(path)) {
@@ -57,7 +54,7 @@ public final class FileImport {
                 var channel = FileChannel.open(file);
                 work.files.add(new OpenFile(file, channel, channel.size()));
             }
-            return work.run();
+            work.run();
         } finally {
             for (var file : work.files) {
                 file.channel().close();
@@ -65,7 +62,7 @@ public final class FileImport {
         }
     }
 
-    private boolean run() throws IOException {
+    private void run() throws IOException {
         var identity = check();
         destination.progress.expect(count);
         var done = destination.begin(at(identity, 0), hasCommands).offset();
@@ -76,7 +73,7 @@ public final class FileImport {
                 destination.progress.count(item);
             }
         });
-        return destination.finish(at(identity, count));
+        destination.commit(at(identity, count));
     }
 
     private static Position at(String identity, long count) {
@@ -85,24 +82,20 @@ public final class FileImport {
 
     private String check() throws IOException {
         var deletes =
-                destination instanceof Loader loader && loader.existing() == Loader.Existing.FLUSH;
-        var size = new ImportSize();
+                destination instanceof Loader loader && loader.existing() == Load.Existing.FLUSH;
+        var size = new NeededMemory(destination.router);
         var identity =
                 read(item -> {
                     if (deletes) {
-                        size.add(item, System.currentTimeMillis());
+                        destination.router.route(item, size::add);
                     }
                     if (count % 1_024 == 0 && destination.progress.isDue()) {
                         destination.progress.note("checked %,d keys and commands", count);
                     }
                 });
-        if (size.bytes() > destination.capacity.memory()) {
-            throw new ImportFailed(
-                    String.format(
-                            Locale.ROOT,
-                            "the keys need about %,d bytes, and memory.max allows %,d; nothing was deleted",
-                            size.bytes(),
-                            destination.capacity.memory()));
+        var excess = size.excess();
+        if (excess.isPresent()) {
+            throw new ImportFailed(excess.get() + "; nothing was deleted");
         }
         return identity;
     }
@@ -115,7 +108,7 @@ public final class FileImport {
             var bytes =
                     new CheckedInputStream(
                             Channels.newInputStream(file.channel().position(0)), checksum);
-            var in = new RdbInput(bytes, file.size());
+            var in = new RdbInput(bytes, file.size(), destination.progress::omit);
             try {
                 read(
                         in,
@@ -143,7 +136,7 @@ public final class FileImport {
             return;
         }
         if (in.peek() != '*' && in.peek() != '#') {
-            new RdbFile(in, destination.capacity.sizes()).read(items, destination.progress::module);
+            new RdbFile(in, destination.capacity.sizes()).read(items);
         }
         var commands = destination.capacity.commands(in, 0);
         while (in.position() < size || commands.isInTransaction()) {

@@ -140,7 +140,7 @@ final class Follower {
     }
 
     private void passOn(Position end) {
-        loader.addTogether(open, position);
+        loader.addTogether(open, position, end);
         open.clear();
         openWeight = 0;
         position = end;

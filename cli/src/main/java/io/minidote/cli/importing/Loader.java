@@ -1,40 +1,19 @@
 package io.minidote.cli.importing;
 
-import io.minidote.base.ByteWriter;
-import io.minidote.base.Bytes;
+import io.minidote.cli.importing.Load.Existing;
 import io.minidote.cli.importing.Position.Phase;
-import io.minidote.doors.redis.ingest.Ingest;
-import io.minidote.doors.redis.ingest.Items;
 import io.minidote.doors.redis.rdb.Item;
 import io.minidote.doors.redis.rdb.RdbValue;
-import io.minidote.local.Reply;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Deque;
+import io.minidote.doors.redis.rdb.Slice;
+import io.minidote.shard.Slots;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Sends items to a node, in a pipeline of transactions that each store their end position.
+/// Puts the items of one source into the transactions of a [Load].
 public final class Loader extends Destination {
-
-    /// The treatment of keys that the cluster has before the import.
-    public enum Existing {
-        REFUSE,
-        REPLACE,
-        FLUSH
-    }
-
-    static final String RESUME = "to resume, repeat the command without --flush";
-
-    /// Maximum unanswered transactions.
-    private static final int WINDOW = 8;
-
-    private static final int NO_HOLD = -1;
 
     /// The weight of a command without its words.
     private static final int CALL_WEIGHT = 400;
@@ -43,88 +22,80 @@ public final class Loader extends Destination {
     private static final Pattern COPYING =
             Pattern.compile("COPY|MOVE|RENAME.*|SORT|SWAPDB|BITOP|GEORADIUS.*|.*STORE");
 
-    private final TargetNode node;
-    private Existing existing;
+    private final Load load;
+    private final int source;
 
-    private final ByteWriter batch = new ByteWriter();
-    private long weight;
-    private @Nullable Item first;
+    /// The slots of a primary of a Redis Cluster; null for any other source.
+    private final @Nullable BitSet slots;
 
-    /// The name of the first item in each unanswered transaction.
-    private final Deque<String> unanswered = new ArrayDeque<>();
+    private boolean startsOver;
+    private long time;
 
-    /// The position of the latest transaction, with a serial number that no other one has.
-    private String token = "";
-
-    private long serial = ThreadLocalRandom.current().nextLong();
-    private long hold = NO_HOLD;
-
-    public Loader(TargetNode node, Existing existing, Progress progress) {
-        super(node.capacity(), progress);
-        this.node = node;
-        this.existing = existing;
+    Loader(Load load, int source, Progress progress) {
+        super(load.router, progress);
+        this.load = load;
+        this.source = source;
+        slots = load.sources.isCluster() ? load.sources.slots().get(source) : null;
     }
 
     Existing existing() {
-        return existing;
+        return load.existing;
     }
 
-    /// Lets the next import begin by deleting all keys.
+    private void exclusively(Runnable work) {
+        var _ =
+                load.exclusively(() -> {
+                    work.run();
+                    return this;
+                });
+    }
+
+    /// Lets the next [#begin] delete all keys of the source.
     void startOver() {
-        existing = Existing.FLUSH;
+        startsOver = true;
     }
 
-    /// The position of the import to resume, if there is one.
+    /// The positions of the unfinished import at the shards, the earliest first.
     ///
     /// @throws ImportFailed if no import may run
-    Optional<Position> unfinished() {
-        drain();
-        var state = node.state();
-        if (existing == Existing.FLUSH) {
-            return Optional.empty();
-        }
-        if (!state.obstacle().isEmpty()) {
-            throw cannotResume(state.obstacle());
-        }
-        token = state.token();
-        if (token.isEmpty() && existing == Existing.REFUSE) {
-            var keys = node.info("keyspace").keys();
-            var libraries = node.call("FUNCTION", "LIST").many().size();
-            if (keys + libraries > 0) {
-                throw new ImportFailed(
-                        String.format(
-                                Locale.ROOT,
-                                "the cluster already has %,d keys and %,d libraries, so nothing was imported: --replace overwrites those of the same name, --flush deletes all",
-                                keys,
-                                libraries));
-            }
-        }
-        return state.position();
-    }
-
-    private static ImportFailed cannotResume(String why) {
-        return new ImportFailed(
-                "the cluster has an unfinished import that can't be resumed: %s. --flush deletes all keys and begins again; --abandon ends it and keeps them"
-                        .formatted(why));
+    List<Position> unfinished() {
+        return load.exclusively(
+                () -> load.findUnfinished() ? load.positions(source) : List.of(Position.NONE));
     }
 
     @Override
     Position begin(Position start, boolean hasCommands) {
-        if (hasCommands && existing == Existing.REPLACE) {
+        if (hasCommands && existing() == Existing.REPLACE) {
             throw new ImportFailed(
                     "--replace can't import commands, because other keys would change their results; import an RDB file");
         }
-        batch.clear();
-        weight = 0;
-        first = null;
-        hold = hasCommands ? 0 : NO_HOLD;
-        var stored = unfinished().orElse(null);
-        if (stored == null) {
+        return load.exclusively(() -> {
+            if (hasCommands) {
+                time = 0;
+                advance(0);
+            }
+            var from = prepare(start, hasCommands);
+            commit(from);
+            return from;
+        });
+    }
+
+    private Position prepare(Position start, boolean hasCommands) {
+        if (!load.findUnfinished()) {
             // Commands would also see keys that have expired.
-            return beginAnew(start, existing == Existing.FLUSH || hasCommands);
+            load.beginAnew(existing() == Existing.FLUSH || hasCommands);
+        }
+        var stored = load.positions(source).getFirst();
+        if (stored.phase() == Phase.NONE) {
+            return start;
+        }
+        if (startsOver) {
+            startsOver = false;
+            discard(true);
+            return start;
         }
         if (!stored.isOf(start)) {
-            throw cannotResume(
+            throw Load.cannotResume(
                     stored.phase() == Phase.FLUSH
                             ? "it had not deleted all keys yet"
                             : "it had another source or other options, or the source has changed or restarted");
@@ -133,53 +104,37 @@ public final class Loader extends Destination {
             progress.note("resuming the unfinished import");
             return stored;
         }
-        if (start.phase() == Phase.SNAPSHOT && node.info("keyspace").keys() > stored.offset()) {
-            throw cannotResume("other clients have added keys");
+        if (load.hasOtherKeys()) {
+            throw Load.cannotResume("other clients have added keys");
         }
         progress.note("the snapshot was interrupted; copying a new one");
-        return beginAnew(start, start.phase() == Phase.SNAPSHOT);
-    }
-
-    private Position beginAnew(Position start, boolean deletes) {
-        node.endImport();
-        token = "";
-        if (deletes) {
-            beginFlush();
-            clear(0, capacity.databases());
-            node.call("FUNCTION", "FLUSH");
-            existing = Existing.REFUSE;
-        }
-        commit(start);
+        discard(start.phase() == Phase.SNAPSHOT);
         return start;
     }
 
-    /// Lets the node refuse the import before any key is deleted. A full node has no room for the
-    /// position, and is flushed without one.
-    private void beginFlush() {
-        send(new Position(Phase.FLUSH, "-", 0, 0));
-        var reply = node.receive();
-        if (reply.failsWith("OOM")) {
-            unanswered.clear();
-            token = "";
-        } else {
-            accept(reply);
+    /// Gives up the earlier copy of the source.
+    private void discard(boolean deletes) {
+        if (load.sources.count() == 1) {
+            load.beginAnew(deletes);
+        } else if (deletes) {
+            clear(Position.FLUSH, 0, Long.MAX_VALUE);
         }
     }
 
-    private void clear(long from, long to) {
-        for (var database = from; database < Math.min(to, capacity.databases()); database++) {
-            var cursor = 0L;
-            do {
-                cursor =
-                        node.call(TargetNode.INGEST, "CLEAR", token, "" + database, "" + cursor)
-                                .number();
-            } while (cursor != 0);
+    /// It takes many transactions, and is repeated after an interruption.
+    private void clear(Position at, long fromDatabase, long toDatabase) {
+        commit(at);
+        for (var pipeline : load.pipelines) {
+            if (!pipeline.positions[source].isPast(at)) {
+                pipeline.clear(fromDatabase, toDatabase, slots);
+            }
         }
     }
 
     /// Declares that the source ran all further commands after this time.
     void advance(long millis) {
-        hold = Math.max(hold, millis);
+        time = Math.max(time, millis);
+        exclusively(() -> load.hold(source, time));
     }
 
     /// The name of a command in capital letters; empty for data.
@@ -197,31 +152,79 @@ public final class Loader extends Destination {
     @Override
     void add(Item item, Position before) {
         if (isFlush(item)) {
-            // It takes many transactions, and is repeated after an interruption.
-            commit(before);
             progress.count(item);
             var all = command(item).equals("FLUSHALL");
-            clear(all ? 0 : item.database(), all ? capacity.databases() : item.database() + 1);
+            exclusively(() ->
+                    clear(
+                            before,
+                            all ? 0 : item.database(),
+                            all ? Long.MAX_VALUE : item.database() + 1));
         } else {
-            addTogether(List.of(item), before);
+            addTogether(List.of(item), before, before);
         }
     }
 
-    /// Puts items into one transaction.
-    void addTogether(List<Item> items, Position before) {
+    /// Puts items into one transaction at each shard.
+    ///
+    /// @param after the position that is stored if another source ends these transactions
+    void addTogether(List<Item> items, Position before, Position after) {
+        exclusively(() -> {
+            reach(before);
+            makeRoom(items);
+            for (var item : items) {
+                progress.count(item);
+                var taken = slots == null ? item : ofPrimary(item, slots);
+                if (taken != null) {
+                    router.route(
+                            taken,
+                            (part, shard) -> put(part, load.pipelines.get(shard), before, after));
+                }
+            }
+            reach(after);
+        });
+    }
+
+    private void makeRoom(List<Item> items) {
         var more = 0L;
         for (var item : items) {
             more += weight(item);
         }
-        if (weight > 0 && weight + more > capacity.batch()) {
-            send(before);
+        for (var pipeline : load.pipelines) {
+            if (!pipeline.hasRoom(more)) {
+                load.send();
+            }
         }
-        weight += more;
-        for (var item : items) {
-            first = first == null ? item : first;
-            progress.count(item);
-            Items.write(item, batch);
+    }
+
+    private void put(Item item, Pipeline pipeline, Position before, Position after) {
+        var stored = pipeline.positions[source];
+        if (!stored.isPast(before)) {
+            pipeline.add(item, weight(item));
+        } else if (after.isPast(stored)) {
+            throw Load.cannotResume(
+                    "the limits have changed while a shard has a part of a large transaction");
         }
+    }
+
+    /// Checks an item of a Redis Cluster. Clients change functions at all primaries, so a load may
+    /// be repeated, and other changes count only at the first one.
+    private @Nullable Item ofPrimary(Item item, BitSet owned) {
+        if (command(item).equals("FUNCTION") && item.words().size() > 1) {
+            if (item.words().get(1).text().equalsIgnoreCase("LOAD")) {
+                return Item.library(item.words().getLast());
+            }
+            if (source > 0) {
+                progress.omit(
+                        "FUNCTION DELETE, FLUSH and RESTORE, which are taken only from the primary with the lowest slots");
+                return null;
+            }
+        }
+        if (item instanceof Item.Data data
+                ? data.slice().kind() != Slice.Kind.SKIPPED && !owned.get(Slots.of(data.key()))
+                : command(item).equals("RESTORE-ASKING")) {
+            throw Sources.resharded(load.sources.servers().get(source));
+        }
+        return item;
     }
 
     /// An estimate of the item's bytes in a transaction, where each effect may repeat the key.
@@ -240,76 +243,20 @@ public final class Loader extends Destination {
                 : sum + (COPYING.matcher(command(item)).matches() ? capacity.batch() : CALL_WEIGHT);
     }
 
-    /// Sends the waiting items, and waits until all are on the node's disk.
-    void commit(Position reached) {
-        send(reached);
-        drain();
-    }
-
-    private void send(Position reached) {
-        var next = reached.text() + " " + serial++;
-        var words =
-                new ArrayList<>(
-                        List.of(TargetNode.INGEST, "APPLY", token, next, Long.toString(hold)));
-        var bytes = batch.toArray();
-        for (var at = 0; at == 0 || at < bytes.length; at += capacity.word()) {
-            words.add(
-                    new String(
-                            bytes,
-                            at,
-                            Math.min(capacity.word(), bytes.length - at),
-                            StandardCharsets.ISO_8859_1));
-        }
-        node.send(words);
-        unanswered.add(first == null ? "the next item" : Items.name(first));
-        var window = bytes.length > capacity.batch() ? 1 : WINDOW;
-        token = next;
-        batch.clear();
-        weight = 0;
-        first = null;
-        while (unanswered.size() > window) {
-            accept(node.receive());
-        }
-    }
-
-    private void drain() {
-        while (!unanswered.isEmpty()) {
-            accept(node.receive());
-        }
-    }
-
-    private void accept(Reply reply) {
-        var place = unanswered.remove();
-        if (reply.failsWith(Ingest.MOVED_ON)) {
-            unanswered.forEach(_ -> node.receive());
-            throw node.state().token().isEmpty()
-                    ? new ImportFailed(
-                            ImportFailed.Reason.ENDED,
-                            "the import was ended by --switch or --abandon")
-                    : new ImportFailed("another importer has taken over");
-        }
-        if (reply instanceof Reply.Failure(var error)) {
-            throw new ImportFailed(
-                    "the node refused the data from %s on: %s. Earlier data is imported; %s"
-                            .formatted(place, error, RESUME));
-        }
-        for (var skipped : reply.texts()) {
-            progress.note(
-                    "skipped %s", Bytes.owning(skipped.getBytes(StandardCharsets.ISO_8859_1)));
+    private void reach(Position position) {
+        for (var pipeline : load.pipelines) {
+            if (!pipeline.positions[source].isPast(position)) {
+                pipeline.positions[source] = position;
+            }
         }
     }
 
     @Override
-    boolean finish(Position end) {
-        commit(end);
-        var skipped = node.state().skipped();
-        node.endImport();
-        progress.say(
-                "imported %s%s",
-                progress.counts(),
-                skipped == 0
-                        ? ""
-                        : String.format(Locale.ROOT, ", except %,d that were skipped", skipped));
-        return skipped == 0;
+    void commit(Position reached) {
+        exclusively(() -> {
+            reach(reached);
+            load.send();
+            load.drain();
+        });
     }
 }

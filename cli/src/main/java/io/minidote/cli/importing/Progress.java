@@ -2,10 +2,13 @@ package io.minidote.cli.importing;
 
 import io.minidote.doors.redis.rdb.Item;
 import java.io.PrintWriter;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.ToLongFunction;
 
 /// Counts the items of an import, and tells the user about them.
 public final class Progress {
@@ -15,7 +18,9 @@ public final class Progress {
     private final PrintWriter out;
     private final PrintWriter err;
     private final long began = System.currentTimeMillis();
-    private final Set<String> modules = new HashSet<>();
+    private final Set<String> omitted = new HashSet<>();
+    private final List<Progress> parts = new ArrayList<>();
+    private String prefix = "";
     private long shown = System.nanoTime();
     private long keys;
     private long expired;
@@ -27,6 +32,14 @@ public final class Progress {
     public Progress(PrintWriter out, PrintWriter err) {
         this.out = out;
         this.err = err;
+    }
+
+    /// The progress of one source among several. Its lines begin with `name`.
+    Progress part(String name) {
+        var part = new Progress(out, err);
+        part.prefix = name;
+        parts.add(part);
+        return part;
     }
 
     /// Begins to count.
@@ -71,22 +84,27 @@ public final class Progress {
         return String.format(
                 Locale.ROOT,
                 "%,d keys (%,d past their expiry) and %,d commands",
-                keys,
-                expired,
-                commands);
+                sum(part -> part.keys),
+                sum(part -> part.expired),
+                sum(part -> part.commands));
     }
 
-    void module(String name) {
-        if (modules.size() < 100 && modules.add(name)) {
-            note("left out: data that a module keeps beside the values (%s)", name);
+    private long sum(ToLongFunction<Progress> count) {
+        return count.applyAsLong(this) + parts.stream().mapToLong(count).sum();
+    }
+
+    /// Reports each kind of detail once.
+    void omit(String detail) {
+        if (omitted.size() < 100 && omitted.add(detail)) {
+            note("left out: %s", detail);
         }
     }
 
     void note(String format, Object... values) {
-        err.println(String.format(Locale.ROOT, format, values));
+        err.println(prefix + String.format(Locale.ROOT, format, values));
     }
 
     void say(String format, Object... values) {
-        out.println(String.format(Locale.ROOT, format, values));
+        out.println(prefix + String.format(Locale.ROOT, format, values));
     }
 }

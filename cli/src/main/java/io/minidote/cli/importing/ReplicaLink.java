@@ -20,10 +20,10 @@ final class ReplicaLink implements AutoCloseable {
 
     private volatile long applied;
 
-    ReplicaLink(SourceServer source, Path folder) throws IOException {
+    ReplicaLink(SourceServer source, Path folder, Progress progress) throws IOException {
         connection = source.connect();
         spool = new Spool(folder, SEGMENT_BYTES);
-        in = new RdbInput(spool, Long.MAX_VALUE);
+        in = new RdbInput(spool, Long.MAX_VALUE, progress::omit);
     }
 
     /// Sends PSYNC, and returns the reply. A server may refuse each of the options before it.

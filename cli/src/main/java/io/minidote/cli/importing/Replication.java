@@ -3,6 +3,7 @@ package io.minidote.cli.importing;
 import io.minidote.base.Bytes;
 import io.minidote.cli.importing.Position.Phase;
 import io.minidote.doors.redis.rdb.BadInput;
+import io.minidote.doors.redis.rdb.Item;
 import io.minidote.doors.redis.rdb.RdbFile;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -10,6 +11,9 @@ import java.time.Duration;
 import java.util.HexFormat;
 import java.util.Locale;
 import java.util.OptionalLong;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorCompletionService;
+import java.util.concurrent.Executors;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -41,51 +45,82 @@ public final class Replication {
         progress = destination.progress;
     }
 
-    /// Copies one snapshot. Returns whether nothing is missing.
-    public boolean copy() {
+    /// Copies one snapshot.
+    public void copy() {
         if (destination instanceof Loader loader
-                && loader.unfinished().filter(stored -> stored.phase() == Phase.SCAN).isPresent()) {
-            return ScanImport.run(source, destination);
+                && loader.unfinished().getFirst().phase() == Phase.SCAN) {
+            ScanImport.run(source, destination);
+            return;
         }
-        try (var link = new ReplicaLink(source, spool)) {
+        try (var link = new ReplicaLink(source, spool, progress)) {
             var reply = synchronize(link, false);
             if (reply != null) {
-                return destination.finish(snapshot(link, reply, false));
+                destination.commit(snapshot(link, reply, false));
+                return;
             }
         } catch (IOException lost) {
             throw source.unreachable(lost);
         } catch (BadInput wrong) {
             throw source.sent(wrong);
         }
-        return ScanImport.run(source, destination);
+        ScanImport.run(source, destination);
     }
 
-    /// Follows the source until another command ends the import.
+    /// Follows all sources until another command ends the import.
     ///
-    /// @param mirrors whether to delete all keys when the source is flushed or sends a new snapshot
-    public static void follow(SourceServer source, Loader loader, Path spool, boolean mirrors)
+    /// @param mirrors whether to delete the keys of a source when it is flushed or sends a new
+    ///   snapshot
+    public static void follow(Load load, Path spool, boolean mirrors, Progress progress)
             throws InterruptedException {
-        try {
-            new Replication(source, loader, spool).follow(loader, mirrors);
-        } catch (BadInput wrong) {
-            throw source.sent(wrong);
-        } catch (ImportFailed stopped) {
-            if (stopped.reason() != ImportFailed.Reason.ENDED) {
-                throw stopped;
+        var servers = load.sources.servers();
+        try (var threads = Executors.newCachedThreadPool()) {
+            var ends = new ExecutorCompletionService<Loader>(threads);
+            for (var i = 0; i < servers.size(); i++) {
+                var loader = load.destination(i);
+                var replication = new Replication(servers.get(i), loader, spool);
+                var _ =
+                        ends.submit(() -> {
+                            replication.follow(loader, mirrors);
+                            return loader;
+                        });
             }
-            loader.progress.say("%s", String.valueOf(stopped.getMessage()));
+            try {
+                for (var i = 0; i < servers.size(); i++) {
+                    ends.take().get();
+                }
+            } finally {
+                threads.shutdownNow();
+            }
+        } catch (ExecutionException stopped) {
+            if (stopped.getCause() instanceof ImportFailed failed
+                    && failed.reason() == ImportFailed.Reason.ENDED) {
+                progress.say("%s", String.valueOf(failed.getMessage()));
+                return;
+            }
+            throw stopped.getCause() instanceof RuntimeException cause
+                    ? cause
+                    : new IllegalStateException(stopped);
         }
+        load.sources.requireSameSlots();
+        load.finish();
+        throw new ImportFailed(
+                "the keys are copied, but the import can't follow a source that forbids PSYNC");
     }
 
+    /// Returns only after a copy by SCAN.
     private void follow(Loader loader, boolean mirrors) throws InterruptedException {
-        position =
-                loader.unfinished()
-                        .filter(stored -> stored.phase() == Phase.COMMANDS)
-                        .map(stored -> loader.begin(stored, true))
-                        .orElse(null);
+        var stored = loader.unfinished().getFirst();
+        position = stored.phase() == Phase.COMMANDS ? loader.begin(stored, true) : null;
         while (true) {
-            try (var link = new ReplicaLink(source, spool)) {
-                followOn(link, loader, mirrors);
+            try (var link = new ReplicaLink(source, spool, progress)) {
+                var reply = synchronize(link, true);
+                if (reply == null) {
+                    ScanImport.run(source, loader);
+                    return;
+                }
+                followOn(link, reply, loader, mirrors);
+            } catch (BadInput wrong) {
+                throw source.sent(wrong);
             } catch (IOException lost) {
                 if (position == null
                         || lostAt.isEmpty()
@@ -100,16 +135,12 @@ public final class Replication {
     }
 
     /// Returns when the link is lost.
-    private void followOn(ReplicaLink link, Loader loader, boolean mirrors) throws IOException {
-        var reply = synchronize(link, true);
-        if (reply == null) {
-            ScanImport.run(source, loader);
-            throw new ImportFailed(
-                    "the keys are copied, but the import can't follow a source that forbids PSYNC");
-        }
+    private void followOn(ReplicaLink link, String reply, Loader loader, boolean mirrors)
+            throws IOException {
         if (position != null && reply.startsWith("+CONTINUE")) {
             var history = reply.substring("+CONTINUE".length()).strip();
             if (!history.isEmpty() && !history.equals(position.source())) {
+                requireNoLostWrites(loader, history);
                 progress.note(
                         "the source has failed over or restarted, and continues without a gap");
                 position =
@@ -129,6 +160,26 @@ public final class Replication {
         }
         position = new Follower(source, link, loader, position, mirrors).run();
         lostAt = OptionalLong.of(System.nanoTime());
+    }
+
+    /// PSYNC has checked only the earliest position. Another shard may have writes that the new
+    /// primary lacks.
+    private void requireNoLostWrites(Loader loader, String history) throws IOException {
+        var positions = loader.unfinished();
+        var ahead =
+                positions.stream()
+                        .filter(at ->
+                                at.isPast(positions.getFirst()) && !at.source().equals(history))
+                        .toList();
+        if (!ahead.isEmpty()) {
+            try (var connection = source.connect()) {
+                if (ahead.getLast().offset()
+                        >= source.info(connection).number("second_repl_offset", 0)) {
+                    throw Load.cannotResume(
+                            "a shard has writes that %s has lost".formatted(source));
+                }
+            }
+        }
     }
 
     private void startOver(Position reached, String reply, boolean mirrors) {
@@ -153,7 +204,7 @@ public final class Replication {
     private @Nullable String synchronize(ReplicaLink link, boolean follows) throws IOException {
         try (var connection = source.connect()) {
             var info = source.info(connection);
-            inspect(source, info, progress);
+            inspect(source, info);
             progress.expect(info.keys());
         }
         if (position == null) {
@@ -175,13 +226,10 @@ public final class Replication {
     }
 
     /// Refuses a source whose data may be that of the target, which --flush would delete at both.
-    static void inspect(SourceServer source, InfoFields info, Progress progress) {
+    static void inspect(SourceServer source, InfoFields info) {
         if (!info.text("minidote_version").isEmpty()
                 || info.text("master_replid").startsWith(OWN_HISTORY)) {
             throw loop(source);
-        }
-        if (info.text("cluster_enabled").equals("1")) {
-            progress.note("%s is one shard of a cluster; only its keys are copied", source);
         }
     }
 
@@ -204,13 +252,19 @@ public final class Replication {
         var start = in.position();
         var file = new RdbFile(in, destination.capacity.sizes());
         var phase =
-                destination instanceof Loader loader && loader.existing() == Loader.Existing.REPLACE
+                destination instanceof Loader loader && loader.existing() == Load.Existing.REPLACE
                         ? Phase.SHARED_SNAPSHOT
                         : Phase.SNAPSHOT;
         destination.begin(new Position(phase, history, 0, 0), follows);
-        file.read(
-                item -> destination.add(item, new Position(phase, history, progress.keys(), 0)),
-                progress::module);
+        file.read(item ->
+                destination.add(
+                        item,
+                        new Position(
+                                phase,
+                                history,
+                                progress.keys()
+                                        + (item.continues() || item instanceof Item.Call ? 0 : 1),
+                                0)));
         var found =
                 size.startsWith("$EOF:")
                         ? "$EOF:" + Bytes.owning(in.bytes(40)).text()

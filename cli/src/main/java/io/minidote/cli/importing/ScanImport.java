@@ -31,13 +31,13 @@ public final class ScanImport {
         this.source = source;
         this.connection = connection;
         this.destination = destination;
-        tellsTimes = connection.call("PEXPIRETIME", "") instanceof Reply.Number;
+        var probe = connection.call("PEXPIRETIME", "");
+        tellsTimes = probe instanceof Reply.Number || probe.failsWith("MOVED");
     }
 
-    /// Returns whether nothing is missing.
-    public static boolean run(SourceServer source, Destination destination) {
+    public static void run(SourceServer source, Destination destination) {
         try (var connection = source.connect()) {
-            return new ScanImport(source, connection, destination).run();
+            new ScanImport(source, connection, destination).run();
         } catch (IOException lost) {
             throw source.unreachable(lost);
         } catch (BadInput wrong) {
@@ -45,10 +45,9 @@ public final class ScanImport {
         }
     }
 
-    private boolean run() throws IOException {
+    private void run() throws IOException {
         var info = source.info(connection);
 
-        Replication.inspect(source, info, destination.progress);
         // A refusal of these commands must precede the deletions of --flush.
         source.call(connection, "SCAN", "0", "COUNT", "1");
         if (connection.call("DUMP", "minidote:probe") instanceof Reply.Failure(var error)
@@ -57,6 +56,10 @@ public final class ScanImport {
         }
         destination.progress.note(
                 "copying by SCAN and DUMP, which can't follow the source: writes during the copy may be missing");
+        if (info.text("maxmemory_policy").matches(".*-l(ru|fu)")) {
+            destination.progress.omit(
+                    "the idle times of keys and their access frequencies, which guide eviction");
+        }
         destination.progress.expect(info.keys());
         // Cursors are valid until the server restarts.
         var run = Integer.toHexString((source + info.text("run_id")).hashCode());
@@ -67,9 +70,9 @@ public final class ScanImport {
             if (database != 0) {
                 source.call(connection, "SELECT", Long.toString(database));
             }
-            var cursor = database == at.database() ? at.offset() : 0;
+            var cursor = database == at.database() ? at.cursor() : 0;
             do {
-                at = new Position(Position.Phase.SCAN, run, cursor, database);
+                at = new Position(Position.Phase.SCAN, run, at.offset() + 1, database, cursor);
                 var reply =
                         source.call(
                                         connection,
@@ -83,7 +86,7 @@ public final class ScanImport {
             } while (cursor != 0);
         }
         copyLibraries(at);
-        return destination.finish(at);
+        destination.commit(at);
     }
 
     private void copy(List<String> keys, Position at) throws IOException {
@@ -93,7 +96,7 @@ public final class ScanImport {
         }
         connection.flush();
         var base = tellsTimes ? 0 : System.currentTimeMillis();
-        var in = new RdbInput(connection.input(), Long.MAX_VALUE);
+        var in = new RdbInput(connection.input(), Long.MAX_VALUE, destination.progress::omit);
         for (var key : keys) {
             var time = CommandReader.line(in);
             var length = CommandReader.line(in);

@@ -26,6 +26,11 @@ public record SourceServer(
     /// A source pings its replicas every ten seconds.
     static final Duration PATIENCE = Duration.ofSeconds(60);
 
+    /// Another server with the same login.
+    SourceServer at(String otherHost, int otherPort) {
+        return new SourceServer(otherHost, otherPort, user, password, tls, checksName);
+    }
+
     RespConnection connect() throws IOException {
         var connection =
                 tls.isPresent()

@@ -4,14 +4,21 @@ import io.minidote.local.Reply;
 import io.minidote.local.RespConnection;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /// Ends an import that follows its source, at a moment when both have the same data.
 ///
 /// The source holds its writes until the cluster has all earlier ones. Then it becomes a replica of
 /// port 0, where no server can listen. So it keeps its data, and refuses the held writes and all
 /// later ones with READONLY. A refused write has not happened, and is safe to repeat.
+///
+/// The primaries of a Redis Cluster hold their writes together. They can't become replicas, so they
+/// demand more replicas than they have, and refuse writes with NOREPLICAS.
 public final class Switchover {
 
     /// @param patience the maximum wait for a small lag, before writes are held
@@ -29,83 +36,136 @@ public final class Switchover {
     /// The time for clients to read their refusals before they are disconnected.
     private static final Duration LAST_REPLIES = Duration.ofMillis(100);
 
-    private final SourceServer source;
-    private final RespConnection connection;
-    private final TargetNode node;
-    private final Options options;
+    /// The settings with which a primary refuses writes.
+    private static final Map<String, String> NO_WRITES =
+            Map.of("min-replicas-to-write", "1000000", "min-replicas-max-lag", "10");
 
-    /// The other members that the node can reach.
-    private final long members;
+    private record Primary(SourceServer server, RespConnection connection) {
+        Reply call(String... words) {
+            try {
+                return server.call(connection, words);
+            } catch (IOException lost) {
+                throw server.unreachable(lost);
+            }
+        }
 
-    private Switchover(
-            SourceServer source, RespConnection connection, TargetNode node, Options options) {
-        this.source = source;
-        this.connection = connection;
-        this.node = node;
-        this.options = options;
-        members =
-                node.info("replication").fields().entrySet().stream()
-                        .filter(field -> field.getKey().matches("member\\d+"))
-                        .map(field -> List.of(field.getValue().split(",", -1)))
-                        .filter(member ->
-                                member.containsAll(List.of("connected=true", "state=member"))
-                                        && !member.contains("cut_off=true"))
-                        .count();
+        InfoFields replication() {
+            return InfoFields.of(call("INFO", "replication").text());
+        }
     }
 
-    public static void run(SourceServer source, TargetNode node, Options options, Progress progress)
+    private final Sources sources;
+    private final List<Primary> primaries = new ArrayList<>();
+    private final List<TargetNode> nodes;
+    private final Options options;
+    private final Progress progress;
+
+    /// For each node: the other members that it can reach.
+    private final long[] members;
+
+    private Switchover(
+            Sources sources, List<TargetNode> nodes, Options options, Progress progress) {
+        this.sources = sources;
+        this.nodes = nodes;
+        this.options = options;
+        this.progress = progress;
+        members = nodes.stream().mapToLong(Switchover::members).toArray();
+    }
+
+    private static long members(TargetNode node) {
+        return node.info("replication").fields().entrySet().stream()
+                .filter(field -> field.getKey().matches("member\\d+"))
+                .map(field -> List.of(field.getValue().split(",", -1)))
+                .filter(member ->
+                        member.containsAll(List.of("connected=true", "state=member"))
+                                && !member.contains("cut_off=true"))
+                .count();
+    }
+
+    public static void run(
+            Sources sources, List<TargetNode> nodes, Options options, Progress progress)
             throws InterruptedException {
-        try (var connection = source.connect()) {
-            new Switchover(source, connection, node, options).run(progress);
+        var work = new Switchover(sources, nodes, options, progress);
+        try {
+            sources.servers().forEach(work::connect);
+            work.run();
+        } finally {
+            work.primaries.forEach(primary -> primary.connection().close());
+        }
+    }
+
+    private void connect(SourceServer source) {
+        try {
+            primaries.add(new Primary(source, source.connect()));
         } catch (IOException lost) {
             throw source.unreachable(lost);
         }
-    }
-
-    private void run(Progress progress) throws IOException, InterruptedException {
-        var info = source.info(connection);
+        var info = primaries.getLast().replication();
         if (!info.text("role").equals("master") && !info.text("master_port").equals("0")) {
             throw notSwitched(source + " is a replica; name its primary");
         }
+    }
+
+    private void run() throws InterruptedException {
         awaitSmallLag();
         var began = System.nanoTime();
-        source.call(
-                connection,
-                "CLIENT",
-                "PAUSE",
-                Long.toString(options.pause().plus(RESERVE).toMillis()),
-                "WRITE");
         boolean isPublished;
         try {
+            for (var primary : primaries) {
+                primary.call(
+                        "CLIENT",
+                        "PAUSE",
+                        Long.toString(options.pause().plus(RESERVE).toMillis()),
+                        "WRITE");
+            }
             var deadline = began + options.pause().toNanos();
             awaitCommands(deadline);
             awaitMembers(deadline);
             makeReadOnly(deadline);
-            node.endImport();
+            nodes.forEach(TargetNode::endImport);
             isPublished = publish();
         } finally {
-            connection.call("CLIENT", "UNPAUSE");
+            for (var primary : primaries) {
+                attempt(primary, "writes may be held for some more seconds", "CLIENT", "UNPAUSE");
+            }
         }
         var held = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began);
         progress.say(
-                "switched: writes were held for %d ms; %d replicas have all updates, and %s is read-only",
-                held, members + 1, source);
+                "switched: writes were held for %d ms; %d replicas have all updates, and %s",
+                held,
+                Arrays.stream(members).sum() + nodes.size(),
+                sources.isCluster()
+                        ? "the primaries of the source refuse writes"
+                        : sources.servers().getFirst() + " is read-only");
         if (!isPublished) {
             throw new ImportFailed(
                     "the switch is done, but the command of --publish failed: direct the clients to the cluster");
         }
         Thread.sleep(LAST_REPLIES);
         for (var type : List.of("normal", "pubsub")) {
-            if (connection.call("CLIENT", "KILL", "TYPE", type)
-                    instanceof Reply.Failure(var error)) {
-                progress.note(
-                        "clients are still connected to the source, and read old data: %s", error);
+            for (var primary : primaries) {
+                attempt(
+                        primary,
+                        "clients are still connected, and read old data",
+                        "CLIENT",
+                        "KILL",
+                        "TYPE",
+                        type);
             }
         }
     }
 
+    /// Sends a request whose failure must not keep it from the other primaries.
+    private void attempt(Primary primary, String otherwise, String... words) {
+        try {
+            primary.call(words);
+        } catch (ImportFailed failed) {
+            progress.note("%s: %s", otherwise, String.valueOf(failed.getMessage()));
+        }
+    }
+
     /// Rehearses the wait of the switch until it is short.
-    private void awaitSmallLag() throws IOException, InterruptedException {
+    private void awaitSmallLag() throws InterruptedException {
         var deadline = System.nanoTime() + options.patience().toNanos();
         for (var allowed = options.pause().toNanos() / 50; ; allowed += allowed / 8) {
             var began = System.nanoTime();
@@ -119,16 +179,29 @@ public final class Switchover {
         }
     }
 
-    /// Waits until the node has all commands that the source has run so far.
-    private InfoFields awaitCommands(long deadline) throws IOException, InterruptedException {
-        var info = InfoFields.of(source.call(connection, "INFO", "replication").text());
+    /// Waits until the nodes have all commands that the sources have run so far.
+    private List<InfoFields> awaitCommands(long deadline) throws InterruptedException {
+        var infos = primaries.stream().map(Primary::replication).toList();
+        for (var node : nodes) {
+            for (var i = 0; i < infos.size(); i++) {
+                awaitCommands(node, i, infos.get(i), deadline);
+            }
+        }
+        return infos;
+    }
+
+    private void awaitCommands(TargetNode node, int source, InfoFields info, long deadline)
+            throws InterruptedException {
         while (true) {
             var state = node.state();
-            var position =
-                    state.position()
-                            .orElseThrow(() ->
-                                    notSwitched(
-                                            "no import is running; start `minidote import --follow`, and wait for its first lag"));
+            var positions = state.positions(sources);
+            if (positions.isEmpty()) {
+                throw notSwitched(
+                        state.token().isEmpty()
+                                ? "no import is running; start `minidote import --follow`, and wait for its first lag"
+                                : "the import has another source, or the slots of the source have moved");
+            }
+            var position = positions.get(source);
             if (!state.obstacle().isEmpty()) {
                 throw notSwitched("the import can't be ended here: " + state.obstacle());
             }
@@ -142,14 +215,15 @@ public final class Switchover {
                             && position.source().equals(info.text("master_replid"));
             var lag = info.number("master_repl_offset", Long.MAX_VALUE) - position.offset();
             if (follows && lag <= 0) {
-                return info;
+                return;
             }
             if (System.nanoTime() - deadline > 0) {
                 throw notSwitched(
                         follows
                                 ? "the import is still %d bytes behind; is `minidote import --follow` running?"
                                         .formatted(lag)
-                                : "the import does not follow %s yet".formatted(source));
+                                : "the import does not follow %s yet"
+                                        .formatted(sources.servers().get(source)));
             }
             Thread.sleep(LOOK_AGAIN);
         }
@@ -157,23 +231,56 @@ public final class Switchover {
 
     /// WAIT covers everything that the latest request for the state has seen.
     private void awaitMembers(long deadline) {
-        var millis = Math.max(1, TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime()));
-        if (node.call("WAIT", Long.toString(members), Long.toString(millis)).number() < members) {
-            throw notSwitched("other members of the cluster are behind: see minidote status");
+        for (var i = 0; i < members.length; i++) {
+            var millis = Math.max(1, TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime()));
+            if (nodes.get(i).call("WAIT", Long.toString(members[i]), Long.toString(millis)).number()
+                    < members[i]) {
+                throw notSwitched("other members of the cluster are behind: see minidote status");
+            }
         }
     }
 
-    private void makeReadOnly(long deadline) throws IOException, InterruptedException {
-        source.call(connection, "REPLICAOF", "127.0.0.1", "0");
+    private void makeReadOnly(long deadline) throws InterruptedException {
+        var undo = new ArrayList<Runnable>();
         try {
-            // The pause may have ended early, so the offset is compared again.
-            if (awaitCommands(deadline).text("slave_read_only").equals("0")) {
-                throw notSwitched(
-                        source + " would still take writes; set replica-read-only to yes");
+            for (var primary : primaries) {
+                refuseWrites(
+                        primary,
+                        words ->
+                                undo.add(() ->
+                                        attempt(
+                                                primary,
+                                                "it still needs " + String.join(" ", words),
+                                                words)));
+            }
+            sources.requireSameSlots();
+            // The pause may have ended early, so the offsets are compared again.
+            for (var info : awaitCommands(deadline)) {
+                if (sources.isCluster() && !info.text("role").equals("master")) {
+                    throw notSwitched("a primary has failed over; repeat the command");
+                }
+                if (info.text("slave_read_only").equals("0")) {
+                    throw notSwitched(
+                            "the source would still take writes; set replica-read-only to yes");
+                }
             }
         } catch (ImportFailed failed) {
-            source.call(connection, "REPLICAOF", "NO", "ONE");
+            undo.forEach(Runnable::run);
             throw failed;
+        }
+    }
+
+    /// @param undo gets the requests that let it take writes again
+    private void refuseWrites(Primary primary, Consumer<String[]> undo) {
+        if (sources.isCluster()) {
+            NO_WRITES.forEach((name, value) -> {
+                var before = primary.call("CONFIG", "GET", name).texts();
+                primary.call("CONFIG", "SET", name, value);
+                undo.accept(new String[] {"CONFIG", "SET", name, before.getLast()});
+            });
+        } else {
+            primary.call("REPLICAOF", "127.0.0.1", "0");
+            undo.accept(new String[] {"REPLICAOF", "NO", "ONE"});
         }
     }
 

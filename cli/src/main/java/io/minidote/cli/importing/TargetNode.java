@@ -4,22 +4,27 @@ import io.minidote.local.Reply;
 import io.minidote.local.RespConnection;
 import java.io.IOException;
 import java.util.List;
-import java.util.Optional;
 
-/// The requests of an import to its node. Each failure is an [ImportFailed].
-public record TargetNode(RespConnection connection) {
+/// The requests of an import to one node of a shard. Each failure is an [ImportFailed].
+public record TargetNode(RespConnection connection, SlotOwner shard) {
 
     static final String INGEST = "MINIDOTE.INGEST";
 
-    /// @param token the stored position; empty if no import is unfinished
+    /// @param token the layout of the sources, their positions and a serial number, separated by
+    ///   semicolons; empty if no import is unfinished
     /// @param obstacle the reason why the import can't resume at this node, or empty
     record State(String token, long skipped, String obstacle) {
-        Optional<Position> position() {
-            return token.isEmpty() ? Optional.empty() : Optional.of(Position.parse(token));
+        /// The position of each source; empty if the stored import has other sources, or if there
+        /// is none.
+        List<Position> positions(Sources sources) {
+            var parts = List.of(token.split(";", -1));
+            return parts.size() == sources.count() + 2 && parts.getFirst().equals(sources.layout())
+                    ? parts.subList(1, parts.size() - 1).stream().map(Position::parse).toList()
+                    : List.of();
         }
     }
 
-    public Capacity capacity() {
+    Capacity capacity() {
         var limits = call("MINIDOTE.EXPORT", "LIMITS").many();
         var databases = call("CONFIG", "GET", "databases").texts().getLast();
         var transaction = limits.get(1).number();
@@ -45,21 +50,32 @@ public record TargetNode(RespConnection connection) {
     }
 
     Reply call(String... words) {
-        send(List.of(words));
+        try {
+            connection.send(words);
+        } catch (IOException lost) {
+            throw lost(lost);
+        }
         var reply = receive();
         if (reply instanceof Reply.Failure(var error)) {
             throw new ImportFailed(
                     error.startsWith("ERR unknown command")
                             ? "--at names no Minidote node of this release"
-                            : "the node answered: " + error);
+                            : "the node answered: " + error + shard.place());
         }
         return reply;
     }
 
-    void send(List<String> words) {
+    void flush() {
         try {
-            connection.send(words);
             connection.flush();
+        } catch (IOException lost) {
+            throw lost(lost);
+        }
+    }
+
+    void send(List<String> words, byte[] data, int longest) {
+        try {
+            connection.send(words, data, longest);
         } catch (IOException lost) {
             throw lost(lost);
         }
@@ -67,16 +83,17 @@ public record TargetNode(RespConnection connection) {
 
     Reply receive() {
         try {
+            connection.flush();
             return connection.receive();
         } catch (IOException lost) {
             throw lost(lost);
         }
     }
 
-    private static ImportFailed lost(IOException lost) {
+    private ImportFailed lost(IOException lost) {
         return new ImportFailed(
                 ImportFailed.Reason.UNREACHABLE,
-                "the connection to the node is lost (%s); %s"
-                        .formatted(lost.getMessage(), Loader.RESUME));
+                "the connection to the node is lost (%s)%s; %s"
+                        .formatted(lost.getMessage(), shard.place(), Pipeline.RESUME));
     }
 }

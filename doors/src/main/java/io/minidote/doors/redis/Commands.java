@@ -52,6 +52,7 @@ import io.minidote.doors.redis.data.Strings;
 import io.minidote.doors.redis.data.Substrings;
 import io.minidote.doors.redis.export.Replication;
 import io.minidote.doors.redis.ingest.Ingest;
+import io.minidote.doors.redis.ingest.ItemSlots;
 import io.minidote.doors.redis.ingest.Items;
 import io.minidote.doors.redis.rdb.Item;
 import io.minidote.doors.redis.script.Functions;
@@ -124,6 +125,10 @@ public final class Commands {
     static final CommandTable TABLE = new CommandTable(ALL);
 
     private Commands() {}
+
+    public static ItemSlots itemSlots() {
+        return new ItemSlots(TABLE);
+    }
 
     /// The reason why a node with this number of databases would skip an item of an import.
     public static Optional<String> obstacle(Item item, int databases) {

@@ -9,6 +9,7 @@ import io.minidote.benchmark.measurement.Everyday;
 import io.minidote.benchmark.measurement.Features;
 import io.minidote.benchmark.measurement.Healing;
 import io.minidote.benchmark.measurement.HttpPort;
+import io.minidote.benchmark.measurement.Importing;
 import io.minidote.benchmark.measurement.Keys;
 import io.minidote.benchmark.measurement.Lag;
 import io.minidote.benchmark.measurement.Measurement;
@@ -70,6 +71,7 @@ public final class Bench {
                     new Comparing(),
                     new Counters(),
                     new StartUp(),
+                    new Importing(),
                     new Metadata(),
                     new Parts());
     private static final List<Measurement> CURVES =

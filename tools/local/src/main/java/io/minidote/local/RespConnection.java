@@ -111,13 +111,31 @@ public final class RespConnection implements AutoCloseable {
     /// Hands over a request; it may stay here until [#flush].
     public void send(List<String> words) throws IOException {
         header('*', words.size());
+        write(words);
+    }
+
+    /// The same with data after the words, as one or more arguments of at most `longest` bytes.
+    public void send(List<String> words, byte[] data, int longest) throws IOException {
+        var count = Math.max(1, Math.ceilDiv(data.length, longest));
+        header('*', words.size() + count);
+        write(words);
+        for (var i = 0; i < count; i++) {
+            write(data, i * longest, Math.min(longest, data.length - i * longest));
+        }
+    }
+
+    private void write(List<String> words) throws IOException {
         for (var word : words) {
             var bytes = word.getBytes(texts);
-            header('$', bytes.length);
-            out.write(bytes);
-            out.write('\r');
-            out.write('\n');
+            write(bytes, 0, bytes.length);
         }
+    }
+
+    private void write(byte[] bytes, int from, int length) throws IOException {
+        header('$', length);
+        out.write(bytes, from, length);
+        out.write('\r');
+        out.write('\n');
     }
 
     public void flush() throws IOException {

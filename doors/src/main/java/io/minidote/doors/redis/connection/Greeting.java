@@ -37,6 +37,10 @@ public sealed interface Greeting {
                     Answer.bulk(client.door().options().cluster() ? "cluster" : "standalone"));
             told.put("role", Answer.bulk("master"));
             told.put("modules", Answer.NOTHING);
+            var shards = client.door().shards();
+            if (shards != null) {
+                told.put("shard", Answer.bulk(shards.own().name()));
+            }
             return Answer.pairs(told);
         }
     }

@@ -108,6 +108,9 @@ final class ServerInfo {
                         .append("\r\n");
                 var lines = own(name, door);
                 lines.putAll(door.nodeInfo().section(name));
+                lines.computeIfPresent(
+                        "maxmemory",
+                        (_, most) -> Long.toString(door.eviction().limit(Long.parseLong(most))));
                 for (var field : UNUSED.getOrDefault(name, "").split(" ")) {
                     var colon = field.indexOf(':');
                     if (colon > 0) {

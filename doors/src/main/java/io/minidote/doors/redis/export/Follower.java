@@ -155,15 +155,16 @@ final class Follower {
     }
 
     /// MINIDOTE.RDB
-    void export(RdbWriter.Dialect dialect) {
+    void export(RdbWriter.Dialect dialect, List<Bytes> withoutLibraries) {
         var out = new Output(this::send);
         var writer =
                 new RdbWriter(
                         dialect,
                         (at, part) -> out.command("omitted", at.bucket(), at.key(), part),
                         chunk -> out.command("data", Bytes.owning(chunk)));
+        withoutLibraries.forEach(name -> writer.libraries.add(name.text()));
         writer.write(connection.door().replica().view(), connection.door().databases());
-        out.command("end", writer.keys());
+        out.command("end", writer.keys(), String.join(" ", writer.libraries));
         out.flush();
     }
 

@@ -14,6 +14,8 @@ import io.minidote.doors.redis.script.FunctionLibraries;
 import io.minidote.state.Location;
 import io.minidote.state.View;
 import java.util.LongSummaryStatistics;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /// Writes a view as an RDB file, in the oldest encodings and in bounded memory.
@@ -50,6 +52,9 @@ final class RdbWriter {
     private static final int DATABASE = 0xfe;
     private static final int END = 0xff;
 
+    /// The names of the libraries that the file has. Those of earlier shards are not written again.
+    final Set<String> libraries = new TreeSet<>();
+
     private final Crc64 checksum = new Crc64();
     private final Output out;
     private final Dialect dialect;
@@ -81,11 +86,13 @@ final class RdbWriter {
     /// @return the length of the file
     long write(View view, int databases) {
         out.write(Bytes.of(dialect.magic));
-        for (var code :
-                FunctionLibraries.all(ReadContext.of(view, view.time()::instant)).values()) {
-            out.write(FUNCTIONS);
-            string(code);
-        }
+        FunctionLibraries.all(ReadContext.of(view, view.time()::instant))
+                .forEach((name, code) -> {
+                    if (libraries.add(name)) {
+                        out.write(FUNCTIONS);
+                        string(code);
+                    }
+                });
         RedisKey.forEach(view, at -> key(at, RedisKey.of(view, at, databases, omissions)));
         out.write(END);
         out.flush();

@@ -41,11 +41,11 @@ public final class Replication {
                             "Takes the options and acknowledgements of a follower.",
                             Replication::configure),
                     MINIDOTE.flow(
-                            "minidote.rdb ANY|REDIS|VALKEY",
+                            "minidote.rdb ANY|REDIS|VALKEY [library …]",
                             Manner.SAVES,
                             "Sends an RDB file for `minidote export`, and closes the connection. The replies are "
                                     + "`data` with bytes, `omitted` with bucket, key and part, and `end` "
-                                    + "with the number of keys.",
+                                    + "with the number of keys and the names of all libraries. The named libraries are left out.",
                             ConnectionStep.alone(Replication::export).withData()),
                     MINIDOTE.flow(
                             "minidote.offset id",
@@ -82,7 +82,7 @@ public final class Replication {
         for (var dialect : RdbWriter.Dialect.values()) {
             if (dialect != RdbWriter.Dialect.FOLLOWER
                     && dialect.name().equals(request.keyword(1))) {
-                return begin(connection, () -> follower.export(dialect));
+                return begin(connection, () -> follower.export(dialect, request.from(2)));
             }
         }
         return Errors.SYNTAX;

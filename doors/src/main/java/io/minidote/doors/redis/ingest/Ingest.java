@@ -6,6 +6,7 @@ import io.minidote.base.MalformedBytes;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.LastWriterWinsRegister;
 import io.minidote.crdt.LastWriterWinsRegister.Operation;
+import io.minidote.doors.heap.FreeHeap;
 import io.minidote.doors.redis.access.Login;
 import io.minidote.doors.redis.backup.Imports;
 import io.minidote.doors.redis.command.Attempt;
@@ -20,10 +21,12 @@ import io.minidote.doors.redis.data.Slices;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.rdb.Item;
 import io.minidote.replica.Writing;
+import io.minidote.shard.Slots;
 import io.minidote.state.Bucket;
 import io.minidote.state.ExpiryHold;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.NoSuchElementException;
 
@@ -65,8 +68,8 @@ public final class Ingest {
                             "Applies items and stores the next position, in one transaction. Content that expires after the time *hold* is kept; -1 for no hold. Returns the skipped items.",
                             (writing, request) -> atPosition(writing, request, Ingest::apply)),
                     row(
-                            "clear position database cursor",
-                            "Deletes some keys, expired ones included, and returns the next cursor.",
+                            "clear position database cursor [slots]",
+                            "Deletes some keys, expired ones included, and returns the next cursor. *slots* limits it to a bitmap of slots.",
                             (writing, request) -> atPosition(writing, request, Ingest::clear)),
                     row("end", "Removes the position and the hold.", Ingest::end));
 
@@ -163,6 +166,10 @@ public final class Ingest {
         var bucket = request.word(3);
         var keys = new ArrayList<Bytes>();
         var next = writing.bucket(bucket).walk(cursor, CLEARED_KEYS, (key, _) -> keys.add(key));
+        if (request.size() > 5) {
+            var slots = BitSet.valueOf(request.word(5).asBuffer());
+            keys.removeIf(key -> !slots.get(Slots.of(key)));
+        }
         for (var key : keys) {
             if (request.deleting().delete(writing, bucket, key) instanceof Answer.Failure failure) {
                 return failure;
@@ -202,8 +209,7 @@ public final class Ingest {
     private static Answer applyAll(Writing writing, Request request, ByteReader in) {
         var skipped = new ArrayList<String>();
         var attempt = new Attempt(writing);
-        while (in.remaining() > 0) {
-            var item = Items.read(in);
+        for (var item : fetched(writing, in)) {
             var obstacle = Items.obstacle(item, request.door().commands(), request.databases());
             if (obstacle.isPresent()) {
                 skip(writing, request, item, obstacle.get(), skipped);
@@ -219,6 +225,24 @@ public final class Ingest {
         }
         put(writing, SKIPPED, Bytes.of(skipped(writing) + skipped.size()));
         return Answer.bulks(skipped);
+    }
+
+    /// Reads the items, and loads the places of their keys together: each is a cache miss.
+    private static List<Item> fetched(Writing writing, ByteReader in) {
+        var items = new ArrayList<Item>();
+        var keys = new ArrayList<Bytes>();
+        while (in.remaining() > 0) {
+            FreeHeap.toGrow(items.size());
+            var item = Items.read(in);
+            items.add(item);
+            if (item instanceof Item.Data data) {
+                keys.add(data.key());
+            }
+        }
+        if (keys.size() > 1) {
+            writing.fetch(Bytes.of(items.getFirst().database()), keys);
+        }
+        return items;
     }
 
     /// Reports a key once, and leaves no part of it.

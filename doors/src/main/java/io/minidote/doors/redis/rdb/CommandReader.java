@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 public final class CommandReader {
 
     private static final int LONGEST_LINE = 4 << 10;
+    private static final String FOREIGN = "this is neither a snapshot nor a command of Redis";
 
     private final RdbInput in;
     private final int longestWord;
@@ -39,15 +40,19 @@ public final class CommandReader {
     /// Reads one command or annotation. Returns null if it is not about data.
     public @Nullable Item next() throws IOException {
         if (in.peek() == '#') {
-            line(in);
+            in.require(line(in).startsWith("#TS:"), FOREIGN);
             return null;
         }
         var count = header('*');
         in.require(count > 0, "a command has no name");
         var words = new ArrayList<Bytes>();
         var room = longestCommand;
+        var total = 0L;
+        var longest = 0L;
         for (var i = 0L; i < count; i++) {
             var length = header('$');
+            total += length + Integer.BYTES;
+            longest = Math.max(longest, length);
             room = length > longestWord ? -1 : room - length - Integer.BYTES;
             if (room >= 0) {
                 FreeHeap.toGrow(words.size());
@@ -64,7 +69,9 @@ public final class CommandReader {
                 : Item.skipped(
                         database,
                         words.size() > 1 ? words.get(1) : Bytes.EMPTY,
-                        "a command is too large; raise limit.value");
+                        total - longest < LONGEST_LINE
+                                ? Slice.tooLong("a value", longest)
+                                : Slice.tooLong("a command", total));
     }
 
     private @Nullable Item interpret(List<Bytes> words) {
@@ -85,7 +92,7 @@ public final class CommandReader {
     }
 
     private long header(char kind) throws IOException {
-        in.require(in.octet() == kind, "this is neither a snapshot nor a command of Redis");
+        in.require(in.octet() == kind, FOREIGN);
         var number = 0L;
         for (var digit = in.octet(); digit != '\r'; digit = in.octet()) {
             in.require(

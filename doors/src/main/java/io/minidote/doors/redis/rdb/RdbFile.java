@@ -13,6 +13,8 @@ public final class RdbFile {
 
     private static final int VALKEY = 80;
 
+    private static final String HEADER = "REDIS0000";
+
     private static final int FIRST_WITH_CHECKSUM = 5;
 
     /// Redis and Valkey give different meanings to the types from this number on.
@@ -44,10 +46,15 @@ public final class RdbFile {
         this.in = in;
         this.sizes = sizes;
         in.beginChecksum();
-        var header = Bytes.owning(in.bytes(9)).text();
-        in.require(
-                header.matches("(REDIS\\d|VALKEY)\\d{3}"),
-                "this is no RDB file, which begins with REDIS or VALKEY");
+        var header = "";
+        while (header.length() < HEADER.length()) {
+            header += (char) in.octet();
+            // The unread rest counts as valid, so a short foreign file is not taken for a cut one.
+            var rest = (header.startsWith("V") ? "VALKEY000" : HEADER).substring(header.length());
+            in.require(
+                    (header + rest).matches("(REDIS\\d|VALKEY)\\d{3}"),
+                    "this is no RDB file, which begins with REDIS or VALKEY");
+        }
         version = Integer.parseInt(header.replaceFirst("\\D+", ""));
         if (!isKnown(version)) {
             throw in.bad(newer(version));
@@ -69,17 +76,24 @@ public final class RdbFile {
     }
 
     /// Reads the rest. The checksum is checked after the last item.
-    ///
-    /// @param modules gets the name of each module that has stored data outside of values
-    public void read(Consumer<Item> items, Consumer<String> modules) throws IOException {
+    public void read(Consumer<Item> items) throws IOException {
         for (var code = in.octet(); code != END; code = in.octet()) {
             switch (code) {
-                case KEY_METADATA -> skipMetadata(modules);
+                case KEY_METADATA -> skipMetadata();
                 case SLOT_SIZES -> in.skipNumbers(3);
                 case LIBRARY -> items.accept(Item.library(in.string(sizes.structure())));
-                case MODULE_DATA -> modules.accept(RdbValue.skipModule(in));
-                case IDLE_TIME -> in.number();
-                case FREQUENCY -> in.octet();
+                case MODULE_DATA ->
+                        in.omit(
+                                "data that the module %s keeps beside the values"
+                                        .formatted(RdbValue.skipModule(in)));
+                case IDLE_TIME -> {
+                    in.number();
+                    in.omit("the idle times of keys, which guide eviction");
+                }
+                case FREQUENCY -> {
+                    in.octet();
+                    in.omit("the access frequencies of keys, which guide eviction");
+                }
                 case NOTE -> readNote(items);
                 case DATABASE_SIZES -> in.skipNumbers(2);
                 case EXPIRY_MILLIS -> expires = Math.max(0, in.fixed(8));
@@ -112,7 +126,7 @@ public final class RdbFile {
         }
     }
 
-    private void skipMetadata(Consumer<String> modules) throws IOException {
+    private void skipMetadata() throws IOException {
         in.require(
                 version != VALKEY,
                 "the snapshot was taken during a migration of slots; take another one");
@@ -120,7 +134,7 @@ public final class RdbFile {
             in.skip(4);
             RdbValue.skipModuleData(in);
         }
-        modules.accept("metadata of keys");
+        in.omit("metadata that modules attach to keys");
     }
 
     private void readKey(int type, Consumer<Item> items) throws IOException {

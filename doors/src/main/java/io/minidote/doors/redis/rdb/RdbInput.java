@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.Arrays;
 import java.util.Locale;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The numbers and strings of RDB in a stream of bytes, with their position and checksum. The end
@@ -23,6 +24,7 @@ public final class RdbInput {
 
     private final InputStream source;
     private final long size;
+    private final Consumer<String> omissions;
     private final byte[] buffer;
     private final Crc64 checksum = new Crc64();
 
@@ -35,9 +37,18 @@ public final class RdbInput {
     /// The position of the buffer's first byte.
     private long start;
 
-    /// @param size the number of bytes, or [Long#MAX_VALUE] if it is unknown
+    /// The length of the string that was skipped last.
+    private long skippedLength;
+
     public RdbInput(InputStream source, long size) {
+        this(source, size, _ -> {});
+    }
+
+    /// @param omissions gets the kind of each detail that is read and not passed on
+    /// @param size the number of bytes, or [Long#MAX_VALUE] if it is unknown
+    public RdbInput(InputStream source, long size, Consumer<String> omissions) {
         this.source = source;
+        this.omissions = omissions;
         this.size = size;
         buffer = new byte[Math.clamp(size, 1, BUFFER)];
     }
@@ -59,6 +70,14 @@ public final class RdbInput {
         if (!condition) {
             throw bad(cause);
         }
+    }
+
+    void omit(String detail) {
+        omissions.accept(detail);
+    }
+
+    long skippedLength() {
+        return skippedLength;
     }
 
     void beginChecksum() {
@@ -173,7 +192,7 @@ public final class RdbInput {
     Bytes string(int longest) throws IOException {
         var string = stringUpTo(longest);
         if (string == null) {
-            throw bad("a name or a packed collection is longer than %d bytes".formatted(longest));
+            throw bad(Slice.tooLong("a name or a packed collection", skippedLength));
         }
         return string;
     }
@@ -189,6 +208,7 @@ public final class RdbInput {
             if (length <= longest) {
                 return Bytes.owning(bytes((int) length));
             }
+            skippedLength = length;
             skip(length);
             return null;
         }
@@ -208,6 +228,7 @@ public final class RdbInput {
                 whole > 0 && length / 2 <= whole && whole / BEST_RATIO <= length,
                 "the lengths of a compressed string are impossible");
         if (whole > longest) {
+            skippedLength = whole;
             skip(length);
             return null;
         }

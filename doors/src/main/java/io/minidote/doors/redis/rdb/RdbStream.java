@@ -57,7 +57,12 @@ final class RdbStream {
         var last = new StreamId(in.number(), in.number());
         var added = entries;
         if (type >= WITH_COUNTS) {
-            in.skipNumbers(4); // the first id and the greatest deleted one
+            in.skipNumbers(2); // the first id
+            var deleted = new StreamId(in.number(), in.number());
+            if (!deleted.equals(StreamId.ZERO) && !deleted.equals(last)) {
+                in.omit(
+                        "the greatest deleted IDs of streams (max-deleted-entry-id in XINFO STREAM)");
+            }
             added = in.number();
         }
         in.require(
@@ -121,6 +126,7 @@ final class RdbStream {
             var consumer = value.word();
             value.add(Kind.CONSUMER, group, consumer);
             in.skip(type >= WITH_ACTIVE_TIME ? 16 : 8);
+            in.omit("the idle times of the consumers of streams; pending entries keep theirs");
             readPending(group, consumer, deliveries);
         }
         if (type >= WITH_RELEASED) {

@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +38,9 @@ public final class RdbValue {
 
     /// The reason why the value is skipped.
     private @Nullable String unfit;
+
+    /// The length of the longest word beyond the limit.
+    private long longest;
 
     private RdbValue(RdbInput in, Sizes sizes, Consumer<Slice> slices) {
         this.in = in;
@@ -198,15 +200,15 @@ public final class RdbValue {
     Bytes word() throws IOException {
         var word = in.stringUpTo(sizes.word());
         if (word == null) {
-            unfit = tooLong(sizes.word());
+            exceed(in.skippedLength());
             return Bytes.EMPTY;
         }
         return word;
     }
 
-    private static String tooLong(int longest) {
-        return String.format(
-                Locale.ROOT, "a value is longer than %,d bytes; raise limit.value", longest);
+    private void exceed(long length) {
+        longest = Math.max(longest, length);
+        unfit = Slice.tooLong("a value", longest);
     }
 
     List<Bytes> unpack(Packing packing) throws IOException {
@@ -241,7 +243,7 @@ public final class RdbValue {
     /// Adds a word to the latest element.
     void append(Bytes word) {
         if (word.length() > sizes.word()) {
-            unfit = tooLong(sizes.word());
+            exceed(word.length());
         }
         words.add(word);
         weight += word.length() + WORD_WEIGHT;

@@ -2,6 +2,7 @@ package io.minidote.doors.redis.rdb;
 
 import io.minidote.base.Bytes;
 import java.util.List;
+import java.util.Locale;
 
 /// A part of a value. The slices of a value, in their order, create it at an empty key.
 public record Slice(Kind kind, List<Bytes> words) {
@@ -40,6 +41,19 @@ public record Slice(Kind kind, List<Bytes> words) {
 
         /// The reason why Minidote can't hold the value. It cancels the slices before it.
         SKIPPED
+    }
+
+    /// The reason for skipping something of `length` bytes, with the setting that admits it.
+    static String tooLong(String what, long length) {
+        return String.format(
+                Locale.ROOT,
+                "%s has %,d bytes; %s",
+                what,
+                length,
+                length > RdbInput.LONGEST
+                        ? "limit.value can't admit more than 512 MiB"
+                        : "it needs limit.value = \"%d MiB\" at every node, and 16 times that as heap"
+                                .formatted(Math.ceilDiv(length, 1 << 20)));
     }
 
     public static Slice skipped(String why) {

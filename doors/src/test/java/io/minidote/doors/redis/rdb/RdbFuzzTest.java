@@ -29,9 +29,11 @@ class RdbFuzzTest extends FuzzTarget {
 
     private static List<Item> read(byte[] input) {
         var items = new ArrayList<Item>();
-        var in = new RdbInput(new ByteArrayInputStream(input), Long.MAX_VALUE);
+        var in =
+                new RdbInput(
+                        new ByteArrayInputStream(input), Long.MAX_VALUE, FuzzTarget::presentable);
         try {
-            new RdbFile(in, SIZES).read(items::add, FuzzTarget::presentable);
+            new RdbFile(in, SIZES).read(items::add);
             var commands = new CommandReader(in, 0, SIZES.word(), SIZES.word());
             while (in.position() < input.length) {
                 Optional.ofNullable(commands.next()).ifPresent(items::add);

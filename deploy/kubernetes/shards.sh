@@ -1,0 +1,33 @@
+#!/usr/bin/env bash
+#
+# Prints the manifests of a database with N shards: minidote.yaml once for each, under the names minidote-s1 to minidote-sN.
+# Set image, memory and storage in that file, and make the secret as its first lines show. Then:
+#
+#     bash deploy/kubernetes/shards.sh 3 | kubectl apply --filename -
+#
+# Cluster clients connect to minidote-s1:6379. N is fixed once the shards have started.
+
+set -eu -o pipefail
+
+if [[ $# != 1 || ! $1 =~ ^[1-9][0-9]{0,2}$ || $1 -gt 256 ]]; then
+    echo "usage: shards.sh N, with a number of shards from 1 to 256" >&2
+    exit 2
+fi
+
+map=
+for i in $(seq "$1"); do
+    map+="${map:+,}s$i@minidote-s$i.\$(NAMESPACE).svc:6379"
+done
+
+for i in $(seq "$1"); do
+    echo ---
+    awk -v shard="s$i" -v map="$map" '
+        /^#/ || /^$/ { next }
+        /metadata: |app: |minidote-peers|MINIDOTE_HTTP_NAMES/ { gsub(/minidote/, "minidote-" shard) }
+        { print }
+        /name: NAMESPACE,/ {
+            print "            - { name: MINIDOTE_SHARD_NAME, value: " shard " }"
+            print "            - { name: MINIDOTE_SHARD_MAP, value: \"" map "\" }"
+        }
+    ' "$(dirname "$0")/minidote.yaml"
+done
