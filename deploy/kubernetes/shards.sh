@@ -1,8 +1,13 @@
 #!/usr/bin/env bash
 #
 # Prints the manifests of a database with N shards: minidote.yaml once for each, under the names minidote-s1 to minidote-sN.
-# Set image, memory and storage in that file, and make the secret as its first lines show. Then:
+# Set image, memory and storage in that file. For three shards:
 #
+#     pods=$(echo minidote-s{1..3}-{0,1,2})
+#     deploy/bin/minidote-certificates --nodes "${pods// /,}" secrets
+#     kubectl create secret generic minidote \
+#         $(for n in $pods; do echo --from-file=$n.pem=secrets/$n/node.pem --from-file=$n.key=secrets/$n/node.key; done) \
+#         --from-file=secrets/ca.pem --from-literal=password="$(head -c 18 /dev/urandom | base64)"
 #     bash deploy/kubernetes/shards.sh 3 | kubectl apply --filename -
 #
 # Cluster clients connect to minidote-s1:6379. N is fixed once the shards have started.

@@ -177,6 +177,20 @@ class ImportTest extends ImportFixture {
     }
 
     @Test
+    void strongKeysStopTheImportWithTheRemedy() throws IOException {
+        var strong =
+                closing(
+                        Peer.at(
+                                closing(NodeInTest.serving(folder.resolve("strong"), Map.of()))
+                                        .port()));
+        succeeds(Said.by("strong", "add", "lock:*", "--at", "" + strong.port()));
+        fails(
+                strong.imports(commands("SET plain 1", "SET lock:1 1")),
+                ExitCode.FAILED,
+                "add their rule after the import");
+    }
+
+    @Test
     void badFilesChangeNothing() throws IOException {
         var source = source(Program.VALKEY);
         source.run("SET first 1; SET key value");

@@ -3,6 +3,7 @@ package io.minidote.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.local.FreePorts;
+import io.minidote.local.NodePlace;
 import io.minidote.programs.Program;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -249,6 +250,25 @@ class ShardedMovingTest extends ImportFixture {
     }
 
     @Test
+    void aShardWithWritesThatAFailoverHasLostStopsTheImport() throws IOException {
+        var primary = source(Program.REDIS_8, "--repl-ping-replica-period", "3600");
+        var replica = source(Program.REDIS_8, "--replicaof", NodePlace.HOST, "" + primary.port());
+        var follower = follow(primary);
+        primary.run("INCR {b}; WAIT 2 0");
+        replica.run("REPLICAOF NO ONE");
+        shards.getLast().repeat(5, "SET {a}# " + "x".repeat(190_000));
+        shards.getLast().run("CONFIG SET maxmemory 1mb");
+        primary.run("MULTI; INCR {b}; SET {a} " + "x".repeat(200_000) + "; EXEC");
+        fails(follower.join(), ExitCode.FAILED, "OOM");
+        shards.getLast().run("CONFIG SET maxmemory 200mb");
+        fails(
+                middle().imports("--follow", replica.url()),
+                ExitCode.FAILED,
+                "a shard has writes that",
+                "has lost");
+    }
+
+    @Test
     void commandsAcrossSlotsAreListed() throws IOException {
         source(Program.VALKEY, "--appendonly", "yes")
                 .run(
@@ -273,6 +293,11 @@ class ShardedMovingTest extends ImportFixture {
         assertThat(node.imports("--dry-run", seed.url()).out()).contains("168 keys");
         succeeds(node.imports("--scan", seed.url()));
         assertThat(node.contents()).isEqualTo(contents(primaries));
+        seed.repeat(10, "SET {a}large# " + "x".repeat(200_000));
+        shards.getLast().run("CONFIG SET maxmemory 1mb");
+        fails(middle().imports(seed.url()), ExitCode.FAILED, "OOM");
+        seed.repeat(10, "DEL {a}large#");
+        shards.getLast().run("CONFIG SET maxmemory 200mb");
         succeeds(middle().imports(seed.url()));
         assertThat(contents(shards)).isEqualTo(contents(primaries));
 
