@@ -12,11 +12,11 @@ class DemoTest {
     private static final String KEPT = "data and logs are in ";
 
     @Test
-    void allNineFindingsHold() throws Exception {
+    void allFindingsHold() throws Exception {
         var said = Said.by("demo", "--updates", "1000", "--keep");
         assertThat(said.exitCode()).as(said.toString()).isEqualTo(0);
-        assertThat(said.out().lines().filter(line -> line.startsWith("✓"))).hasSize(9);
-        assertThat(said.out()).contains("all 9 held");
+        assertThat(said.out().lines().filter(line -> line.startsWith("✓"))).hasSize(10);
+        assertThat(said.out()).contains("all 10 held");
 
         var kept = said.out().lines().filter(line -> line.startsWith(KEPT)).findFirst();
         var folder = Path.of(kept.orElseThrow().substring(KEPT.length()));

@@ -9,6 +9,7 @@ import io.minidote.crdt.OperationParts;
 import io.minidote.execution.InteractiveTransaction;
 import io.minidote.link.MemoryNetwork;
 import io.minidote.link.PeerAddress;
+import io.minidote.node.Administration;
 import io.minidote.node.Configuration;
 import io.minidote.node.Node;
 import io.minidote.node.Setting;
@@ -226,6 +227,20 @@ public final class Minidote extends Database implements AutoCloseable {
             return clock;
         }
         throw NotDone.because(response);
+    }
+
+    /// Makes keys strong in the whole cluster, as `minidote strong add` does, and waits until that
+    /// is in force.
+    ///
+    /// @param pattern a key, or the beginning of keys followed by `*`
+    /// @throws NotDone.Refused if the pattern is invalid, or a member does not confirm it in time
+    public void makeStrong(String bucket, String pattern) {
+        var answer = new CompletableFuture<Administration.Answer>();
+        node.administration()
+                .run(List.of("strong", "add", pattern, "--database", bucket), answer::complete);
+        if (answer.join() instanceof Administration.Answer.Refused refused) {
+            throw new NotDone.Refused(refused.why());
+        }
     }
 
     /// Waits until this replica shows every update of strong keys that any replica has

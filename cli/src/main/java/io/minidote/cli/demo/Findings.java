@@ -18,6 +18,7 @@ final class Findings {
                 new WipedComesBackWhole(),
                 new NodesJoin(),
                 new NamesAreUsedAgain(),
-                new ForgottenComeBack());
+                new ForgottenComeBack(),
+                new LocksHaveOneHolder());
     }
 }
