@@ -102,7 +102,10 @@ final class TortureCommand implements Callable<Integer> {
                             + " Possible: ${COMPLETION-CANDIDATES}.")
     private List<String> faults = List.of();
 
-    @Option(
+    @Option(names = "--no-strong", description = "Use no strong keys. Otherwise as many further clients write them.")
+private boolean noStrong;
+
+@Option(
             names = "--tls",
             description = "Nodes speak TLS with each other, with a certificate made for this run.")
     private boolean tls;
@@ -133,8 +136,7 @@ final class TortureCommand implements Callable<Integer> {
                         time,
                         nodes,
                         clients,
-                        kinds(),
-                        tls,
+                        kinds(), !noStrong, tls,
                         !unprivileged,
                         emptyFolder(),
                         keep);

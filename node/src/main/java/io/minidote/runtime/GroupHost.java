@@ -1,5 +1,6 @@
 package io.minidote.runtime;
 
+import java.util.Optional;
 import io.minidote.base.Bytes;
 import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.PeerMessage;
@@ -25,6 +26,7 @@ final class GroupHost implements Group.Host {
     private final long began = System.nanoTime();
     private final List<Input> told = new ArrayList<>();
     private String logged = "";
+private boolean isHandingOver;
 
     GroupHost(Lifecycle node) {
         this.node = node;
@@ -50,7 +52,16 @@ final class GroupHost implements Group.Host {
         return false;
     }
 
-    boolean hasInputs() {
+    /// Runs the timers. A node should not lead while it stops, or if it can't run the commands of other nodes.
+void tick() throws IOException {
+group.mayLead(!node.isClosing() && node.gateway.evaluation.isPresent());
+group.tick();
+}
+
+/// Whether this node leads, but takes no proposals.
+boolean isHandingOver() { return isHandingOver && group.isRunning(); }
+
+boolean hasInputs() {
         return !told.isEmpty();
     }
 
@@ -78,7 +89,8 @@ final class GroupHost implements Group.Host {
     public void tell(Input.OfGroup input) {
         told.add(input);
         if (input instanceof Input.GroupChanged(var status)) {
-            var text =
+            isHandingOver = !status.isReady() && status.leader().equals(Optional.of(node.storage.replica()));
+var text =
                     status.leader().map(it -> it + " leads").orElse("no leader")
                             + ", voters "
                             + status.voters();

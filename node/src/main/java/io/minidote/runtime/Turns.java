@@ -43,7 +43,9 @@ final class Turns {
     /// They need as long to notice that an earlier process of this node is silent.
     private static final Duration IDENTITY_CHECK = Duration.ofSeconds(3);
 
-    private final Lifecycle node;
+    private static final Duration HAND_OVER = Duration.ofSeconds(1);
+
+private final Lifecycle node;
     private final Pacing pacing;
 
     /// Is told that data has been set aside.
@@ -166,7 +168,7 @@ final class Turns {
                 }
             }
         }
-        node.strong.group().tick();
+        node.strong.tick();
         node.strong.moveInputsTo(inputs);
         statusReader.inspect(now, inputs);
         if (node.archive.due(node.writer.appendedBytes(), now)) {
@@ -380,7 +382,8 @@ final class Turns {
         while (node.mailbox.requests() > 0 && node.clock.now().isBefore(until)) {
             turn();
         }
-        perform(step(List.of(new Input.Pace(Duration.ZERO))));
+        handOver();
+perform(step(List.of(new Input.Pace(Duration.ZERO))));
         // A turn answers all that it takes; the remaining requests wait for their clocks.
         node.disconnect();
         node.archive.await(Duration.between(node.clock.now(), until));
@@ -390,4 +393,11 @@ final class Turns {
         }
         node.finish();
     }
+
+/// Passes the lead of the strong keys on, so that the other voters need not wait for a timeout.
+private void handOver() throws IOException, InterruptedException {
+var until = node.clock.now().plus(HAND_OVER);
+node.strong.tick();
+while (node.strong.isHandingOver() && node.clock.now().isBefore(until)) { Thread.sleep(1); turn(); }
+}
 }

@@ -35,7 +35,19 @@ final class Participant implements Transport {
     /// A seat counts as current if it lacks at most this number of committed entries.
     private static final int NEARLY = 1024;
 
-    private final ReplicaId group;
+    /// MicroRaft adds a random time to each election timeout. That is less than a round trip between sites, so two candidates could tie again and again. Here each voter waits longer than the one before it.
+private final class ElectionNoise extends Random {
+private static final int STEP_MILLIS = 200;
+
+ElectionNoise(long seed) { super(seed); }
+
+@Override public int nextInt(int bound) {
+var place = Math.max(0, seats().voters().indexOf(store.seat()));
+return place * STEP_MILLIS * Tasks.SPEED + super.nextInt(bound);
+}
+}
+
+private final ReplicaId group;
     private final GroupOptions options;
     private final SeatStore store;
     private final Tasks tasks;
@@ -56,7 +68,7 @@ final class Participant implements Transport {
         this.store = store;
         this.host = host;
         group = plan.group();
-        tasks = new Tasks(random, host);
+        tasks = new Tasks( host);
         Consumer<Bytes> unlessFailed =
                 entry -> {
                     if (!store.hasFailed()) {
@@ -81,7 +93,7 @@ final class Participant implements Transport {
                         .setConfig(config.build())
                         .setExecutor(tasks)
                         .setClock(tasks.clock())
-                        .setRandom(random)
+                        .setRandom(new ElectionNoise(random.nextLong()))
                         .setStore(store)
                         .setTransport(this)
                         .setStateMachine(entries)

@@ -27,12 +27,11 @@ final class Tasks implements RaftNodeExecutor {
     private final PriorityQueue<Timer> timers =
             new PriorityQueue<>(
                     Comparator.comparingLong(Timer::due).thenComparingLong(Timer::order));
-    private final Random random;
     private final Group.Host host;
     private long scheduled;
 
-    Tasks(Random random, Group.Host host) {
-        this.random = random;
+    Tasks( Group.Host host) {
+        
         this.host = host;
     }
 
@@ -55,12 +54,10 @@ final class Tasks implements RaftNodeExecutor {
         ready.add(task);
     }
 
-    /// Each delay grows by up to a half. MicroRaft's own variation is shorter than a round trip
-    /// between sites, so two candidates would tie again and again.
     @Override
     public void schedule(Runnable task, long delay, TimeUnit unit) {
-        var least = unit.toMillis(delay);
-        timers.add(new Timer(now() + least + random.nextLong(least / 2 + 1), scheduled++, task));
+        
+        timers.add(new Timer(now() + unit.toMillis(delay), scheduled++, task));
     }
 
     void runTimers() {

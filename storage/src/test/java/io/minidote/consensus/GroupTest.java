@@ -38,7 +38,15 @@ class GroupTest {
         }
     }
 
-    @Test
+    @Test void leaderThatShouldNotLeadHandsOverAndKeepsItsVote() throws IOException {
+groups.join("abc").settledVoters();
+groups.node("a").group.mayLead(false);
+groups.node("b").group.mayLead(false);
+assertThat(groups.settledVoters()).isEqualTo("abc");
+assertThat(groups.leader().id.name()).isEqualTo("c");
+}
+
+@Test
     void onlyNamedNodesVote() throws IOException {
         groups.options = new GroupOptions(List.of("b"), 16, 2048);
         assertThat(groups.join("abc").settledVoters()).isEqualTo("b");

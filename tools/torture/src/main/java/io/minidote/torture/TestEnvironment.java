@@ -1,5 +1,6 @@
 package io.minidote.torture;
 
+import io.minidote.torture.environment.LostVoters;
 import io.minidote.api.Minidote;
 import io.minidote.local.ClusterCertificate;
 import io.minidote.local.NodeProcess;
@@ -96,7 +97,7 @@ final class TestEnvironment implements AutoCloseable {
                         disks,
                         clocks,
                         new Tracers(nodes),
-                        new ClientGates());
+                        new ClientGates(), new LostVoters());
         return new TestEnvironment(network, arena, folder);
     }
 

@@ -122,6 +122,7 @@ public final class Torture {
             var began = Instant.now();
             say("ports: %s", site.addresses(cast.everybody()));
             site.start(STARTING);
+if (options.strong()) { StrongLoad.makeKeysStrong(site.arena().nodes(), STARTING); }
             say(
                     "%d nodes serve after %.1f s, one of them inside this process%s; seed %d; everything is in %s",
                     cast.steady().size(),
@@ -192,11 +193,16 @@ public final class Torture {
                                 recorder,
                                 chance.split()));
             }
-            live(clients, nemesis, recorder);
+            var strong = new StrongLoad(site.arena().nodes(), recorder::now);
+var all = new ArrayList<Runnable>(clients);
+if (options.strong()) { clients.forEach(_ -> all.add(strong.client(chance.split()))); }
+live(all, nemesis, recorder);
             report.struck(nemesis.struck());
             report.add(Availability.judge(cast, nemesis.struck(), recorder.asked()));
             report.add(durable(nemesis));
-            heal(site, clients, recorder, report);
+            heal(site, recorder, report);
+if (options.strong()) { report.add(strong.finish(folder, ENDING_FAULTS)); }
+compare(site, clients, recorder, report);
             report.time(recorder.now());
         }
         report.add(arbitrated(judge.judge(history), report));
@@ -237,7 +243,7 @@ public final class Torture {
     }
 
     /// Runs clients and faults side by side for the requested time.
-    private void live(List<Client> clients, Nemesis nemesis, Recorder recorder)
+    private void live(List<Runnable> clients, Nemesis nemesis, Recorder recorder)
             throws InterruptedException {
         var threads = new ArrayList<Thread>();
         try {
@@ -277,7 +283,7 @@ public final class Torture {
                 Report.going(nemesis.going()));
     }
 
-    private void heal(TestEnvironment site, List<Client> clients, Recorder recorder, Report report)
+    private void heal(TestEnvironment site, Recorder recorder, Report report)
             throws IOException, InterruptedException {
         say("%4d s: all faults are repaired", recorder.now().toSeconds());
         var arena = site.arena();
@@ -290,7 +296,11 @@ public final class Torture {
                         arena.retire(cast.spare(), AGREEING)
                                 ? List.of()
                                 : List.of(cast.spare() + " could neither leave nor be forgotten")));
-        var agreement = new Agreement(site.witnesses()).await(AGREEING);
+        }
+
+private void compare(TestEnvironment site, List<Client> clients, Recorder recorder, Report report) throws IOException, InterruptedException {
+var arena = site.arena();
+var agreement = new Agreement(site.witnesses()).await(AGREEING);
         report.add(List.of(agreement.clocks(), agreement.states()));
         var ages = clients.stream().mapToInt(Client::age).max().orElse(0) + 1;
         report.add(

@@ -13,6 +13,7 @@ import java.util.Set;
 /// @param nodes the number of node processes. One more node runs inside this process, and one joins
 ///   and leaves
 /// @param kinds the faults that may happen, if the machine can produce them
+/// @param strong whether as many further clients write strong keys
 /// @param tls whether nodes use TLS between each other
 /// @param privileged whether to use abilities that need root
 /// @param folder for all files of the run; a new temporary folder if empty
@@ -23,7 +24,7 @@ public record TortureOptions(
         int nodes,
         int clients,
         Set<FaultKind> kinds,
-        boolean tls,
+        boolean strong, boolean tls,
         boolean privileged,
         Optional<Path> folder,
         boolean keep) {

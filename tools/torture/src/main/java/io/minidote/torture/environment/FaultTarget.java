@@ -15,7 +15,7 @@ public record FaultTarget(
         SmallDisks disks,
         Clocks clocks,
         Tracers tracers,
-        ClientGates turnstiles) {
+        ClientGates turnstiles, LostVoters lostVoters) {
 
     private static final Duration LEAVING_CLIENTS = Duration.ofSeconds(12);
 
@@ -49,6 +49,7 @@ public record FaultTarget(
             while (!done) {
                 try {
                     demandSafe(node);
+lostVoters.add(nodes.running(node).orElseThrow(() -> new NotNow(node + " does not run")));
                     done = true;
                 } catch (NotNow notNow) {
                     if (Instant.now().isAfter(until)) {

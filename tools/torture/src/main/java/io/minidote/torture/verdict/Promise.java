@@ -59,7 +59,8 @@ enum Promise {
             "tests repairs after a crash, but no damaged bytes",
             Set.of(FaultKind.KILL, FaultKind.LONE_KILL, FaultKind.SYNC_FAILS, FaultKind.FULL_DISK),
             "P12 intact"),
-    CLOSED("P13 closed", "a run does not test credentials", Set.of());
+    CLOSED("P13 closed", "a run does not test credentials", Set.of()),
+STRONG("P14 strong", "", Set.of(), StrongHistory.LINEARIZABLE, StrongHistory.CONTINUES);
 
     private final String title;
     private final String remark;
