@@ -102,10 +102,12 @@ final class TortureCommand implements Callable<Integer> {
                             + " Possible: ${COMPLETION-CANDIDATES}.")
     private List<String> faults = List.of();
 
-    @Option(names = "--no-strong", description = "Use no strong keys. Otherwise as many further clients write them.")
-private boolean noStrong;
+    @Option(
+            names = "--no-strong",
+            description = "Use no strong keys. Otherwise as many further clients write them.")
+    private boolean noStrong;
 
-@Option(
+    @Option(
             names = "--tls",
             description = "Nodes speak TLS with each other, with a certificate made for this run.")
     private boolean tls;
@@ -136,7 +138,9 @@ private boolean noStrong;
                         time,
                         nodes,
                         clients,
-                        kinds(), !noStrong, tls,
+                        kinds(),
+                        !noStrong,
+                        tls,
                         !unprivileged,
                         emptyFolder(),
                         keep);

@@ -101,7 +101,11 @@ class TortureTest {
         assertThat(held).as("%s", said).isTrue();
         assertThat(said.toString())
                 .contains("left out: one-way", "✓ P4 converge", "✓ CyclicCO", "held")
-                .contains("✓ OwnWrites", "✓ Linearizable", "✓ strong writes", "P11 bounded   not judged")
+                .contains(
+                        "✓ OwnWrites",
+                        "✓ Linearizable",
+                        "✓ strong writes",
+                        "P11 bounded   not judged")
                 .containsPattern("✓ P8 available .*\\([1-9].* times while cut off")
                 .containsPattern("kill +[1-9][0-9]* times")
                 .containsPattern("partition +[1-9][0-9]* times");
@@ -131,7 +135,8 @@ class TortureTest {
                         nodes,
                         4,
                         kinds,
-                        !privileged, !privileged,
+                        !privileged,
+                        !privileged,
                         privileged,
                         Optional.of(folder.resolve("run")),
                         false);

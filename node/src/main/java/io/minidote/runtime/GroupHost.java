@@ -1,6 +1,5 @@
 package io.minidote.runtime;
 
-import java.util.Optional;
 import io.minidote.base.Bytes;
 import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.PeerMessage;
@@ -10,7 +9,10 @@ import io.minidote.consensus.Group;
 import io.minidote.replica.Input;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,12 +23,25 @@ import org.slf4j.LoggerFactory;
 final class GroupHost implements Group.Host {
     private static final Logger LOG = LoggerFactory.getLogger("io.minidote.node.Node");
 
+    /// A member counts as waiting for this time after its last strong request.
+    private static final long WAITING_MILLIS = 250;
+
+    /// A follower without waiting clients collects committed entries for this time, and logs them
+    /// with one sync.
+    private static final long COLLECTING_MILLIS = 10;
+
     private final Lifecycle node;
     private final Group group;
     private final long began = System.nanoTime();
     private final List<Input> told = new ArrayList<>();
     private String logged = "";
-private boolean isHandingOver;
+    private boolean leads;
+    private boolean isHandingOver;
+
+    /// By the names of the members.
+    private final Map<String, Long> waitsUntil = new HashMap<>(); // never iterated
+
+    private long collectsUntil;
 
     GroupHost(Lifecycle node) {
         this.node = node;
@@ -49,19 +64,41 @@ private boolean isHandingOver;
             group.receive(envelope.from(), bytes);
             return true;
         }
+        note(envelope);
         return false;
     }
 
-    /// Runs the timers. A node should not lead while it stops, or if it can't run the commands of other nodes.
-void tick() throws IOException {
-group.mayLead(!node.isClosing() && node.gateway.evaluation.isPresent());
-group.tick();
-}
+    /// Notes a received or sent message of the replica.
+    void note(Envelope envelope) {
+        if (envelope.message() instanceof PeerMessage.Strong) {
+            waitsUntil.put(envelope.from().name(), millis() + WAITING_MILLIS);
+        }
+    }
 
-/// Whether this node leads, but takes no proposals.
-boolean isHandingOver() { return isHandingOver && group.isRunning(); }
+    @Override
+    public boolean awaitsEntries(ReplicaId member) {
+        return millis() < waitsUntil.getOrDefault(member.name(), 0L);
+    }
 
-boolean hasInputs() {
+    /// Whether the replica should get the inputs of the group now, even if it has no others.
+    boolean isUrgent() {
+        return hasInputs()
+                && (leads || millis() >= collectsUntil || awaitsEntries(node.storage.replica()));
+    }
+
+    /// Runs the timers. A node should not lead while it stops, or if it can't run the commands of
+    /// other nodes.
+    void tick() throws IOException {
+        group.mayLead(!node.isClosing() && node.gateway.evaluation.isPresent());
+        group.tick();
+    }
+
+    /// Whether this node leads, but takes no proposals.
+    boolean isHandingOver() {
+        return isHandingOver && group.isRunning();
+    }
+
+    boolean hasInputs() {
         return !told.isEmpty();
     }
 
@@ -69,6 +106,7 @@ boolean hasInputs() {
         if (hasInputs()) {
             inputs.addAll(told);
             told.clear();
+            collectsUntil = millis() + COLLECTING_MILLIS;
         }
     }
 
@@ -89,8 +127,9 @@ boolean hasInputs() {
     public void tell(Input.OfGroup input) {
         told.add(input);
         if (input instanceof Input.GroupChanged(var status)) {
-            isHandingOver = !status.isReady() && status.leader().equals(Optional.of(node.storage.replica()));
-var text =
+            leads = status.leader().equals(Optional.of(node.storage.replica()));
+            isHandingOver = leads && !status.isReady();
+            var text =
                     status.leader().map(it -> it + " leads").orElse("no leader")
                             + ", voters "
                             + status.voters();

@@ -1,6 +1,7 @@
 package io.minidote.runtime;
 
 import io.minidote.broadcast.PeerMessage;
+import io.minidote.replica.Input;
 import java.time.Duration;
 import java.util.List;
 
@@ -30,6 +31,11 @@ final class Pacing {
     // Only the thread that takes a turn uses the rest.
 
     private long pauseNanos;
+
+    /// Until then messages don't wait for clients, because clients of strong keys wait for
+    /// messages.
+    private long strongUntil;
+
     private long decidedAt;
     private long nanosInTurns;
     private int turnsOfClients;
@@ -40,6 +46,7 @@ final class Pacing {
 
         decidedAt = now;
         clientsExpectedUntil = now;
+        strongUntil = now;
     }
 
     /// Whether messages of peers should wait for the next turn of clients. For any thread.
@@ -63,6 +70,9 @@ final class Pacing {
     void count(long began, long ended, List<Mailbox.Mail> mails) {
         var before = requests;
         for (var mail : mails) {
+            if (isStrong(mail)) {
+                strongUntil = ended + LONGEST_PAUSE_NANOS;
+            }
             if (mail instanceof Mailbox.Mail.Request) {
                 requests++;
             } else if (mail instanceof Mailbox.Mail.Message message) {
@@ -71,12 +81,19 @@ final class Pacing {
         }
         if (requests > before) {
             turnsOfClients++;
-            clientsExpectedUntil = ended + pauseNanos;
+            clientsExpectedUntil = ended - strongUntil < 0 ? ended : ended + pauseNanos;
         }
         nanosInTurns += ended - began;
         if (ended - decidedAt >= PERIOD_NANOS) {
             decide(ended);
         }
+    }
+
+    private static boolean isStrong(Mailbox.Mail mail) {
+        return mail instanceof Mailbox.Mail.Request request
+                        && request.input() instanceof Input.Strong
+                || mail instanceof Mailbox.Mail.Message message
+                        && message.input().envelope().message() instanceof PeerMessage.Strong;
     }
 
     private static int transactions(PeerMessage message) {

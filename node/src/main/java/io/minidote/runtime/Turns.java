@@ -45,7 +45,7 @@ final class Turns {
 
     private static final Duration HAND_OVER = Duration.ofSeconds(1);
 
-private final Lifecycle node;
+    private final Lifecycle node;
     private final Pacing pacing;
 
     /// Is told that data has been set aside.
@@ -136,11 +136,11 @@ private final Lifecycle node;
 
     private void take(long room, List<Mailbox.Mail> mails) throws IOException {
         var began = System.nanoTime();
-        turnBegan = began;
         var now = node.clock.now();
         var inputs = new ArrayList<Input>(mails.size() + 4);
         inputs.add(new Input.Tick(now, Instant.now()));
         inputs.add(node.writer.roomInput(room));
+        var usual = inputs.size();
         if (pacing.pauseNanos() != toldPause) {
             toldPause = pacing.pauseNanos();
             inputs.add(new Input.Pace(Duration.ofNanos(toldPause)));
@@ -169,6 +169,10 @@ private final Lifecycle node;
             }
         }
         node.strong.tick();
+        if (inputs.size() == usual && !mails.isEmpty() && !node.strong.isUrgent()) {
+            return; // the mail was only for the group
+        }
+        turnBegan = began;
         node.strong.moveInputsTo(inputs);
         statusReader.inspect(now, inputs);
         if (node.archive.due(node.writer.appendedBytes(), now)) {
@@ -257,7 +261,10 @@ private final Lifecycle node;
         switch (action) {
             case Action.Append(var frame) -> frames.add(frame);
             case Action.Publish(var newest) -> publish(newest);
-            case Action.Send(var peer, var envelope) -> sender.send(peer, envelope);
+            case Action.Send(var peer, var envelope) -> {
+                node.strong.note(envelope);
+                sender.send(peer, envelope);
+            }
             case Action.Reply(PendingCall to, var response) -> node.gateway.answer(to, response);
             case Action.Reply(var to, var response) ->
                     throw new IllegalStateException(to + " asked for nothing: " + response);
@@ -383,7 +390,7 @@ private final Lifecycle node;
             turn();
         }
         handOver();
-perform(step(List.of(new Input.Pace(Duration.ZERO))));
+        perform(step(List.of(new Input.Pace(Duration.ZERO))));
         // A turn answers all that it takes; the remaining requests wait for their clocks.
         node.disconnect();
         node.archive.await(Duration.between(node.clock.now(), until));
@@ -394,10 +401,13 @@ perform(step(List.of(new Input.Pace(Duration.ZERO))));
         node.finish();
     }
 
-/// Passes the lead of the strong keys on, so that the other voters need not wait for a timeout.
-private void handOver() throws IOException, InterruptedException {
-var until = node.clock.now().plus(HAND_OVER);
-node.strong.tick();
-while (node.strong.isHandingOver() && node.clock.now().isBefore(until)) { Thread.sleep(1); turn(); }
-}
+    /// Passes the lead of the strong keys on, so that the other voters need not wait for a timeout.
+    private void handOver() throws IOException, InterruptedException {
+        var until = node.clock.now().plus(HAND_OVER);
+        node.strong.tick();
+        while (node.strong.isHandingOver() && node.clock.now().isBefore(until)) {
+            Thread.sleep(1);
+            turn();
+        }
+    }
 }

@@ -1,24 +1,25 @@
 package io.minidote.node;
 
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
-import java.nio.file.Files;
-import java.io.IOException;
-import tools.jackson.databind.JsonNode;
-import java.util.List;
-import java.util.Map;
-import io.minidote.link.MemoryNetwork;
-import io.minidote.replica.Response;
-import java.util.stream.Stream;
-import io.minidote.state.StrongRule;
-import org.junit.jupiter.api.Test;
-import io.minidote.clock.VectorClock;
-import static org.assertj.core.api.Assertions.assertThat;
 import static io.minidote.node.Nodes.LONG;
 import static io.minidote.node.Nodes.ask;
 import static io.minidote.node.Nodes.elements;
 import static io.minidote.node.Nodes.told;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+
+import io.minidote.clock.VectorClock;
+import io.minidote.link.MemoryNetwork;
+import io.minidote.replica.Response;
+import io.minidote.state.StrongRule;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import tools.jackson.databind.JsonNode;
 
 /// The group of strong keys in running nodes, by the words of an operator.
 @Execution(ExecutionMode.CONCURRENT)
@@ -29,17 +30,30 @@ class StrongOperationsTest extends ClusterScenario {
     void patternsAreAddedListedAndRemovedAndWrongWordsRefused() throws IOException {
         try (var nodes = new Nodes(folder, "a").openAll()) {
             var a = nodes.get("a");
-            Map.of("add", "strong takes add PATTERN",
-                    "add a*b", "at its end",
-                    "add a --database 99999", "not '99999'",
-                    "add a --timeout soon", "such as 30s",
-                    "list all", "not 'list all'",
-                    "remove a", "0/a is no pattern",
-                    "restart --force", "no group to restart")
-                .forEach((words, why) -> assertThat(ask(a, ("strong " + words).split(" "))).isInstanceOf(Administration.Answer.Refused.class).asString().contains(why));
+            Map.of(
+                            "add",
+                            "strong takes add PATTERN",
+                            "add a*b",
+                            "at its end",
+                            "add a --database 99999",
+                            "not '99999'",
+                            "add a --timeout soon",
+                            "such as 30s",
+                            "list all",
+                            "not 'list all'",
+                            "remove a",
+                            "0/a is no pattern",
+                            "restart --force",
+                            "no group to restart")
+                    .forEach((words, why) ->
+                            assertThat(ask(a, ("strong " + words).split(" ")))
+                                    .isInstanceOf(Administration.Answer.Refused.class)
+                                    .asString()
+                                    .contains(why));
             assertThat(a.storage().log().list()).doesNotContain("strong.raft");
 
-            assertThat(told(a, "strong", "add", "lock:*", "--database", "2")).startsWith("2/lock:* is strong");
+            assertThat(told(a, "strong", "add", "lock:*", "--database", "2"))
+                    .startsWith("2/lock:* is strong");
             assertThat(told(a, "strong", "list")).containsPattern("2 +lock:\\* +in force");
             assertThat(told(a, "status")).contains("2/lock:*; a leads; 1 of 1 voters reachable");
             assertThat(a.storage().log().list()).contains("strong.raft");
@@ -52,7 +66,10 @@ class StrongOperationsTest extends ClusterScenario {
 
     @Test
     void nodeInMemoryTakesItsPatternsFromTheSetting() throws IOException {
-        try (var node = Node.inMemory(Configuration.defaults().with(Setting.STRONG_KEYS, RULES), new MemoryNetwork())) {
+        try (var node =
+                Node.inMemory(
+                        Configuration.defaults().with(Setting.STRONG_KEYS, RULES),
+                        new MemoryNetwork())) {
             awaitVoters(node);
             write(node, "x");
             assertThat(strong(node).get("done").longValue()).isPositive();
@@ -61,7 +78,8 @@ class StrongOperationsTest extends ClusterScenario {
 
     @Test
     void votersFollowALostDiskForgetAndLeave() throws IOException {
-        try (var nodes = new Nodes(folder, "a", "b", "c").with(Setting.STRONG_KEYS, RULES).openAll()) {
+        try (var nodes =
+                new Nodes(folder, "a", "b", "c").with(Setting.STRONG_KEYS, RULES).openAll()) {
             var a = nodes.get("a");
             var b = nodes.get("b");
             awaitVoters(a, b, nodes.get("c"));
@@ -93,8 +111,12 @@ class StrongOperationsTest extends ClusterScenario {
             write(a, "1");
 
             nodes.close("b");
-            await().atMost(LONG).until(() -> told(a, "status").contains("NO QUORUM, strong writes are refused; 1 of 2"));
-            assertThat(Nodes.update(a, VectorClock.EMPTY, Nodes.add("refused"))).isInstanceOf(Response.NoQuorum.class);
+            await().atMost(LONG)
+                    .until(() ->
+                            told(a, "status")
+                                    .contains("NO QUORUM, strong writes are refused; 1 of 2"));
+            assertThat(Nodes.update(a, VectorClock.EMPTY, Nodes.add("refused")))
+                    .isInstanceOf(Response.NoQuorum.class);
             assertThat(ask(a, "strong", "restart")).asString().contains("with --force");
             assertThat(told(a, "strong", "restart", "--force")).contains("a leads; 1 of 1");
             write(a, "2");
@@ -117,12 +139,15 @@ class StrongOperationsTest extends ClusterScenario {
 
     private static void awaitVoters(Node... voters) {
         var ids = Stream.of(voters).map(node -> node.storage().replica().toString()).toList();
-        await().atMost(LONG).untilAsserted(() -> {
-            for (var node : voters) {
-                var strong = strong(node);
-                assertThat(strong.path("voters").valueStream().map(JsonNode::asString)).isEqualTo(ids);
-                assertThat(strong.toString()).contains("\"quorum\":true", "\"in_force\":true");
-            }
-        });
+        await().atMost(LONG)
+                .untilAsserted(() -> {
+                    for (var node : voters) {
+                        var strong = strong(node);
+                        assertThat(strong.path("voters").valueStream().map(JsonNode::asString))
+                                .isEqualTo(ids);
+                        assertThat(strong.toString())
+                                .contains("\"quorum\":true", "\"in_force\":true");
+                    }
+                });
     }
 }

@@ -30,6 +30,12 @@ public final class Group implements Closeable {
         /// Whether the replica has a transaction of this group.
         boolean hasBegun(ReplicaId group);
 
+        /// Whether clients of another member may be waiting for an entry. Otherwise it may learn of
+        /// a commit with the next entry, or at a later tick.
+        default boolean awaitsEntries(ReplicaId member) {
+            return true;
+        }
+
         /// Reports a failure after which the group continues.
         default void warn(String problem) {}
     }

@@ -7,6 +7,7 @@ import io.microraft.RaftNode;
 import io.microraft.RaftNodeStatus;
 import io.microraft.model.message.AppendEntriesFailureResponse;
 import io.microraft.model.message.AppendEntriesRequest;
+import io.microraft.model.message.AppendEntriesSuccessResponse;
 import io.microraft.model.message.PreVoteRequest;
 import io.microraft.model.message.RaftMessage;
 import io.microraft.model.message.VoteRequest;
@@ -15,6 +16,7 @@ import io.minidote.base.Bytes;
 import io.minidote.clock.ReplicaId;
 import io.minidote.replica.GroupPlan;
 import io.minidote.replica.Input;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
@@ -35,19 +37,27 @@ final class Participant implements Transport {
     /// A seat counts as current if it lacks at most this number of committed entries.
     private static final int NEARLY = 1024;
 
-    /// MicroRaft adds a random time to each election timeout. That is less than a round trip between sites, so two candidates could tie again and again. Here each voter waits longer than the one before it.
-private final class ElectionNoise extends Random {
-private static final int STEP_MILLIS = 200;
+    /// The pause between two messages to one seat that no client waits for.
+    private static final long PAUSE_MILLIS = 20;
 
-ElectionNoise(long seed) { super(seed); }
+    /// MicroRaft adds a random time to each election timeout. That is less than a round trip
+    /// between sites, so two candidates could tie again and again. Here each voter waits longer
+    /// than the one before it.
+    private final class ElectionNoise extends Random {
+        private static final int STEP_MILLIS = 200;
 
-@Override public int nextInt(int bound) {
-var place = Math.max(0, seats().voters().indexOf(store.seat()));
-return place * STEP_MILLIS * Tasks.SPEED + super.nextInt(bound);
-}
-}
+        ElectionNoise(long seed) {
+            super(seed);
+        }
 
-private final ReplicaId group;
+        @Override
+        public int nextInt(int bound) {
+            var place = Math.max(0, seats().voters().indexOf(store.seat()));
+            return place * STEP_MILLIS * Tasks.SPEED + super.nextInt(bound);
+        }
+    }
+
+    private final ReplicaId group;
     private final GroupOptions options;
     private final SeatStore store;
     private final Tasks tasks;
@@ -55,6 +65,11 @@ private final ReplicaId group;
     private final CountedEntries entries;
     private final RaftNode raft;
     private Future<?> handOver = CompletableFuture.completedFuture(true);
+
+    /// The messages that wait for the end of the pause. A later one to the same seat replaces them.
+    private final Map<RaftEndpoint, RaftMessage> postponed = new LinkedHashMap<>();
+
+    private long pauseEnds;
 
     /// The refusal of entries that is being handled.
     private GroupMessage.@Nullable Raft refusal;
@@ -68,7 +83,7 @@ private final ReplicaId group;
         this.store = store;
         this.host = host;
         group = plan.group();
-        tasks = new Tasks( host);
+        tasks = new Tasks(host);
         Consumer<Bytes> unlessFailed =
                 entry -> {
                     if (!store.hasFailed()) {
@@ -144,6 +159,11 @@ private final ReplicaId group;
             var _ = raft.takeSnapshot();
         }
         tasks.runTimers();
+        if (!postponed.isEmpty() && host.millis() >= pauseEnds) {
+            pauseEnds = host.millis() + PAUSE_MILLIS;
+            postponed.forEach(this::transmit);
+            postponed.clear();
+        }
     }
 
     void propose(Bytes entry) {
@@ -224,7 +244,28 @@ private final ReplicaId group;
                             request.getTerm(),
                             request.getPreviousLogIndex() + 1,
                             request.getFlowControlSequenceNumber()));
-        } else if (!store.hasFailed()) {
+        } else if (canWait(target, message)) {
+            postponed.put(target, message);
+        } else {
+            postponed.remove(target);
+            transmit(target, message);
+        }
+    }
+
+    /// Heartbeats, reports of commits and their responses have no sequence number. They would be
+    /// half of all messages.
+    private boolean canWait(RaftEndpoint target, RaftMessage message) {
+        return switch (message) {
+            case AppendEntriesRequest it ->
+                    it.getFlowControlSequenceNumber() == 0
+                            && !host.awaitsEntries(Seat.of(target).replica());
+            case AppendEntriesSuccessResponse it -> it.getFlowControlSequenceNumber() == 0;
+            default -> false;
+        };
+    }
+
+    private void transmit(RaftEndpoint target, RaftMessage message) {
+        if (!store.hasFailed()) {
             var seat = Seat.of(target);
             host.send(
                     seat.replica(),

@@ -9,7 +9,6 @@ import java.time.ZoneOffset;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.PriorityQueue;
-import java.util.Random;
 import java.util.concurrent.TimeUnit;
 
 /// MicroRaft's executor and clock, without a thread: tasks run when the owner asks for them.
@@ -30,8 +29,8 @@ final class Tasks implements RaftNodeExecutor {
     private final Group.Host host;
     private long scheduled;
 
-    Tasks( Group.Host host) {
-        
+    Tasks(Group.Host host) {
+
         this.host = host;
     }
 
@@ -56,7 +55,7 @@ final class Tasks implements RaftNodeExecutor {
 
     @Override
     public void schedule(Runnable task, long delay, TimeUnit unit) {
-        
+
         timers.add(new Timer(now() + unit.toMillis(delay), scheduled++, task));
     }
 

@@ -38,15 +38,16 @@ class GroupTest {
         }
     }
 
-    @Test void leaderThatShouldNotLeadHandsOverAndKeepsItsVote() throws IOException {
-groups.join("abc").settledVoters();
-groups.node("a").group.mayLead(false);
-groups.node("b").group.mayLead(false);
-assertThat(groups.settledVoters()).isEqualTo("abc");
-assertThat(groups.leader().id.name()).isEqualTo("c");
-}
+    @Test
+    void leaderThatShouldNotLeadHandsOverAndKeepsItsVote() throws IOException {
+        groups.join("abc").settledVoters();
+        groups.node("a").group.mayLead(false);
+        groups.node("b").group.mayLead(false);
+        assertThat(groups.settledVoters()).isEqualTo("abc");
+        assertThat(groups.leader().id.name()).isEqualTo("c");
+    }
 
-@Test
+    @Test
     void onlyNamedNodesVote() throws IOException {
         groups.options = new GroupOptions(List.of("b"), 16, 2048);
         assertThat(groups.join("abc").settledVoters()).isEqualTo("b");

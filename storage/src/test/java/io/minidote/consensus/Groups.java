@@ -87,6 +87,11 @@ final class Groups {
         }
 
         @Override
+        public boolean awaitsEntries(ReplicaId member) {
+            return random.nextBoolean();
+        }
+
+        @Override
         public boolean hasBegun(ReplicaId group) {
             return last > 0;
         }

@@ -1,21 +1,21 @@
 package io.minidote.torture;
 
-import java.util.ArrayDeque;
-import java.util.concurrent.atomic.AtomicLong;
-import io.minidote.torture.environment.Chance;
-import java.time.Duration;
-import java.io.IOException;
-import java.util.List;
 import io.minidote.local.NodeProcess;
-import io.minidote.torture.environment.Nodes;
-import java.util.Optional;
-import java.nio.file.Path;
-import io.minidote.local.RespConnection;
-import io.minidote.torture.verdict.StrongHistory;
-import java.util.function.Supplier;
-import io.minidote.torture.verdict.Verdict;
 import io.minidote.local.Reply;
+import io.minidote.local.RespConnection;
+import io.minidote.torture.environment.Chance;
+import io.minidote.torture.environment.Nodes;
+import io.minidote.torture.verdict.StrongHistory;
 import io.minidote.torture.verdict.StrongHistory.Verb;
+import io.minidote.torture.verdict.Verdict;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 
 /// Redis clients that compete for a strong lock, counter and job at all node processes.
 final class StrongLoad {
@@ -40,7 +40,8 @@ final class StrongLoad {
 
     static void makeKeysStrong(Nodes nodes, Duration patience) throws IOException {
         try (var connection = nodes.running().getFirst().connect(patience)) {
-            if (connection.call("MINIDOTE.ADMIN", "strong", "add", PREFIX + "*") instanceof Reply.Failure(var why)) {
+            if (connection.call("MINIDOTE.ADMIN", "strong", "add", PREFIX + "*")
+                    instanceof Reply.Failure(var why)) {
                 throw new IOException(why);
             }
         }
@@ -64,10 +65,14 @@ final class StrongLoad {
     }
 
     /// Returns whether all commands were answered.
-    private boolean visit(NodeProcess node, Chance chance, int commands) throws InterruptedException {
+    private boolean visit(NodeProcess node, Chance chance, int commands)
+            throws InterruptedException {
         try (var connection = node.connect(PATIENCE)) {
             for (var i = 0; i < commands; i++) {
-                if (!send(node.place().name(), connection, i == 0 ? Verb.COUNT : chance.oneOf(List.of(Verb.values())))) {
+                if (!send(
+                        node.place().name(),
+                        connection,
+                        i == 0 ? Verb.COUNT : chance.oneOf(List.of(Verb.values())))) {
                     return false;
                 }
                 Thread.sleep(chance.between(Duration.ZERO, PAUSE));
@@ -81,11 +86,13 @@ final class StrongLoad {
     /// A refused command is left out of the history, so it is a finding if it has happened.
     private boolean send(String node, RespConnection connection, Verb verb) {
         var age = history.answered() / ANSWERS_OF_A_KEY;
-        var key = PREFIX + switch (verb) {
-            case COUNT -> "counter";
-            case LOCK, UNLOCK, SWAP -> "lock:" + age;
-            case OFFER, TAKE -> "jobs:" + age;
-        };
+        var key =
+                PREFIX
+                        + switch (verb) {
+                            case COUNT -> "counter";
+                            case LOCK, UNLOCK, SWAP -> "lock:" + age;
+                            case OFFER, TAKE -> "jobs:" + age;
+                        };
         var value = verb == Verb.LOCK || verb == Verb.SWAP ? "t" + tokens.incrementAndGet() : "job";
         var begin = clock.get();
         var reply = call(connection, verb.words(key, value));
@@ -118,7 +125,20 @@ final class StrongLoad {
             }
         }
         history.write(folder.resolve("strong.txt"));
-        var findings = waiting.stream().map(node -> "%s takes none: %s".formatted(node.place().name(), node.probe("MINIDOTE.ADMIN", "strong", "list"))).toList();
-        return List.of(history.judge(), new Verdict(StrongHistory.CONTINUES, "at the end, every node takes them without an operator", all, findings));
+        var findings =
+                waiting.stream()
+                        .map(node ->
+                                "%s takes none: %s"
+                                        .formatted(
+                                                node.place().name(),
+                                                node.probe("MINIDOTE.ADMIN", "strong", "list")))
+                        .toList();
+        return List.of(
+                history.judge(),
+                new Verdict(
+                        StrongHistory.CONTINUES,
+                        "at the end, every node takes them without an operator",
+                        all,
+                        findings));
     }
 }

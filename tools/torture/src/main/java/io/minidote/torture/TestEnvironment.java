@@ -1,6 +1,5 @@
 package io.minidote.torture;
 
-import io.minidote.torture.environment.LostVoters;
 import io.minidote.api.Minidote;
 import io.minidote.local.ClusterCertificate;
 import io.minidote.local.NodeProcess;
@@ -16,6 +15,7 @@ import io.minidote.torture.environment.ClientGates;
 import io.minidote.torture.environment.Clocks;
 import io.minidote.torture.environment.FaultTarget;
 import io.minidote.torture.environment.Links;
+import io.minidote.torture.environment.LostVoters;
 import io.minidote.torture.environment.Namespaces;
 import io.minidote.torture.environment.Network;
 import io.minidote.torture.environment.NodeNames;
@@ -97,7 +97,8 @@ final class TestEnvironment implements AutoCloseable {
                         disks,
                         clocks,
                         new Tracers(nodes),
-                        new ClientGates(), new LostVoters());
+                        new ClientGates(),
+                        new LostVoters());
         return new TestEnvironment(network, arena, folder);
     }
 

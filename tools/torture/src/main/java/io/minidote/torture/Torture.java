@@ -122,7 +122,9 @@ public final class Torture {
             var began = Instant.now();
             say("ports: %s", site.addresses(cast.everybody()));
             site.start(STARTING);
-if (options.strong()) { StrongLoad.makeKeysStrong(site.arena().nodes(), STARTING); }
+            if (options.strong()) {
+                StrongLoad.makeKeysStrong(site.arena().nodes(), STARTING);
+            }
             say(
                     "%d nodes serve after %.1f s, one of them inside this process%s; seed %d; everything is in %s",
                     cast.steady().size(),
@@ -194,15 +196,19 @@ if (options.strong()) { StrongLoad.makeKeysStrong(site.arena().nodes(), STARTING
                                 chance.split()));
             }
             var strong = new StrongLoad(site.arena().nodes(), recorder::now);
-var all = new ArrayList<Runnable>(clients);
-if (options.strong()) { clients.forEach(_ -> all.add(strong.client(chance.split()))); }
-live(all, nemesis, recorder);
+            var all = new ArrayList<Runnable>(clients);
+            if (options.strong()) {
+                clients.forEach(_ -> all.add(strong.client(chance.split())));
+            }
+            live(all, nemesis, recorder);
             report.struck(nemesis.struck());
             report.add(Availability.judge(cast, nemesis.struck(), recorder.asked()));
             report.add(durable(nemesis));
             heal(site, recorder, report);
-if (options.strong()) { report.add(strong.finish(folder, ENDING_FAULTS)); }
-compare(site, clients, recorder, report);
+            if (options.strong()) {
+                report.add(strong.finish(folder, ENDING_FAULTS));
+            }
+            compare(site, clients, recorder, report);
             report.time(recorder.now());
         }
         report.add(arbitrated(judge.judge(history), report));
@@ -296,11 +302,13 @@ compare(site, clients, recorder, report);
                         arena.retire(cast.spare(), AGREEING)
                                 ? List.of()
                                 : List.of(cast.spare() + " could neither leave nor be forgotten")));
-        }
+    }
 
-private void compare(TestEnvironment site, List<Client> clients, Recorder recorder, Report report) throws IOException, InterruptedException {
-var arena = site.arena();
-var agreement = new Agreement(site.witnesses()).await(AGREEING);
+    private void compare(
+            TestEnvironment site, List<Client> clients, Recorder recorder, Report report)
+            throws IOException, InterruptedException {
+        var arena = site.arena();
+        var agreement = new Agreement(site.witnesses()).await(AGREEING);
         report.add(List.of(agreement.clocks(), agreement.states()));
         var ages = clients.stream().mapToInt(Client::age).max().orElse(0) + 1;
         report.add(

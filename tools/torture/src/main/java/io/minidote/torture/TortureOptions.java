@@ -24,7 +24,8 @@ public record TortureOptions(
         int nodes,
         int clients,
         Set<FaultKind> kinds,
-        boolean strong, boolean tls,
+        boolean strong,
+        boolean tls,
         boolean privileged,
         Optional<Path> folder,
         boolean keep) {

@@ -15,7 +15,8 @@ public record FaultTarget(
         SmallDisks disks,
         Clocks clocks,
         Tracers tracers,
-        ClientGates turnstiles, LostVoters lostVoters) {
+        ClientGates turnstiles,
+        LostVoters lostVoters) {
 
     private static final Duration LEAVING_CLIENTS = Duration.ofSeconds(12);
 
@@ -49,7 +50,9 @@ public record FaultTarget(
             while (!done) {
                 try {
                     demandSafe(node);
-lostVoters.add(nodes.running(node).orElseThrow(() -> new NotNow(node + " does not run")));
+                    lostVoters.add(
+                            nodes.running(node)
+                                    .orElseThrow(() -> new NotNow(node + " does not run")));
                     done = true;
                 } catch (NotNow notNow) {
                     if (Instant.now().isAfter(until)) {

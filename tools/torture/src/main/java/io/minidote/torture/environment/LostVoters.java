@@ -1,12 +1,12 @@
 package io.minidote.torture.environment;
 
+import io.minidote.local.NodeProcess;
+import io.minidote.local.Reply;
 import java.util.Collections;
 import java.util.List;
-import io.minidote.local.NodeProcess;
-import java.util.regex.Pattern;
 import java.util.Set;
 import java.util.TreeSet;
-import io.minidote.local.Reply;
+import java.util.regex.Pattern;
 
 /// The replicas whose disks a run has wiped. Strong keys need an operator when a majority of the
 /// voters is lost, so a disk is wiped only after the group has replaced the earlier ones.
@@ -24,12 +24,17 @@ public final class LostVoters {
         }
         var self = SELF.matcher(status);
         var voters = VOTERS.matcher(status);
-        if (self.find() && voters.find() && !(status.contains("\"quorum\":true") && add(self.group(1), List.of(voters.group(1).split(",", -1))))) {
+        if (self.find()
+                && voters.find()
+                && !(status.contains("\"quorum\":true")
+                        && add(self.group(1), List.of(voters.group(1).split(",", -1))))) {
             throw new NotNow("the voters of strong keys can't bear the loss of a disk");
         }
     }
 
     private synchronized boolean add(String replica, List<String> voters) {
-        return voters.size() >= LEAST_VOTERS && Collections.disjoint(lost, voters) && lost.add(replica);
+        return voters.size() >= LEAST_VOTERS
+                && Collections.disjoint(lost, voters)
+                && lost.add(replica);
     }
 }

@@ -1,16 +1,16 @@
 package io.minidote.torture.verdict;
 
-import java.util.ArrayList;
-import java.time.Duration;
-import java.nio.file.Files;
+import io.minidote.history.judge.Linearizability;
+import io.minidote.local.Reply;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.nio.file.Path;
 import java.util.TreeMap;
-import io.minidote.history.judge.Linearizability;
-import io.minidote.local.Reply;
 
 /// The commands that clients have sent for strong keys, judged key by key against one Redis.
 public final class StrongHistory {
@@ -21,7 +21,12 @@ public final class StrongHistory {
 
     /// A command. The model of a key is its value, which is empty if the key does not exist.
     public enum Verb {
-        LOCK, UNLOCK, SWAP, COUNT, OFFER, TAKE;
+        LOCK,
+        UNLOCK,
+        SWAP,
+        COUNT,
+        OFFER,
+        TAKE;
 
         public List<String> words(String key, String value) {
             return switch (this) {
@@ -39,17 +44,20 @@ public final class StrongHistory {
     /// @param reply empty if the client can't know whether the command has happened
     public record Command(Verb verb, String value, Optional<Reply> reply) {
         private Optional<String> apply(String before) {
-            var after = switch (verb) {
-                case LOCK -> before.isEmpty() ? value : before;
-                case UNLOCK, TAKE -> "";
-                case SWAP, OFFER -> value;
-                case COUNT -> Long.toString(Long.parseLong("0" + before) + 1);
-            };
-            Reply expected = switch (verb) {
-                case LOCK, UNLOCK, SWAP, TAKE -> before.isEmpty() ? new Reply.Nil() : new Reply.Text(before);
-                case COUNT -> new Reply.Number(Long.parseLong(after));
-                case OFFER -> new Reply.Number(before.isEmpty() ? 1 : 0);
-            };
+            var after =
+                    switch (verb) {
+                        case LOCK -> before.isEmpty() ? value : before;
+                        case UNLOCK, TAKE -> "";
+                        case SWAP, OFFER -> value;
+                        case COUNT -> Long.toString(Long.parseLong("0" + before) + 1);
+                    };
+            Reply expected =
+                    switch (verb) {
+                        case LOCK, UNLOCK, SWAP, TAKE ->
+                                before.isEmpty() ? new Reply.Nil() : new Reply.Text(before);
+                        case COUNT -> new Reply.Number(Long.parseLong(after));
+                        case OFFER -> new Reply.Number(before.isEmpty() ? 1 : 0);
+                    };
             return reply.orElse(expected).equals(expected) ? Optional.of(after) : Optional.empty();
         }
     }
@@ -58,11 +66,19 @@ public final class StrongHistory {
     private final List<String> lines = new ArrayList<>();
     private long answered;
 
-    public synchronized void add(String node, String key, Command command, Duration begin, Duration end) {
+    public synchronized void add(
+            String node, String key, Command command, Duration begin, Duration end) {
         var isAnswered = command.reply().isPresent();
         answered += isAnswered ? 1 : 0;
-        calls.computeIfAbsent(key, _ -> new ArrayList<>()).add(new Linearizability.Call<>(command, begin.toNanos(), isAnswered ? end.toNanos() : Linearizability.UNANSWERED));
-        lines.add("%d to %d ms at %s: %s".formatted(begin.toMillis(), end.toMillis(), node, text(key, command)));
+        calls.computeIfAbsent(key, _ -> new ArrayList<>())
+                .add(
+                        new Linearizability.Call<>(
+                                command,
+                                begin.toNanos(),
+                                isAnswered ? end.toNanos() : Linearizability.UNANSWERED));
+        lines.add(
+                "%d to %d ms at %s: %s"
+                        .formatted(begin.toMillis(), end.toMillis(), node, text(key, command)));
     }
 
     public synchronized long answered() {
@@ -76,15 +92,35 @@ public final class StrongHistory {
     public synchronized Verdict judge() {
         var findings = new ArrayList<String>();
         calls.forEach((key, ofKey) -> {
-            var finding = Linearizability.check(ofKey, "", (String state, Command command) -> command.apply(state), MOST_PLACES);
-            finding.stuck().ifPresent(call -> findings.add("%s explains %s, sent at %d ms; see strong.txt".formatted(
-                    finding.result() == Linearizability.Result.BROKEN ? "no order" : "no order within the limit of the search",
-                    text(key, call.operation()), Duration.ofNanos(call.begin()).toMillis())));
+            var finding =
+                    Linearizability.check(
+                            ofKey,
+                            "",
+                            (String state, Command command) -> command.apply(state),
+                            MOST_PLACES);
+            finding.stuck()
+                    .ifPresent(call ->
+                            findings.add(
+                                    "%s explains %s, sent at %d ms; see strong.txt"
+                                            .formatted(
+                                                    finding.result()
+                                                                    == Linearizability.Result.BROKEN
+                                                            ? "no order"
+                                                            : "no order within the limit of the search",
+                                                    text(key, call.operation()),
+                                                    Duration.ofNanos(call.begin()).toMillis())));
         });
-        return new Verdict(LINEARIZABLE, "the writes of each strong key have one order (%,d unclear)".formatted(lines.size() - answered), answered, findings);
+        return new Verdict(
+                LINEARIZABLE,
+                "the writes of each strong key have one order (%,d unclear)"
+                        .formatted(lines.size() - answered),
+                answered,
+                findings);
     }
 
     private static String text(String key, Command command) {
-        return String.join(" ", command.verb().words(key, command.value())) + " → " + command.reply().map(Reply::toString).orElse("unclear");
+        return String.join(" ", command.verb().words(key, command.value()))
+                + " → "
+                + command.reply().map(Reply::toString).orElse("unclear");
     }
 }

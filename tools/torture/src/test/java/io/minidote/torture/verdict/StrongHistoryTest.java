@@ -1,12 +1,13 @@
 package io.minidote.torture.verdict;
 
-import java.time.Duration;
-import org.jspecify.annotations.Nullable;
-import java.util.Optional;
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
+
 import io.minidote.local.Reply;
 import io.minidote.torture.verdict.StrongHistory.Verb;
+import java.time.Duration;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 
 class StrongHistoryTest {
     private final StrongHistory history = new StrongHistory();
@@ -37,11 +38,19 @@ class StrongHistoryTest {
     private void breaks(Verb verb, Reply reply) {
         assertThat(history.judge().findings()).isEmpty();
         add(verb, reply);
-        assertThat(history.judge().findings()).singleElement().asString().startsWith("no order explains");
+        assertThat(history.judge().findings())
+                .singleElement()
+                .asString()
+                .startsWith("no order explains");
     }
 
     private void add(Verb verb, @Nullable Reply reply) {
         now = now.plusSeconds(1);
-        history.add("n1", "k", new StrongHistory.Command(verb, "v", Optional.ofNullable(reply)), now, now);
+        history.add(
+                "n1",
+                "k",
+                new StrongHistory.Command(verb, "v", Optional.ofNullable(reply)),
+                now,
+                now);
     }
 }
