@@ -25,7 +25,7 @@ final class GroupMember {
     private static final long SILENCE_MILLIS = Participant.SILENCE_SECONDS * 1000L;
 
     /// The longest time for which the founder takes no proposals while it adds voters.
-    private static final long FOUNDING_MILLIS = 3000;
+    private static final long FOUNDING_MILLIS = 10_000;
 
     /// The pause of a seat that has found the disk full.
     private static final long RETRY_MILLIS = 3000;
