@@ -105,7 +105,7 @@ class TortureTest {
                         "✓ OwnWrites",
                         "✓ Linearizable",
                         "✓ strong writes",
-                        "P11 bounded   not judged")
+                        "P11 bounded      not judged")
                 .containsPattern("✓ P8 available .*\\([1-9].* times while cut off")
                 .containsPattern("kill +[1-9][0-9]* times")
                 .containsPattern("partition +[1-9][0-9]* times");

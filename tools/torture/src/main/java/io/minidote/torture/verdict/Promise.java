@@ -84,7 +84,7 @@ enum Promise {
         var own = verdicts.stream().filter(verdict -> judges.contains(verdict.name())).toList();
         var faults = tests.stream().mapToLong(kind -> happened.getOrDefault(kind, 0L)).sum();
         var looks = own.stream().mapToLong(Verdict::looks).sum();
-        return "%-13s %-10s %s"
+        return "%-16s %-10s %s"
                 .formatted(
                         title,
                         state(own, looks, faults),
