@@ -93,13 +93,19 @@ final class ShardLinks implements AutoCloseable {
                     } while (pause(REPORT_EVERY));
                     return null;
                 });
+        var isExpected = false; // a wrong address must not bring messages
         try {
             while (!threads.isShutdown()) {
                 switch (connection.receive()) {
-                    case Reply.Many(var message) ->
+                    case Reply.Many(var message) -> {
+                        if (isExpected) {
                             door.deliver(bytes(message.getFirst()), bytes(message.getLast()));
-                    case Reply.Text(var info) when !info.equals("OK") ->
-                            own.heard(shard, ShardReport.parse(info));
+                        }
+                    }
+                    case Reply.Text(var info) when !info.equals("OK") -> {
+                        own.heard(shard, ShardReport.parse(info));
+                        isExpected = own.trouble(shard).isEmpty();
+                    }
                     case Reply.Failure(var error) ->
                             throw new IOException(
                                     error.matches("(NOAUTH|NOPERM).*")

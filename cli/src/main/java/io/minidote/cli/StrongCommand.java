@@ -1,11 +1,14 @@
 package io.minidote.cli;
 
+import io.minidote.local.RespConnection;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -68,6 +71,11 @@ final class StrongCommand implements Callable<Integer> {
             description = "Confirm a restart: the unreachable voters have stopped.")
     private boolean force;
 
+    @Option(
+            names = Shards.ONE_SHARD,
+            description = "Add or remove only at the shard of this node (default: at all shards).")
+    private boolean oneShard;
+
     @Override
     public Integer call() {
         var words = new ArrayList<>(List.of(action));
@@ -88,7 +96,37 @@ final class StrongCommand implements Callable<Integer> {
         if (force) {
             words.add("--force");
         }
-        spec.commandLine().getOut().println(target.administer(words));
+        if (pattern.isPresent()) {
+            changeAllShards(words);
+        } else {
+            spec.commandLine().getOut().println(target.administer(words));
+        }
         return ExitCode.OK.number();
+    }
+
+    /// Continues after a refusal, so that a repetition completes an interrupted change.
+    private void changeAllShards(List<String> words) {
+        var failures = new ArrayList<CommandFailed>();
+        try (var shards = Shards.connect(target, oneShard, RespConnection.FOR_EVER)) {
+            for (var shard : shards.all()) {
+                try {
+                    spec.commandLine()
+                            .getOut()
+                            .println(shard.target().administer(words) + shard.owner().place());
+                } catch (CommandFailed refused) {
+                    failures.add(refused);
+                }
+            }
+        } catch (IOException lost) {
+            throw new CommandFailed(
+                    ExitCode.UNREACHABLE,
+                    "no answer from a node (%s); nothing was changed".formatted(lost.getMessage()),
+                    lost);
+        }
+        if (!failures.isEmpty()) {
+            throw new CommandFailed(
+                    failures.getFirst().exitCode(),
+                    failures.stream().map(Throwable::getMessage).collect(Collectors.joining("\n")));
+        }
     }
 }

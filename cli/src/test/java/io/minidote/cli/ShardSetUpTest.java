@@ -67,6 +67,7 @@ class ShardSetUpTest {
                                     .formatted(shards.port(0, 0), shards.port(1, 0))));
             refusesWrites(shards, 0, 0, "belongs to shard s2 (slots 100-16383");
             refusesWrites(shards, 1, 0, "belongs to shard s1 (slots 0-8191");
+            assertThat(shards.node(0, 0).shard().orElseThrow().onlyAwaitsOthers()).isFalse();
             shards.stop(1, 0);
             shards.start(1, 0, Map.of());
             shards.awaitServing();

@@ -50,7 +50,9 @@ class ShardsTest {
 
     @BeforeAll
     static void start() throws IOException {
-        shards = new ShardsInTest(folder, 3, 2, Map.of("test.faults", "true"));
+        shards =
+                new ShardsInTest(
+                        folder, 3, 2, Map.of("test.faults", "true", "strong.timeout", "1 min"));
         for (var i = 0; i < 6; i++) {
             shards.start(i / 2, i % 2, Map.of("http.port", "" + shards.httpPort(i / 2, i % 2)));
         }
@@ -340,6 +342,42 @@ class ShardsTest {
                 .isEqualTo("1");
         assertThat(shell.run("redis-cli --cluster check 127.0.0.1:" + shards.port(0, 0)))
                 .contains("in 3 masters", "All nodes agree", "All 16384 slots covered");
+    }
+
+    @Test
+    void eachShardOrdersItsStrongKeys() throws IOException {
+        var at = "--at=" + shards.port(0, 0);
+        var added = Said.by("strong", "add", "ticket:*", "--timeout=2min", at);
+        assertThat(added.out().lines())
+                .as(added.err())
+                .hasSize(3)
+                .allMatch(line -> line.contains("is strong"));
+        var keys = List.of("ticket:{b}", "ticket:{c}", "ticket:{a}");
+        for (var i = 0; i < 6; i++) {
+            var node = shards.node(i / 2, i % 2);
+            var key = keys.get(i / 2);
+            eventually(() ->
+                    assertThat(node.view().strong().covers(Bytes.of("0"), Bytes.of(key))).isTrue());
+            assertThat(shards.call(i / 2, i % 2, "INCR", key).number()).isEqualTo(i % 2 + 1);
+        }
+        assertThat(call("INCR ticket:{a}")).isEqualTo(moved());
+        for (var site = 0; site < 2; site++) {
+            assertThat(
+                            shards.call(
+                                            0,
+                                            site,
+                                            "EVAL",
+                                            "redis.call('incr', KEYS[1]) redis.call('incr', 'ticket:{a}')",
+                                            "1",
+                                            "ticket:{b}")
+                                    .toString())
+                    .contains("non local key");
+        }
+        assertThat(Said.by("strong", "remove", "ticket:*", "--one-shard", at).out())
+                .hasLineCount(1);
+        var rest = Said.by("strong", "remove", "ticket:*", at);
+        assertThat(rest.out()).hasLineCount(2);
+        assertThat(rest.err()).contains("is no pattern");
     }
 
     @Test

@@ -123,7 +123,7 @@ public final class OwnShard {
     }
 
     /// The reason why another shard does not confirm this map; empty if it does.
-    Optional<String> trouble(Shard shard) {
+    public Optional<String> trouble(Shard shard) {
         var report = report(shard);
         if (differs(shard)) {
             return Optional.of(

@@ -100,14 +100,14 @@ public record Shards() implements Measurement {
         return rows;
     }
 
-    /// The shard owns all slots, so that both nodes have the same heap and no neighbours. It makes
-    /// the same checks as one of many.
+    /// The cheapest requests show the checks most. The shard owns all slots, so that both nodes
+    /// have the same heap and no neighbours. It makes the same checks as one of many.
     private List<Row> requests(Workbench bench) throws IOException, InterruptedException {
         var rows = new ArrayList<Row>();
         try (var shard = Database.start("a shard", bench, 1, 1);
                 var plain = Database.start("without shards", bench, 0, 1)) {
             var both = List.of(shard, plain);
-            for (var workload : List.of(Workload.GET, Workload.SET, Workload.SESSION)) {
+            for (var workload : List.of(Workload.GET, Workload.SET)) {
                 var size = bench.scale().keys() / 5;
                 for (var each : both) {
                     each.cluster.awaitServing();
