@@ -2,6 +2,7 @@ package io.minidote.base;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.security.MessageDigest;
 import java.util.List;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
@@ -21,6 +22,23 @@ class ByteReaderTest {
 
     private static String read(Bytes bytes, Function<ByteReader, ?> read) {
         return Decoded.of(bytes, read::apply).toString();
+    }
+
+    @Test
+    void aWriterThatDrainsGivesTheDigestOfAllItsBytes() throws Exception {
+        var sha = MessageDigest.getInstance("SHA-256");
+        var whole = new ByteWriter();
+        var drained = new ByteWriter();
+        drained.drainTo(sha);
+        for (var out : List.of(whole, drained)) {
+            for (var i = 0; i < 1_000; i++) {
+                out.writeVarint(31L * i * i);
+                out.writeBytes(Bytes.of("x".repeat(i % 400 == 7 ? ByteWriter.LARGE + 1 : i % 90)));
+            }
+        }
+        assertThat(drained.length()).isLessThan(1_000);
+        drained.drain();
+        assertThat(sha.digest()).isEqualTo(sha.digest(whole.toArray()));
     }
 
     @Test

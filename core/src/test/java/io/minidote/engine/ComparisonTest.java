@@ -19,6 +19,7 @@ import io.minidote.membership.Release;
 import io.minidote.replica.Change;
 import io.minidote.replica.Input;
 import io.minidote.replica.Response;
+import io.minidote.replica.WatchLimits;
 import io.minidote.state.ObjectsBuilder;
 import io.minidote.state.SavedState;
 import io.minidote.state.View;
@@ -52,25 +53,27 @@ class ComparisonTest extends TransferScenario {
         return new KeyName(key.bucket(), key.key());
     }
 
-    /// Starts a replica again from a snapshot with other objects.
-    private void alter(Machine machine, Consumer<ObjectsBuilder> change) {
-        machine.step(new Input.Capture());
-        var saved = machine.saved;
+    private static SavedState altered(SavedState saved, Consumer<ObjectsBuilder> change) {
         var view = saved.view();
         var objects = view.objects().builder();
         change.accept(objects);
-        machine.saved =
-                new SavedState(
-                        saved.appends(),
-                        new View(
-                                view.clock(),
-                                view.stable(),
-                                view.time(),
-                                objects.build(),
-                                view.membership(),
-                                view.answers()),
-                        saved.heads(),
-                        saved.time());
+        return new SavedState(
+                saved.appends(),
+                new View(
+                        view.clock(),
+                        view.stable(),
+                        view.time(),
+                        objects.build(),
+                        view.membership(),
+                        view.answers()),
+                saved.heads(),
+                saved.time());
+    }
+
+    /// Starts a replica again from a snapshot with other objects.
+    private void alter(Machine machine, Consumer<ObjectsBuilder> change) {
+        machine.step(new Input.Capture());
+        machine.saved = altered(machine.saved, change);
         machine.restart();
         cluster.settle();
     }
@@ -183,6 +186,42 @@ class ComparisonTest extends TransferScenario {
         alter(c, 3);
         assertThat(verify(a).differences()).hasSize(3);
         assertThat(contradicted(a)).isEmpty();
+    }
+
+    @Test
+    @SuppressWarnings({
+        "unchecked",
+        "rawtypes"
+    }) // a state of another type stands for damaged memory
+    void aValueThatCannotBeReadIsADifference() {
+        c.step(new Input.Capture());
+        c.replica =
+                new Replica(
+                        c.id,
+                        c.settings,
+                        altered(
+                                c.saved,
+                                objects -> objects.put((Key) key(1), objects.get(COUNTER))));
+        cluster.settle();
+        assertThat(verify(a).differences()).containsOnlyKeys(name(key(1)));
+    }
+
+    @Test
+    void aHistoryThatIsTooShortFailsTheComparison() {
+        cluster.watches = new WatchLimits(0, 0);
+        for (var machine : cluster.machines.values()) {
+            machine.restart();
+            machine.step(new Input.Compare(new ComparisonSettings(Duration.ZERO, 1 << 20, 1, 0)));
+        }
+        cluster.settle();
+        var response =
+                verify(
+                        a,
+                        () -> {
+                            b.update(increment(1));
+                            cluster.pass(250);
+                        });
+        assertThat(response).asString().contains("limit.watch-history");
     }
 
     @Test
