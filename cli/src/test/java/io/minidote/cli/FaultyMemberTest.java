@@ -11,6 +11,7 @@ import io.minidote.local.FreePorts;
 import io.minidote.local.LocalCluster;
 import io.minidote.local.NodePlace;
 import io.minidote.local.NodeProcess;
+import io.minidote.local.Reply;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -48,7 +49,7 @@ class FaultyMemberTest {
                 var damaged = damage(cluster);
                 demandNoticed(first, damaged);
                 rebuild(damaged, cluster);
-                // EXPEL
+                expel(cluster.node(1), List.of(first, damaged));
                 load.awaitMore(20);
                 assertThat(load.stop()).containsOnly(0);
                 List.of(first, damaged).forEach(load::demandWholeAt);
@@ -95,6 +96,25 @@ class FaultyMemberTest {
         }
         await().atMost(SOON).until(() -> get(damaged, "/readyz").statusCode() == 200);
         await().atMost(SOON).until(() -> says(damaged, "verify", "--json").exitCode() == 0);
+    }
+
+    /// Its clients leave first, as the manual demands.
+    private static void expel(NodeProcess node, List<NodeProcess> others) throws Exception {
+        var replica = replica(node);
+        try (var load = Load.on("before the ban", List.of(node))) {
+            load.awaitMore(20);
+            load.stop();
+            load.demandWholeAt(others.getFirst());
+            var expelled = says(others.getFirst(), "expel", node.place().name());
+            assertThat(expelled.exitCode()).as(expelled.toString()).isZero();
+            others.forEach(other -> LivingCluster.awaitForgotten(other, replica));
+            others.forEach(load::demandWholeAt);
+        }
+        await().atMost(SOON)
+                .until(() -> node.probe("SET", "account", "stolen") instanceof Reply.Failure);
+        assertThat(node.ended()).isNotDone();
+        assertThat(says(others.getFirst(), "verify").out()).startsWith("all members agree");
+        assertThat(others.getFirst().probe("GET", "account").text()).isEqualTo(VALUE);
     }
 
     private static HttpResponse<String> get(NodeProcess node, String path) throws Exception {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.api.Minidote;
 import io.minidote.link.MemoryNetwork;
+import io.minidote.membership.Upgrade;
 import io.minidote.node.Configuration;
 import io.minidote.node.Node;
 import io.minidote.node.Setting;
@@ -16,8 +17,10 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -103,6 +106,27 @@ class ConsoleTest {
                     .contains("s2 is not available");
             show("/");
         }
+    }
+
+    @Test
+    void theLastComparisonAndItsFindingsAreShown() {
+        show("/");
+        Awaitility.await()
+                .atMost(Duration.ofSeconds(60))
+                .until(() -> nodes.getFirst().node().view().level() == Upgrade.LEVEL);
+        nodes.getFirst().node().administration().run(List.of("verify"), _ -> {});
+        browser.await("/ago: 0 of .* keys differ/.test(document.body.textContent) + ''", "true");
+        var advice =
+                browser.evaluate(
+                        """
+                        (async () => {
+                          const status = await (await fetch('/v1/status')).json();
+                          Object.assign(status.comparison,
+                            { differing_keys: 1, differences: [{ bucket: '0', key: 'cart' }], contradicted: ['n3#1'] });
+                          return (await import('./advice.js')).advice(status)[0].textContent;
+                        })()
+                        """);
+        assertThat(advice).contains("differs at 0/cart", "contradicts n3.");
     }
 
     @Test

@@ -4,14 +4,20 @@ import io.minidote.base.Bytes;
 import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.Frame;
 import io.minidote.broadcast.PeerMessage;
+import io.minidote.clock.Dot;
+import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
+import io.minidote.crdt.GrowOnlySet;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.LastWriterWinsRegister;
+import io.minidote.crdt.Stamp;
 import io.minidote.replica.CallId;
 import io.minidote.replica.Change;
 import io.minidote.replica.Input;
 import io.minidote.sim.checker.Event;
 import io.minidote.sim.checker.MemberFault;
+import io.minidote.state.SavedState;
+import io.minidote.state.View;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -74,6 +80,7 @@ final class FaultyMember {
 
     private void strike(MemberFault fault, SimulatedNode victim) {
         switch (fault) {
+            case ALTERED_STATE -> faulty.restartWith(saved -> altered(saved, faulty.self()));
             case TWO_PAYLOADS -> tamper(List.of(victim), "the forged update");
             case MALFORMED_FRAME -> tamper(others, "");
             case POISONED_EFFECT ->
@@ -82,6 +89,32 @@ final class FaultyMember {
             case FALSE_REPORT -> lie(victim, chance.pick(List.of(1, 40)));
         }
         write(faulty, MARKED);
+    }
+
+    /// The state with an element at the marked key that no update has added.
+    static SavedState altered(SavedState saved, ReplicaId self) {
+        var view = saved.view();
+        var key = new Key<>(Bytes.of("faults"), Bytes.of(MARKED), GrowOnlySet.TYPE);
+        var dot = new Dot(self, 1);
+        var objects = view.objects().builder();
+        objects.put(
+                key,
+                objects.get(key)
+                        .apply(
+                                new GrowOnlySet.Operation.Add(List.of(Bytes.of(self.name()))),
+                                new Stamp(dot, dot, VectorClock.EMPTY, view.time())));
+        return new SavedState(
+                saved.appends(),
+                new View(
+                        view.clock(),
+                        view.stable(),
+                        view.time(),
+                        objects.build(),
+                        view.membership(),
+                        view.answers()),
+                saved.heads(),
+                saved.time(),
+                saved.chains());
     }
 
     private void lie(SimulatedNode victim, int times) {

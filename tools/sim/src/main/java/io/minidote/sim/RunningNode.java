@@ -184,7 +184,7 @@ final class RunningNode {
                         EXPIRING,
                         node.release(),
                         node.run().isCache ? CacheClient.eviction(salt) : new Eviction());
-        var subject = maker.make(node.self(), settings, saved);
+        var subject = maker.make(node.self(), settings, node.altered(saved));
         var heads = new HashMap<>(saved.heads());
         var log =
                 OperationLog.open(

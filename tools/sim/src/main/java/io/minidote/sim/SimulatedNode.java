@@ -16,6 +16,7 @@ import io.minidote.sim.checker.Mark;
 import io.minidote.sim.checker.PromiseBroken;
 import io.minidote.sim.disk.SimulatedDisk;
 import io.minidote.state.MemoryLimit;
+import io.minidote.state.SavedState;
 import io.minidote.state.View;
 import io.minidote.storage.CorruptFile;
 import io.minidote.storage.Disk;
@@ -30,6 +31,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
 /// A node: a name, a disk that loses unsynced data, a clock, a place in the network, and at times a
 /// running replica.
@@ -67,6 +69,7 @@ final class SimulatedNode {
     private ReplicaId before;
 
     private boolean fresh = true;
+    private UnaryOperator<SavedState> alteration = UnaryOperator.identity();
     private Optional<RunningNode> running = Optional.empty();
 
     private Release release = Release.ANNOUNCED;
@@ -429,6 +432,17 @@ final class SimulatedNode {
     void hintAtEachStart(Input input) {
         firstInputs.add(input);
         hint(input);
+    }
+
+    /// Starts the node again. From now on each start changes the state that it has read.
+    void restartWith(UnaryOperator<SavedState> change) {
+        alteration = change;
+        crash(false);
+        start();
+    }
+
+    SavedState altered(SavedState saved) {
+        return alteration.apply(saved);
     }
 
     /// Continues as a new replica on the same data.

@@ -5,14 +5,17 @@ import static io.minidote.sim.BrokenReplicas.checker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.broadcast.Chain;
+import io.minidote.broadcast.ComparisonMessage;
 import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.PeerMessage;
+import io.minidote.comparison.HashJob;
 import io.minidote.replica.Action;
 import io.minidote.replica.Input;
 import io.minidote.sim.BrokenReplicas.Broken;
 import io.minidote.sim.checker.Checkers;
 import io.minidote.sim.checker.MemberFault;
 import io.minidote.state.SavedState;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -56,6 +59,38 @@ class FaultyMemberTest {
             var result = Simulation.run(with(fault).apply(seed));
             assertThat(result.failure()).as(result.report()).isEmpty();
         }
+    }
+
+    @Test
+    void checksumsLeaveOutTheData() {
+        assertFails(
+                MemberFault.ALTERED_STATE,
+                changing(FaultyMemberTest::withoutSums),
+                "no member has noticed");
+    }
+
+    private static Input withoutSums(Input input) {
+        if (input instanceof Input.Hashed(var result)
+                && result.answer() instanceof ComparisonMessage.Sums sums) {
+            var empty =
+                    new ComparisonMessage.Sums(
+                            sums.round(),
+                            sums.range(),
+                            sums.keys(),
+                            Collections.nCopies(sums.parts().size(), 0L));
+            return new Input.Hashed(
+                    new HashJob.Result(
+                            result.coordinator(), result.ask(), empty, result.skipped()));
+        }
+        return input;
+    }
+
+    @Test
+    void aStartChangesTheData() {
+        checker("no false difference")
+                .from(1)
+                .notices((self, settings, saved) ->
+                        Subject.real(self, settings, FaultyMember.altered(saved, self)));
     }
 
     @Test

@@ -78,6 +78,10 @@ final class FaultIsNoticed extends Checker {
     private static boolean names(Status status, ReplicaId member, MemberFault fault) {
         var faults = status.faults();
         return switch (fault) {
+            case ALTERED_STATE ->
+                    status.comparison().differing() == 1
+                            && (status.membership().remaining().size() == 2
+                                    || status.comparison().contradicted().equals(Set.of(member)));
             case TWO_PAYLOADS ->
                     faults.forks().stream().anyMatch(fork -> fork.upTo().replica().equals(member));
             case FALSE_REPORT ->

@@ -5,6 +5,9 @@ import java.util.Locale;
 /// The ways in which a simulated member is faulty.
 public enum MemberFault {
 
+    /// One of its objects changes without an update.
+    ALTERED_STATE,
+
     /// One peer gets another payload under the same dot.
     TWO_PAYLOADS,
 
