@@ -82,6 +82,16 @@ class BenchCommandTest {
                         "import, Valkey");
     }
 
+    @Test
+    @EnabledIfSystemProperty(named = "minidote.long", matches = "true")
+    void strongWritesAreMeasured() {
+        var said = Said.by("bench", "--quick", "--only", "strong", "--folder", folder.toString());
+        assertThat(said.exitCode()).as("%s", said).isZero();
+        assertThat(said.out())
+                .contains("100 ms apart, 50 clients")
+                .containsAnyOf("strong, etcd", "left out: etcd");
+    }
+
     /// Redis takes part where it is installed, and is left out with the reason where it is not.
     @Test
     void quickRunLeavesATableTheNumbersAndAPage() throws Exception {

@@ -3,6 +3,7 @@ package io.minidote.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.api.Minidote;
+import io.minidote.base.Bytes;
 import io.minidote.link.MemoryNetwork;
 import io.minidote.membership.Upgrade;
 import io.minidote.node.Configuration;
@@ -10,6 +11,7 @@ import io.minidote.node.Node;
 import io.minidote.node.Setting;
 import io.minidote.node.ShardReport;
 import io.minidote.shard.Shard;
+import io.minidote.state.StrongRule;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.net.URI;
@@ -127,6 +129,23 @@ class ConsoleTest {
                         })()
                         """);
         assertThat(advice).contains("differs at 0/cart", "contradicts n3.");
+    }
+
+    @Test
+    void leaderAndQuorumOfStrongKeysAreShown() throws IOException {
+        var rules = List.of(new StrongRule(Bytes.of("0"), Bytes.of("lock:*")));
+        var configuration =
+                Configuration.defaults()
+                        .with(Setting.NODE_NAME, "solo")
+                        .with(Setting.STRONG_KEYS, rules);
+        try (var node = Node.inMemory(configuration, new MemoryNetwork());
+                var door = HttpDoor.open(HttpDoorOptions.at(0), node)) {
+            browser.open(URI.create("http://localhost:" + door.address().getPort()));
+            browser.await(
+                    "[...document.querySelectorAll('[data-key=strong] dd')].slice(0, 4).map(each => each.textContent).join('|')",
+                    "0/lock:*|solo|solo|yes, 1 of 1 voters reachable");
+            show("/");
+        }
     }
 
     @Test
