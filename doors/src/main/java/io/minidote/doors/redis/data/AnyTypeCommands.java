@@ -1,5 +1,6 @@
 package io.minidote.doors.redis.data;
 
+import java.util.Optional;
 import io.minidote.base.Bytes;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
@@ -118,7 +119,15 @@ public final class AnyTypeCommands {
         };
     }
 
-    private static Answer unknownType(Bytes name) {
+    /// The operation of a MINIDOTE.UPDATE; empty if the request is invalid.
+public static Optional<Object> operation(Request request) {
+var name = request.word(4).text();
+return DataTypes.named(request.word(2).text()).stream().flatMap(type -> type.operations().stream())
+.filter(syntax -> syntax.name().equals(name)).findFirst()
+.flatMap(syntax -> syntax.parse().apply(request.from(5)) instanceof Syntax.Parsed.Operation<?>(var operation) ? Optional.of(operation) : Optional.empty());
+}
+
+private static Answer unknownType(Bytes name) {
         return Answer.error(
                 "unknown type '%s': there are %s"
                         .formatted(

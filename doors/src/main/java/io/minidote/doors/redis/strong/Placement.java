@@ -1,5 +1,6 @@
 package io.minidote.doors.redis.strong;
 
+import io.minidote.doors.redis.data.AnyTypeCommands;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
@@ -43,7 +44,7 @@ public enum Placement {
         if (onlyAdds(command, request)) {
             return EITHER;
         }
-        return Scripts.onlyReads(command, request, context) ? LOCAL : LEADER;
+        return needsNoOrder(command, request) || Scripts.onlyReads(command, request, context) ? LOCAL : LEADER;
     }
 
     public Placement and(Placement other) {
@@ -58,8 +59,9 @@ public enum Placement {
         if (command.keys() == Command.Keys.ONE) {
             return strong.covers(request.bucket(), request.word(1));
         }
-        for (var key : RequestKeys.of(command, request.from(0)).orElse(List.of())) {
-            if (strong.covers(request.bucket(), key)) {
+        var bucket = command.usage().startsWith("bucket") ? request.word(1) : request.bucket();
+for (var key : RequestKeys.of(command, request.from(0)).orElse(List.of())) {
+            if (strong.covers(bucket, key)) {
                 return true;
             }
         }
@@ -68,7 +70,7 @@ public enum Placement {
 
     private static boolean hidesKeys(Command command) {
         return command.runsScripts()
-                || command.group().equals("minidote")
+                
                 || ACROSS_DATABASES.contains(command.name())
                 || !command.hasKeys() && command.manner() != Command.Manner.PUBLISHES;
     }
@@ -81,4 +83,13 @@ public enum Placement {
             default -> false;
         };
     }
+
+/// Whether one of Minidote's own commands has an operation that is [local][StrongKeys#isLocal].
+private static boolean needsNoOrder(Command command, Request request) {
+return switch (command.name()) {
+case "minidote.limit" -> true;
+case "minidote.update" -> AnyTypeCommands.operation(request).filter(StrongKeys::isLocal).isPresent();
+default -> false;
+};
+}
 }
