@@ -3,6 +3,7 @@ package io.minidote.cli;
 import io.minidote.doors.redis.backup.Imports;
 import io.minidote.local.Reply;
 import io.minidote.local.RespConnection;
+import java.io.EOFException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -136,10 +137,19 @@ final class RestorePipeline {
         }
     }
 
+    /// The reader of the backup would take an [EOFException] for the end of its file.
+    private Reply nextReply() throws IOException {
+        try {
+            return connection.receive();
+        } catch (EOFException closed) {
+            throw new IOException(closed.getMessage(), closed);
+        }
+    }
+
     private void receive() throws IOException {
         var request = sent.remove();
         bytes -= request.bytes();
-        switch (connection.receive()) {
+        switch (nextReply()) {
             case Reply.Failure(var error) when error.startsWith("ERR ") -> {
                 var why = error.substring(4);
                 if (why.startsWith(Imports.LACKS_RIGHTS) || isTooLarge(why) && request.replaces()) {

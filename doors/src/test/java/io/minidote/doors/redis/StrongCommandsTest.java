@@ -275,9 +275,21 @@ class StrongCommandsTest {
         assertThat(b.ask("INFO", "commandstats")).contains("cmdstat_incr:calls=2,");
     }
 
-@Test void commandsThatNameAnotherDatabaseFollowItsRules() throws IOException {
-cut();
-check(b, "MINIDOTE.UPDATE 1 counter_pn s:k increment 1; MINIDOTE.UPDATE 0 counter_b s:k increment 1; SELECT 1; SET s:m 1", "+OK; +OK; +OK; +OK");
-for (var command : List.of("MINIDOTE.UPDATE 0 counter_pn s:k increment 1", "MINIDOTE.CLEAR 0 s:m", "MOVE s:m 0", "COPY s:m s:n DB 0", "SWAPDB 0 1")) { check(b, command, NO_QUORUM); }
-}
+    @Test
+    void commandsThatNameAnotherDatabaseFollowItsRules() throws IOException {
+        cut();
+        check(
+                b,
+                "MINIDOTE.UPDATE 1 counter_pn s:k increment 1; MINIDOTE.UPDATE 0 counter_b s:k increment 1; SELECT 1; SET s:m 1",
+                "+OK; +OK; +OK; +OK");
+        for (var command :
+                List.of(
+                        "MINIDOTE.UPDATE 0 counter_pn s:k increment 1",
+                        "MINIDOTE.CLEAR 0 s:m",
+                        "MOVE s:m 0",
+                        "COPY s:m s:n DB 0",
+                        "SWAPDB 0 1")) {
+            check(b, command, NO_QUORUM);
+        }
+    }
 }

@@ -145,7 +145,10 @@ public final class BlockingRequests {
 
     /// MINIDOTE.AFTER NOW
     private void afterNewest(Until until) {
-if (client.replica().view().strong().isEmpty()) { replyQueue.reply(Answer.OK); return; }
+        if (client.replica().view().strong().isEmpty()) {
+            replyQueue.reply(Answer.OK);
+            return;
+        }
         var waiting =
                 waiting((Response response) -> {
                     if (response instanceof Response.Covered(var view)) {
@@ -170,7 +173,8 @@ if (client.replica().view().strong().isEmpty()) { replyQueue.reply(Answer.OK); r
             replyQueue.reply(Errors.wrongArity("minidote.after"));
             return;
         }
-        if (asksForNewest(request) ) { until(request).ifPresent(this::afterNewest);
+        if (asksForNewest(request)) {
+            until(request).ifPresent(this::afterNewest);
             return;
         }
         until(request)

@@ -1,6 +1,5 @@
 package io.minidote.doors.redis.data;
 
-import java.util.Optional;
 import io.minidote.base.Bytes;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
@@ -21,6 +20,7 @@ import io.minidote.replica.ValueLimit;
 import io.minidote.replica.Writing;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /// Commands on objects of every data type, by bucket, type and key.
@@ -120,14 +120,20 @@ public final class AnyTypeCommands {
     }
 
     /// The operation of a MINIDOTE.UPDATE; empty if the request is invalid.
-public static Optional<Object> operation(Request request) {
-var name = request.word(4).text();
-return DataTypes.named(request.word(2).text()).stream().flatMap(type -> type.operations().stream())
-.filter(syntax -> syntax.name().equals(name)).findFirst()
-.flatMap(syntax -> syntax.parse().apply(request.from(5)) instanceof Syntax.Parsed.Operation<?>(var operation) ? Optional.of(operation) : Optional.empty());
-}
+    public static Optional<Object> operation(Request request) {
+        var name = request.word(4).text();
+        return DataTypes.named(request.word(2).text()).stream()
+                .flatMap(type -> type.operations().stream())
+                .filter(syntax -> syntax.name().equals(name))
+                .findFirst()
+                .flatMap(syntax ->
+                        syntax.parse().apply(request.from(5))
+                                        instanceof Syntax.Parsed.Operation<?>(var operation)
+                                ? Optional.of(operation)
+                                : Optional.empty());
+    }
 
-private static Answer unknownType(Bytes name) {
+    private static Answer unknownType(Bytes name) {
         return Answer.error(
                 "unknown type '%s': there are %s"
                         .formatted(

@@ -1,9 +1,9 @@
 package io.minidote.doors.redis.strong;
 
-import io.minidote.doors.redis.data.AnyTypeCommands;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
+import io.minidote.doors.redis.data.AnyTypeCommands;
 import io.minidote.doors.redis.data.RequestKeys;
 import io.minidote.doors.redis.script.Scripts;
 import io.minidote.state.StrongKeys;
@@ -44,7 +44,9 @@ public enum Placement {
         if (onlyAdds(command, request)) {
             return EITHER;
         }
-        return needsNoOrder(command, request) || Scripts.onlyReads(command, request, context) ? LOCAL : LEADER;
+        return needsNoOrder(command, request) || Scripts.onlyReads(command, request, context)
+                ? LOCAL
+                : LEADER;
     }
 
     public Placement and(Placement other) {
@@ -60,7 +62,7 @@ public enum Placement {
             return strong.covers(request.bucket(), request.word(1));
         }
         var bucket = command.usage().startsWith("bucket") ? request.word(1) : request.bucket();
-for (var key : RequestKeys.of(command, request.from(0)).orElse(List.of())) {
+        for (var key : RequestKeys.of(command, request.from(0)).orElse(List.of())) {
             if (strong.covers(bucket, key)) {
                 return true;
             }
@@ -70,7 +72,6 @@ for (var key : RequestKeys.of(command, request.from(0)).orElse(List.of())) {
 
     private static boolean hidesKeys(Command command) {
         return command.runsScripts()
-                
                 || ACROSS_DATABASES.contains(command.name())
                 || !command.hasKeys() && command.manner() != Command.Manner.PUBLISHES;
     }
@@ -84,12 +85,13 @@ for (var key : RequestKeys.of(command, request.from(0)).orElse(List.of())) {
         };
     }
 
-/// Whether one of Minidote's own commands has an operation that is [local][StrongKeys#isLocal].
-private static boolean needsNoOrder(Command command, Request request) {
-return switch (command.name()) {
-case "minidote.limit" -> true;
-case "minidote.update" -> AnyTypeCommands.operation(request).filter(StrongKeys::isLocal).isPresent();
-default -> false;
-};
-}
+    /// Whether one of Minidote's own commands has an operation that is [local][StrongKeys#isLocal].
+    private static boolean needsNoOrder(Command command, Request request) {
+        return switch (command.name()) {
+            case "minidote.limit" -> true;
+            case "minidote.update" ->
+                    AnyTypeCommands.operation(request).filter(StrongKeys::isLocal).isPresent();
+            default -> false;
+        };
+    }
 }
