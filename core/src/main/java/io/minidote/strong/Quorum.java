@@ -17,7 +17,8 @@ final class Quorum {
     final ReplicaId group;
     GroupStatus status;
 
-    /// The clocks in [Message]s, which come sooner than the regular reports.
+    /// The clocks in [Message]s, which come sooner than the regular reports. Their events of the
+    /// group may lack a [LateSync].
     private final Map<ReplicaId, VectorClock> told = new TreeMap<>();
 
     Quorum(Host host, ReplicaId group) {
@@ -31,7 +32,7 @@ final class Quorum {
     }
 
     void told(ReplicaId by, VectorClock clock) {
-        told.merge(by, clock, VectorClock::join);
+        told.merge(by, clock.cutTo(group, 0), VectorClock::join);
     }
 
     VectorClock onDisk(ReplicaId member) {

@@ -231,6 +231,7 @@ final class Turns {
             for (var action : actions) {
                 if (action instanceof Action.Adopt(var saved)) {
                     node.writer.append(frames);
+                    node.writer.before(action);
                     frames.clear();
                     if (!node.archive.adopt(
                             node.incarnation(), saved, node.writer.appendedBytes())) {
@@ -239,6 +240,7 @@ final class Turns {
                     }
                     adopted = true;
                 } else {
+                    node.writer.before(action);
                     perform(action, frames);
                 }
             }
@@ -249,7 +251,7 @@ final class Turns {
             var inputs = new ArrayList<Input>(2);
             if (appends) {
                 node.writer.append(frames);
-                inputs.add(new Input.Persisted(node.incarnation().log().persisted()));
+                inputs.add(new Input.Persisted(node.writer.persisted()));
                 inputs.add(node.writer.roomInput(node.writer.room()));
             }
             node.strong.moveInputsTo(inputs);
@@ -362,7 +364,12 @@ final class Turns {
         var why = "reading the data again: " + failed.getMessage();
         LOG.error(why, failed);
         holds.put(failed.held().update().replica(), new Input.Hold(failed.held()));
-        node.endIncarnation(why, new Response.Loading(why));
+        // A strong request that waits may still be carried out.
+        node.endIncarnation(
+                why,
+                node.gateway.view().strong().isEmpty()
+                        ? new Response.Loading(why)
+                        : new Response.Stopped(why));
         beginIncarnation();
     }
 

@@ -74,7 +74,8 @@ public final class Simulation {
         this.options = options;
         var chance = new Chance(options.seed());
         var damage = new Chance(~options.seed());
-        var isStrong = options.seed() / 1_000_000 == STRONG_FROM / 1_000_000;
+        var isStrong =
+                options.seed() / 1_000_000 == STRONG_FROM / 1_000_000 && options.faulty().isEmpty();
         var isPaced = options.seed() >= PACED_FROM && options.seed() % 3 == 0;
         run =
                 new Run(

@@ -25,6 +25,7 @@ final class P14Linearizable extends Checker {
     private record Step(Decision decision, Optional<String> value) {}
 
     private final List<Event.Decided> decisions = new ArrayList<>();
+    private VectorClock shown = VectorClock.EMPTY;
     private final Set<String> eras = new TreeSet<>();
     private final Set<Decision.Answer> popped = new HashSet<>();
 
@@ -51,9 +52,13 @@ final class P14Linearizable extends Checker {
                                     "%s shows a part of a strong transaction at %s",
                                     at,
                                     view.clock()));
+
             case Event.GroupStuck(var group, var isExcused) ->
                     check(isExcused, "%s has a majority, and decides nothing", group);
-            case Event.Ended(var outcomes, _) -> {
+            case Event.Ended(var outcomes, var everyLink) -> {
+                if (everyLink) {
+                    outcomes.forEach(outcome -> keepsDecisions(outcome.view()));
+                }
                 for (var era : eras) {
                     hasOrder(era, List.of(Decision.Kind.ACQUIRE, Decision.Kind.RELEASE));
                     hasOrder(era, List.of(Decision.Kind.INCREMENT, Decision.Kind.READ_NEWEST));
@@ -66,6 +71,7 @@ final class P14Linearizable extends Checker {
 
     private void answered(Event.Decided decided, Decision.Answer answer) {
         eras.add(answer.era());
+        shown = shown.join(decided.published().clock());
         var kind = decided.decision().kind();
         if (kind == Decision.Kind.PUSH) {
             pushed.put(Bytes.of(decided.decision().token()), decided.published().clock());
@@ -79,6 +85,18 @@ final class P14Linearizable extends Checker {
         } else if (kind == Decision.Kind.POP) {
             check(popped.add(answer), "%s was popped twice", answer.value());
         }
+    }
+
+    private void keepsDecisions(View view) {
+        view.strong()
+                .group()
+                .ifPresent(group ->
+                        check(
+                                view.clock().get(group) >= shown.get(group),
+                                "%s ends at %s, but clients have seen %s",
+                                group,
+                                view.clock(),
+                                shown));
     }
 
     private void keepsElements(View view) {
