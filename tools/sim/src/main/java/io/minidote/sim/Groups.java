@@ -27,7 +27,7 @@ final class Groups {
     Engine engine = Engine.NONE;
     final Map<ReplicaId, LateLog> lateLogs = new TreeMap<>();
 
-    /// All sets of voters that each group has had.
+    /// All sets of voters that each group has had since its first entry.
     private final Map<ReplicaId, Set<SortedSet<ReplicaId>>> voters = new TreeMap<>();
 
     private final Map<ReplicaId, String> eras = new TreeMap<>();
@@ -38,7 +38,10 @@ final class Groups {
     }
 
     void reported(GroupStatus status) {
-        if (!status.voters().isEmpty()) {
+        if (!status.voters().isEmpty() && (status.isReady() || logged.get(status.group()) == 0)) {
+            if (logged.get(status.group()) == 0 && status.isReady()) {
+                voters.remove(status.group());
+            }
             voters.computeIfAbsent(status.group(), _ -> new HashSet<>()).add(status.voters());
         }
     }
