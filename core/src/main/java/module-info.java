@@ -12,6 +12,7 @@ module io.minidote.core {
     exports io.minidote.engine;
     exports io.minidote.eviction;
     exports io.minidote.execution;
+    exports io.minidote.limit;
     exports io.minidote.membership;
     exports io.minidote.replica;
     exports io.minidote.shard;

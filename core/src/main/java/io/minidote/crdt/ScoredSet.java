@@ -15,11 +15,11 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalInt;
 import java.util.SequencedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
@@ -330,7 +330,7 @@ public final class ScoredSet implements Crdt<ScoredSet, ScoredSet.Operation, Sco
         return there.isEmpty() ? Prepared.nothing() : Prepared.as(new Effect.Remove(there));
     }
 
-    private Prepared<Effect> retain(SortedSet<Bytes> kept, int level) {
+    private Prepared<Effect> retain(NavigableSet<Bytes> kept, int level) {
         if (level < ScoredSetType.RETAIN_LEVEL || kept.size() >= size()) {
             var gone = new ArrayList<Bytes>();
             ranking().forEach(each -> gone.add(each.member()));

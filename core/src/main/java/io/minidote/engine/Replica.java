@@ -203,6 +203,7 @@ public final class Replica {
         writer.endShared();
         rightsHandler.askForNews();
         faultHandler.expulsions.step();
+        context.lender.step(writer);
         removalHandler.step();
         joinHandler.stepIfDue();
         upgradeHandler.announce();

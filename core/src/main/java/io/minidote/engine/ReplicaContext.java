@@ -66,6 +66,7 @@ final class ReplicaContext {
     final KeyChangeFeed keyChangeFeed;
     final BlockedUpdates blockedUpdates;
     final RightsDemand rightsDemand;
+    final Lender lender = new Lender(this);
     final Donor donor;
     final StateFetcher stateFetcher;
     final IdentityCheck identityCheck = new IdentityCheck();
@@ -348,6 +349,7 @@ final class ReplicaContext {
         keyChangeFeed.after(tagged);
         blockedUpdates.delivered(tagged.payload().effects());
         directDependencies.delivered(tagged);
+        lender.delivered(tagged);
         strong().applied(tagged);
         outbox.append(frame);
         changed = true;

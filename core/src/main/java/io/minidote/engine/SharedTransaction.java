@@ -12,6 +12,7 @@ import io.minidote.clock.VectorClock;
 import io.minidote.codec.GrowingFrame;
 import io.minidote.crdt.Stamp;
 import io.minidote.execution.TransactionBuilder;
+import io.minidote.membership.Seat;
 import io.minidote.replica.CallId;
 import io.minidote.replica.ReadMark;
 import io.minidote.replica.Response;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The open transaction of this replica, which the requests of a step share.
@@ -63,6 +65,7 @@ final class SharedTransaction implements TransactionBuilder.Sharing {
     private final ReplicaContext context;
     private final Writer writer;
     private final Predicate<List<ReadMark>> touched;
+    private final Supplier<Seat> seat;
     private @Nullable Open open;
     private final UsedKeys used = new UsedKeys(ENOUGH_KEYS);
     private final ChangedObjects.Builder changed = new ChangedObjects.Builder();
@@ -77,6 +80,7 @@ final class SharedTransaction implements TransactionBuilder.Sharing {
         this.context = context;
         this.writer = writer;
         touched = context.watches::touched;
+        seat = context.lender::seat;
     }
 
     /// Begins a request.
@@ -94,6 +98,7 @@ final class SharedTransaction implements TransactionBuilder.Sharing {
                         at.now(),
                         context.hybridClock.latest());
         builder.settle(at.settled());
+        builder.allowLimits(seat);
         if (writer.parts.arePossible()) {
             builder.allowParts();
         }

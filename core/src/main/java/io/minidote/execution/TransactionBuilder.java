@@ -17,6 +17,7 @@ import io.minidote.crdt.ScoredSet;
 import io.minidote.crdt.Sequence;
 import io.minidote.crdt.Stamp;
 import io.minidote.crdt.TwoPhaseSet;
+import io.minidote.membership.Seat;
 import io.minidote.membership.Upgrade;
 import io.minidote.replica.ReadMark;
 import io.minidote.replica.Writing;
@@ -37,6 +38,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A request while its intent runs: its open keys and their effects. It changes nothing until it is
@@ -95,6 +97,7 @@ public final class TransactionBuilder implements Writing {
     private final ExpiryRules rules;
 
     private @Nullable Sharing sharing;
+    private @Nullable Supplier<Seat> seat;
     private @Nullable Step<?, ?, ?> steps;
 
     /// Whether it deletes a key by a deletion that wins over concurrent updates.
@@ -158,6 +161,15 @@ public final class TransactionBuilder implements Writing {
                 steps.repeat(this);
             }
         }
+    }
+
+    public void allowLimits(Supplier<Seat> seat) {
+        this.seat = seat;
+    }
+
+    @Override
+    public @Nullable Seat seat() {
+        return seat == null || view != null ? null : seat.get();
     }
 
     /// Allows it to become a transaction in [Parts].

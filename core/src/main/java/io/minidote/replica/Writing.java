@@ -8,10 +8,12 @@ import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.Prepared;
+import io.minidote.membership.Seat;
 import io.minidote.state.Bucket;
 import io.minidote.state.StrongKeys;
 import io.minidote.transaction.Announcement;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// A transaction in the making, as its intent sees it: the state it is made on, with what it has
 /// done so far.
@@ -50,6 +52,12 @@ public interface Writing {
 
     /// Whether no other node can be making updates, as a member or after it was forgotten.
     boolean isOnlyWriter();
+
+    /// Null if the transaction does not run on the newest state of its replica, and so can use no
+    /// limit.
+    default @Nullable Seat seat() {
+        return null;
+    }
 
     /// The rules of strong keys.
     default StrongKeys strong() {

@@ -7,6 +7,8 @@ import io.minidote.crdt.Crdt;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.OperationParts;
 import io.minidote.execution.InteractiveTransaction;
+import io.minidote.limit.Allowance;
+import io.minidote.limit.Limit;
 import io.minidote.link.MemoryNetwork;
 import io.minidote.link.PeerAddress;
 import io.minidote.node.Administration;
@@ -21,6 +23,7 @@ import io.minidote.replica.RequestId;
 import io.minidote.replica.Response;
 import io.minidote.replica.ValueLimit;
 import io.minidote.replica.Watched;
+import io.minidote.state.Location;
 import io.minidote.state.PointInTime;
 import io.minidote.state.Scope;
 import io.minidote.state.View;
@@ -358,6 +361,25 @@ public final class Minidote extends Database implements AutoCloseable {
     @Override
     public void update(List<Change<?, ?, ?>> changes) {
         updateObjects(changes, VectorClock.EMPTY);
+    }
+
+    /// A limit of `most` in each window, for all replicas together. It is independent of the
+    /// objects at its key.
+    ///
+    /// @throws IllegalArgumentException if `most` is below 1, or the window below a millisecond
+    public RateLimit rateLimit(String bucket, String key, long most, Duration window) {
+        return new RateLimit(
+                this,
+                new Limit(new Location(Bytes.of(bucket), Bytes.of(key)), most, window.toMillis()));
+    }
+
+    Allowance take(Limit limit, long cost) {
+        slots.demand(limit.name().map());
+        var response = askToUpdate(limit.take(cost), VectorClock.EMPTY).join();
+        if (response instanceof Response.Updated(_, Allowance allowance)) {
+            return allowance;
+        }
+        throw NotDone.because(response);
     }
 
     /// Begins a session that has seen nothing yet.

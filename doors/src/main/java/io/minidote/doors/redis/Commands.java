@@ -36,6 +36,7 @@ import io.minidote.doors.redis.data.Lifetimes;
 import io.minidote.doors.redis.data.Lists;
 import io.minidote.doors.redis.data.Moves;
 import io.minidote.doors.redis.data.ObjectCommands;
+import io.minidote.doors.redis.data.RateLimits;
 import io.minidote.doors.redis.data.Scans;
 import io.minidote.doors.redis.data.Sets;
 import io.minidote.doors.redis.data.SortedSets;
@@ -114,6 +115,7 @@ public final class Commands {
                             Topology.COMMANDS,
                             UnsupportedCommands.COMMANDS,
                             AnyTypeCommands.COMMANDS,
+                            RateLimits.COMMANDS,
                             List.of(ControlCommands.EXPORT, WriteSwitch.COMMAND),
                             List.of(Relay.COMMAND),
                             Replication.COMMANDS,

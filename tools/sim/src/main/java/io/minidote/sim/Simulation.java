@@ -53,6 +53,10 @@ public final class Simulation {
     /// Number of these seeds of which one has all other clients, too. The others have one session.
     private static final int ALL_CLIENTS_EVERY = 9;
 
+    /// In the first million from [#PACED_FROM], the second of this number of seeds also has a
+    /// [LimitClient].
+    static final int LIMIT_EVERY = 4;
+
     private static final String NO_PROMISE = "no promise, but";
 
     private final SimulationOptions options;
@@ -66,6 +70,7 @@ public final class Simulation {
     private final CounterClient buyer;
     private final ExpiryClient expiryClient;
     private final CacheClient cacheClient;
+    private final LimitClient limitClient;
     private final FaultInjector faultInjector;
     private final Optional<StrongOperator> strongOperator;
     private long events;
@@ -118,6 +123,7 @@ public final class Simulation {
                         new Chance(options.seed() + 3).split(),
                         new DriftingClock(run.agenda, 0, Duration.ZERO));
         cacheClient = new CacheClient(nodes, run, new Chance(options.seed() + 5).split());
+        limitClient = new LimitClient(nodes, run, new Chance(options.seed() + 9).split());
         var ofFollowers = new Chance(options.seed() + 4).split();
         var memories = new Follower.Memories();
         for (var follower = 1; follower <= FOLLOWERS; follower++) {
@@ -172,6 +178,7 @@ public final class Simulation {
         followers.forEach(Follower::stop);
         buyer.stop();
         expiryClient.stop();
+        limitClient.stop();
     }
 
     private void live() {
@@ -185,6 +192,10 @@ public final class Simulation {
         if (run.isCache) {
             stopClients();
             cacheClient.act();
+        }
+        if (options.seed() / 1_000_000 == PACED_FROM / 1_000_000
+                && options.seed() % LIMIT_EVERY == 1) {
+            limitClient.start();
         }
         while (events < options.steps() * (strongOperator.isPresent() ? 2L : 1L)) {
             next();

@@ -13,6 +13,7 @@ import io.minidote.doors.heap.HeapFull;
 import io.minidote.doors.heap.HeapMeter;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.execution.InteractiveTransaction;
+import io.minidote.membership.Seat;
 import io.minidote.replica.Intent;
 import io.minidote.replica.ReadMark;
 import io.minidote.replica.Writing;
@@ -209,6 +210,11 @@ public class Attempt implements Writing, ReadContext {
     @Override
     public boolean isOnlyWriter() {
         return writing.isOnlyWriter();
+    }
+
+    @Override
+    public @Nullable Seat seat() {
+        return writing.seat();
     }
 
     @Override

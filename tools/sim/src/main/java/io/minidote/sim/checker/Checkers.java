@@ -37,6 +37,7 @@ public final class Checkers {
                 new HeardInOrder(),
                 new EarlierViewsStay(),
                 new NeverBelowZero(),
+                new WithinTheLimit(),
                 new DeletionsWin(),
                 new EachLossListedOnce());
     }

@@ -1,0 +1,66 @@
+package io.minidote.engine;
+
+import io.minidote.broadcast.Tagged;
+import io.minidote.clock.VectorClock;
+import io.minidote.limit.Demand;
+import io.minidote.membership.Seat;
+import io.minidote.transaction.Transaction;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Lends rights of [limits][io.minidote.limit.Limit] to the peers that run short of them.
+final class Lender {
+
+    /// Further demands of one step are dropped. A peer that lacks rights asks again.
+    private static final int MOST_DEMANDS = 1_000;
+
+    private final ReplicaContext context;
+    private final Set<Demand> demands = new LinkedHashSet<>();
+
+    /// A clock that covers the join of this replica; null before that.
+    private @Nullable VectorClock joined;
+
+    Lender(ReplicaContext context) {
+        this.context = context;
+    }
+
+    /// The events of a replica follow its join.
+    Seat seat() {
+        var stable = context.stability.stable();
+        return new Seat(
+                context.self,
+                context.membership().members(),
+                context.state.isAlone()
+                        || stable.get(context.self) > 0
+                        || joined != null && stable.covers(joined));
+    }
+
+    /// Notes the demands in the transaction of a peer.
+    void delivered(Tagged<Transaction> tagged) {
+        var effects = tagged.payload().effects();
+        for (var i = 0; i < effects.size(); i++) {
+            var demand = Demand.of(effects.get(i), tagged.first().replica());
+            if (demand != null && demands.size() < MOST_DEMANDS) {
+                demands.add(demand);
+            }
+        }
+    }
+
+    /// Answers the demands of this step.
+    void step(Writer writer) {
+        if (joined == null && context.membership().contains(context.self)) {
+            joined = context.delivered();
+        }
+        if (!demands.isEmpty()) {
+            if (context.serves() && context.leave.isEmpty()) {
+                var seat = seat();
+                writer.commitUnasked(
+                        List.copyOf(demands),
+                        (builder, some) -> some.forEach(demand -> demand.answer(builder, seat)));
+            }
+            demands.clear();
+        }
+    }
+}

@@ -1,0 +1,69 @@
+package io.minidote.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.minidote.membership.Seat;
+import io.minidote.replica.Input;
+import io.minidote.replica.Writing;
+import java.lang.reflect.Proxy;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Test;
+
+class LimitsTest {
+
+    private static SimulationOptions options(long number) {
+        return SimulationOptions.of(Simulation.PACED_FROM + 1 + number * Simulation.LIMIT_EVERY);
+    }
+
+    /// Replicas whose requests get a wrong seat.
+    private static Subject.Maker seated(UnaryOperator<Seat> wrong) {
+        return BrokenReplicas.breaking(real ->
+                new BrokenReplicas.Broken(real) {
+                    @Override
+                    Input input(Input input) {
+                        return input
+                                                instanceof
+                                                Input.Update(
+                                                        var id,
+                                                        var atLeast,
+                                                        var deadline,
+                                                        var intent)
+                                        && intent.request().isEmpty()
+                                ? new Input.Update(
+                                        id,
+                                        atLeast,
+                                        deadline,
+                                        writing -> intent.on(seated(writing, wrong)))
+                                : input;
+                    }
+                });
+    }
+
+    private static Writing seated(Writing writing, UnaryOperator<Seat> wrong) {
+        return (Writing)
+                Proxy.newProxyInstance(
+                        Writing.class.getClassLoader(),
+                        new Class<?>[] {Writing.class},
+                        (_, method, arguments) -> {
+                            var result = method.invoke(writing, arguments);
+                            return result instanceof Seat seat ? wrong.apply(seat) : result;
+                        });
+    }
+
+    /// That is the behaviour of `INCR` with a comparison.
+    @Test
+    void aReplicaThatAllowsTheWholeRemainderIsNoticed() {
+        BrokenReplicas.checker("within the limit")
+                .in(LimitsTest::options)
+                .notices(seated(seat -> new Seat(seat.self(), Set.of(seat.self()), true)));
+    }
+
+    @Test
+    void limitsHoldUnderFaults() {
+        for (var i = 0; i < (Boolean.getBoolean("minidote.long") ? 40 : 2); i++) {
+            var result = Simulation.run(options(100 + i));
+            assertThat(result.failure()).as(result.report()).isEmpty();
+        }
+    }
+}
