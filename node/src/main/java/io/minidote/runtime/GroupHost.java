@@ -26,8 +26,8 @@ final class GroupHost implements Group.Host {
     /// A member counts as waiting for this time after its last strong request.
     private static final long WAITING_MILLIS = 250;
 
-    /// A follower without waiting clients collects committed entries for this time, and logs them
-    /// with one sync.
+    /// A follower without waiting clients collects committed entries for this time, and applies
+    /// them together.
     private static final long COLLECTING_MILLIS = 10;
 
     private final Lifecycle node;

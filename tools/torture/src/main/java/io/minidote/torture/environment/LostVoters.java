@@ -24,10 +24,10 @@ public final class LostVoters {
         }
         var self = SELF.matcher(status);
         var voters = VOTERS.matcher(status);
-        if (self.find()
-                && voters.find()
-                && !(status.contains("\"quorum\":true")
-                        && add(self.group(1), List.of(voters.group(1).split(",", -1))))) {
+        var hasStrongKeys = status.contains("\"in_force\":");
+        var hasQuorum = status.contains("\"quorum\":true") && self.find() && voters.find();
+        if (hasStrongKeys
+                && !(hasQuorum && add(self.group(1), List.of(voters.group(1).split(",", -1))))) {
             throw new NotNow("the voters of strong keys can't bear the loss of a disk");
         }
     }
