@@ -111,7 +111,12 @@ final class Turns {
             inputs.add(new Input.CheckIdentity(IDENTITY_CHECK));
             inputs.add(new Input.Compare(ComparisonSettings.usual(node.options.compareEvery())));
         }
-        perform(step(inputs));
+        try {
+            perform(step(inputs));
+        } catch (UpdateFailed failed) {
+            contain(failed);
+            return;
+        }
         if (node.options.founds()) {
             node.tell(new Input.FoundCluster());
         }
