@@ -1,6 +1,5 @@
 package io.minidote.sim;
 
-import static io.minidote.sim.BrokenReplicas.MANY_SEEDS;
 import static io.minidote.sim.BrokenReplicas.SEEDS;
 import static io.minidote.sim.BrokenReplicas.breaking;
 import static io.minidote.sim.BrokenReplicas.checker;
@@ -16,14 +15,19 @@ import io.minidote.broadcast.Frame;
 import io.minidote.broadcast.Head;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.broadcast.Tagged;
+import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.codec.BriefCodec;
 import io.minidote.codec.FrameCodec;
 import io.minidote.codec.StateChunks;
+import io.minidote.crdt.Key;
+import io.minidote.crdt.RemoveWinsSet;
 import io.minidote.membership.Release;
 import io.minidote.replica.Action;
+import io.minidote.replica.Change;
 import io.minidote.replica.Input;
+import io.minidote.replica.Intent;
 import io.minidote.replica.Response;
 import io.minidote.replica.Settings;
 import io.minidote.sim.BrokenReplicas.Again;
@@ -38,54 +42,83 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /// Exchange between replicas, their identities and their membership, broken on purpose: the checker
 /// of the promise notices.
 class BrokenReplicationTest {
 
+    /// Adds or removes an element that is soon left alone, so that no later update hides a
+    /// difference.
+    private static Intent withConflict(Intent intent, long events) {
+        var key = new Key<>(Bytes.of("0"), Bytes.of("conflicts"), RemoveWinsSet.TYPE);
+        var element = List.of(Bytes.of(events / 8));
+        RemoveWinsSet.Operation operation =
+                events % 2 == 0
+                        ? new RemoveWinsSet.Operation.Add(element)
+                        : new RemoveWinsSet.Operation.Remove(element);
+        return writing -> {
+            Change.all(List.of(new Change<>(key, operation))).on(writing);
+            return intent.on(writing);
+        };
+    }
+
     @Test
     void whatOthersDoNotHaveYetCountsAsStable() {
         checker("P4 converge")
-                .within(MANY_SEEDS)
-                .from(390)
+                .from(6)
                 .notices(
                         breaking(real ->
                                 new Broken(real) {
-                                    private VectorClock own = VectorClock.EMPTY;
+                                    private View own = View.EMPTY;
+
+                                    @Override
+                                    Input input(Input input) {
+                                        return input
+                                                        instanceof
+                                                        Input.Update(
+                                                                var id,
+                                                                var atLeast,
+                                                                var deadline,
+                                                                var intent)
+                                                ? new Input.Update(
+                                                        id,
+                                                        atLeast,
+                                                        deadline,
+                                                        withConflict(intent, own.clock().total()))
+                                                : input;
+                                    }
 
                                     @Override
                                     List<Action> actions(List<Action> actions) {
                                         return publishing(
                                                 actions,
                                                 view -> {
-                                                    own = view.clock();
+                                                    own = view;
                                                     return view;
                                                 });
                                     }
 
                                     @Override
-                                    Input input(Input input) {
-                                        return input instanceof Input.Received(var envelope)
-                                                        && envelope.message()
-                                                                instanceof
-                                                                PeerMessage.Delivered(
-                                                                        var clock,
-                                                                        var floor,
-                                                                        var stable,
-                                                                        var time,
-                                                                        var hears)
-                                                ? new Input.Received(
-                                                        new Envelope(
-                                                                envelope.from(),
-                                                                envelope.cluster(),
-                                                                new PeerMessage.Delivered(
-                                                                        clock,
-                                                                        floor.join(own),
-                                                                        stable,
-                                                                        time,
-                                                                        hears)))
-                                                : input;
+                                    public List<Action> step(List<Input> inputs) {
+                                        var all = new ArrayList<>(inputs);
+                                        var report =
+                                                new PeerMessage.Delivered(
+                                                        VectorClock.EMPTY,
+                                                        own.clock(),
+                                                        VectorClock.EMPTY,
+                                                        HybridTime.ZERO,
+                                                        new TreeSet<>());
+                                        for (var member : own.membership().members()) {
+                                            all.add(
+                                                    new Input.Received(
+                                                            new Envelope(
+                                                                    member,
+                                                                    own.membership().cluster(),
+                                                                    report)));
+                                        }
+                                        return super.step(all);
                                     }
                                 }));
     }
@@ -93,7 +126,7 @@ class BrokenReplicationTest {
     @Test
     void nothingIsEverSentTwice() {
         checker("P5 deliver")
-                .from(4)
+                .from(16)
                 .notices(
                         breaking(real ->
                                 new Broken(real) {
@@ -125,7 +158,7 @@ class BrokenReplicationTest {
     void whatWasLeftOutOfAClockIsNotPutBackIn() {
         checker("P4 converge")
                 .in(seed -> new SimulationOptions(seed, 5, 5_000))
-                .from(5)
+                .from(23)
                 .notices(breaking(TakesBriefsLiterally::new));
     }
 
@@ -363,7 +396,7 @@ class BrokenReplicationTest {
     void aLeavingMemberDoesNotWaitUntilOthersHaveItsUpdates() {
         checker("P10 identity")
                 .in(seed -> new SimulationOptions(seed, 5, 5_000))
-                .from(30)
+                .from(50)
                 .notices(
                         breaking(real ->
                                 new Broken(real) {

@@ -35,7 +35,7 @@ class BrokenStorageTest {
 
     @Test
     void aDotThatWasSentIsLostAndGivenOutAgain() {
-        checker("one dot, one payload").from(59).notices(hasty());
+        checker("one dot, one payload").from(65).notices(hasty());
     }
 
     /// Takes everything for persisted once it is appended.
@@ -238,12 +238,12 @@ class BrokenStorageTest {
 
     @Test
     void aLogIsReadAsIfItsChecksumsAlwaysFitted() {
-        checker("P12 intact").from(7).notices(reading(CredulousDisk::segment));
+        checker("P12 intact").from(25).notices(reading(CredulousDisk::segment));
     }
 
     @Test
     void aSnapshotIsReadAsIfItsChecksumsAlwaysFitted() {
-        checker("P12 intact").from(4).notices(reading(CredulousDisk::snapshot));
+        checker("P12 intact").from(6).notices(reading(CredulousDisk::snapshot));
     }
 
     private static Subject.Maker reading(BiConsumer<String, ByteBuffer> how) {

@@ -38,7 +38,7 @@ class BrokenValuesTest {
     void whatHasExpiredGoesBeforeOthersSayThatItHas() {
         checker("nothing gone too early")
                 .within(MANY_SEEDS)
-                .from(206)
+                .from(224)
                 .notices(
                         breaking(real ->
                                 new Broken(real) {
@@ -110,7 +110,7 @@ class BrokenValuesTest {
     @Test
     void whatLostIsListedAgain() {
         checker("each loss listed once")
-                .from(7)
+                .from(8)
                 .notices(
                         breaking(real ->
                                 new Broken(real) {
