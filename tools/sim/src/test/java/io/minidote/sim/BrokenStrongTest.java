@@ -15,6 +15,7 @@ import io.minidote.sim.checker.Decision;
 import io.minidote.state.SavedState;
 import io.minidote.state.View;
 import io.minidote.strong.GroupEntry;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -28,7 +29,7 @@ class BrokenStrongTest {
 
     @Test
     void everyCommittedEntryCounts() {
-        SEARCH.from(3)
+        SEARCH.from(4)
                 .notices(
                         new Subject.Maker() {
                             @Override
@@ -46,7 +47,7 @@ class BrokenStrongTest {
 
     @Test
     void lockIsRefusedWithoutAnEntry() {
-        SEARCH.from(3)
+        SEARCH.from(4)
                 .notices(
                         breaking(real ->
                                 new Broken(real) {
@@ -91,10 +92,17 @@ class BrokenStrongTest {
 
     @Test
     void commandWithoutResultIsSaidNotToHaveHappened() {
-        SEARCH.from(3)
+        SEARCH.from(4)
                 .notices(
                         breaking(real ->
                                 new Broken(real) {
+                                    @Override
+                                    Input input(Input input) {
+                                        return input instanceof Input.StrongTimeout
+                                                ? new Input.StrongTimeout(Duration.ofMillis(30))
+                                                : input;
+                                    }
+
                                     @Override
                                     List<Action> actions(List<Action> actions) {
                                         return actions.stream()
