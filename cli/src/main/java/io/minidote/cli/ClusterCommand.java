@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -159,7 +160,10 @@ final class ClusterCommand implements Callable<Integer> {
         try (var cluster =
                 shards == null
                         ? LocalCluster.start(places, settings, stopped)
-                        : LocalCluster.startShards(places, nodes, settings, stopped)) {
+                        : LocalCluster.startShards(
+                                places.stream().gather(Gatherers.windowFixed(nodes)).toList(),
+                                settings,
+                                stopped)) {
             cluster.awaitServing();
             print(cluster, out);
             // Continues with the remaining nodes until none is left.

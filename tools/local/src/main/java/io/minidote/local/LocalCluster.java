@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntFunction;
-import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
 
 /// Nodes that know each other, each a child process of this one, each with a folder of its own.
@@ -74,35 +73,22 @@ public final class LocalCluster implements AutoCloseable {
                 places, _ -> List.of("--nodes", String.join(",", peers)), settings, afterwards);
     }
 
-    /// The same for shards `s1`, `s2`, …, each with the next `replicas` places. The address of a
-    /// shard is that of its first node.
+    /// The same for shards `s1`, `s2`, …. The address of a shard is that of its first node.
     public static LocalCluster startShards(
-            List<NodePlace> places, int replicas, List<String> settings, Runnable afterwards)
+            List<List<NodePlace>> shards, List<String> settings, Runnable afterwards)
             throws IOException {
         var map = new ArrayList<String>();
-        for (var i = 0; i < places.size(); i += replicas) {
-            map.add(
-                    "s%d@%s:%d"
-                            .formatted(
-                                    i / replicas + 1,
-                                    places.get(i).host(),
-                                    places.get(i).redisPort()));
+        var arguments = new ArrayList<List<String>>();
+        for (var members : shards) {
+            var name = "s" + (map.size() + 1);
+            var peers = String.join(",", members.stream().map(NodePlace::peer).toList());
+            map.add(name + "@" + members.getFirst().host() + ":" + members.getFirst().redisPort());
+            members.forEach(_ -> arguments.add(List.of("--nodes", peers, "--shard-name", name)));
         }
-        var peers =
-                places.stream()
-                        .map(NodePlace::peer)
-                        .gather(Gatherers.windowFixed(replicas))
-                        .toList();
-        IntFunction<List<String>> arguments =
-                index ->
-                        List.of(
-                                "--nodes",
-                                String.join(",", peers.get(index / replicas)),
-                                "--shard-name",
-                                "s" + (index / replicas + 1),
-                                "--shard-map",
-                                String.join(",", map));
-        return start(places, arguments, settings, afterwards);
+        var shared = new ArrayList<>(settings);
+        shared.addAll(List.of("--shard-map", String.join(",", map)));
+        return start(
+                shards.stream().flatMap(List::stream).toList(), arguments::get, shared, afterwards);
     }
 
     private static LocalCluster start(

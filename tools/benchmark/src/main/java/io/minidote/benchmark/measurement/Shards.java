@@ -39,20 +39,23 @@ public record Shards() implements Measurement {
     private record Database(String name, LocalCluster cluster) implements Named, AutoCloseable {
 
         /// @param shards 0 for a cluster without shards
+        /// @param replicas of the first shard; the others have one
         static Database start(String name, Workbench bench, int shards, int replicas)
                 throws IOException {
-            var nodes = Math.max(1, shards) * replicas;
+            var nodes = replicas + Math.max(0, shards - 1);
             var ports = FreePorts.find(2 * nodes);
             var places =
                     LocalCluster.places(
                             bench.freshFolder(),
                             ports.subList(0, nodes),
                             ports.subList(nodes, 2 * nodes));
+            var groups = new ArrayList<>(List.of(places.subList(0, replicas)));
+            places.subList(replicas, nodes).forEach(place -> groups.add(List.of(place)));
             return new Database(
                     name,
                     shards == 0
                             ? LocalCluster.start(places, List.of(), () -> {})
-                            : LocalCluster.startShards(places, replicas, List.of(), () -> {}));
+                            : LocalCluster.startShards(groups, List.of(), () -> {}));
         }
 
         int port(int node) {
@@ -141,7 +144,7 @@ public record Shards() implements Measurement {
         }
     }
 
-    /// Fills shards of two replicas, with keys in proportion to their number.
+    /// Fills shards with keys in proportion to their number. The first has two replicas.
     ///
     /// @return the first node's memory, and its traffic with clients, its peer and other shards, in
     ///   MiB
@@ -158,7 +161,7 @@ public record Shards() implements Measurement {
             for (var shard : keys.entrySet()) {
                 var own = shard.getValue();
                 ClosedLoop.fill(
-                        database.port(2 * shard.getKey()),
+                        database.port(shard.getKey() == 0 ? 0 : shard.getKey() + 1),
                         Steps.of(own.size(), i -> "SET " + own.get(i) + " " + VALUE));
             }
             try (var node = database.cluster.node(0).connect();
