@@ -151,7 +151,8 @@ public final class Mailbox {
             case PeerMessage.Updates _,
                     PeerMessage.Brief _,
                     PeerMessage.Delivered _,
-                    PeerMessage.Consensus _ ->
+                    PeerMessage.Consensus _,
+                    PeerMessage.Strong _ ->
                     true;
             default -> false;
         };

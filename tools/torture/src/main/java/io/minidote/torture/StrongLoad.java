@@ -21,7 +21,7 @@ import java.util.function.Supplier;
 final class StrongLoad {
     private static final String PREFIX = "strong:";
     private static final Duration PATIENCE = Duration.ofSeconds(7);
-    private static final Duration PAUSE = Duration.ofMillis(40);
+    private static final Duration PAUSE = Duration.ofMillis(15);
     private static final int COMMANDS_OF_A_VISIT = 30;
 
     /// Lock and job get new keys after this number of answers, which keeps the search short. The
