@@ -32,6 +32,7 @@ import io.minidote.replica.Response;
 import io.minidote.replica.Settings;
 import io.minidote.sim.BrokenReplicas.Again;
 import io.minidote.sim.BrokenReplicas.Broken;
+import io.minidote.sim.checker.Mark;
 import io.minidote.state.SavedState;
 import io.minidote.state.View;
 import io.minidote.transaction.Transaction;
@@ -325,18 +326,19 @@ class BrokenReplicationTest {
     @Test
     void whatAForgottenReplicaDidIsDoneAgainTwice() {
         checker("P7 once")
-                .from(23)
+                .from(4)
                 .notices(
                         breaking(real ->
-                                new Broken(real) {
+                                new Broken(forgettingC(real)) {
                                     @Override
                                     public List<Action> step(List<Input> inputs) {
                                         var doubled = new ArrayList<Input>();
                                         for (var input : inputs) {
                                             doubled.add(input);
                                             if (input
-                                                    instanceof
-                                                    Input.Reissue(_, var update, var since)) {
+                                                            instanceof
+                                                            Input.Reissue(_, var update, var since)
+                                                    && isMarked(update)) {
                                                 doubled.add(
                                                         new Input.Reissue(
                                                                 Again.AGAIN, later(update), since));
@@ -351,7 +353,41 @@ class BrokenReplicationTest {
                                 }));
     }
 
-    /// The same transaction under an unused name.
+    /// Ignores the first member c and forgets it, so that it has updates to reissue.
+    private static Subject forgettingC(Subject real) {
+        return new Broken(real) {
+            private View own = View.EMPTY;
+
+            @Override
+            List<Action> actions(List<Action> actions) {
+                return publishing(
+                        actions,
+                        view -> {
+                            own = view;
+                            return view;
+                        });
+            }
+
+            @Override
+            Input input(Input input) {
+                return input instanceof Input.Received(Envelope(var from, _, _))
+                                && from.name().equals("c")
+                                && own.membership().retired().isEmpty()
+                                && own.membership().remains(from)
+                                && own.clock().get(from) > 0
+                        ? new Input.Forget(Again.AGAIN, from.toString(), false)
+                        : input;
+            }
+        };
+    }
+
+    /// The second name of an update would hide the next update, so only marked ones get one.
+    private static boolean isMarked(Tagged<Transaction> update) {
+        return update.payload().effects().stream()
+                .anyMatch(effect -> effect.key().equals(Mark.counter()));
+    }
+
+    /// The same changes under an unused name, and without their request id.
     private static Tagged<Transaction> later(Tagged<Transaction> update) {
         var first = update.first().plus(update.dots());
         return new Tagged<>(
@@ -360,7 +396,7 @@ class BrokenReplicationTest {
                 update.after().with(first.replica(), first.counter() - 1),
                 update.seen(),
                 update.time(),
-                update.payload());
+                new Transaction.Changes(update.payload().effects()));
     }
 
     @Test
