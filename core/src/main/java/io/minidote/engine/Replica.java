@@ -362,6 +362,11 @@ public final class Replica {
                 && !peerReports.hasNews();
     }
 
+    /// Whether any step may run a waiting request on strong keys, which may be a long script.
+    public boolean hasStrongCalls() {
+        return strongHandler.hasCalls();
+    }
+
     private void tick(Input.Tick tick) {
         context.pass(tick);
         context.identityCheck.tick(context.steadyTime);

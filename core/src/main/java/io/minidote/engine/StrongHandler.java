@@ -323,6 +323,10 @@ final class StrongHandler {
         return participant != null && participant.isUrgent();
     }
 
+    boolean hasCalls() {
+        return participant != null && participant.hasCalls();
+    }
+
     boolean isIdle() {
         return participant == null || participant.isIdle();
     }

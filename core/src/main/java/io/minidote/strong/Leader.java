@@ -57,6 +57,10 @@ final class Leader {
         return entry != null;
     }
 
+    boolean hasCalls() {
+        return !forwarded.isEmpty();
+    }
+
     private long counter() {
         return host.delivered().get(quorum.group);
     }

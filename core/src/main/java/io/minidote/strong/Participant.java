@@ -79,6 +79,11 @@ public final class Participant {
         return !own.isEmpty() || leader != null && leader.hasEntry();
     }
 
+    /// Whether a later step may run calls.
+    public boolean hasCalls() {
+        return !own.isEmpty() || leader != null && leader.hasCalls();
+    }
+
     // --- calls
 
     /// The response to new calls, if they can't succeed now.

@@ -171,7 +171,9 @@ public final class Loop implements Runnable {
             }
             try {
                 helped = true;
-                if (node.isClosing() || node.failure().isPresent()) {
+                if (node.isClosing()
+                        || node.failure().isPresent()
+                        || node.incarnation().replica().hasStrongCalls()) {
                     break;
                 }
                 turns.turn(node.writer.room(), node.mailbox.takeFewAndBrief());

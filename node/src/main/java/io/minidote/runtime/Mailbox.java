@@ -151,8 +151,7 @@ public final class Mailbox {
             case PeerMessage.Updates _,
                     PeerMessage.Brief _,
                     PeerMessage.Delivered _,
-                    PeerMessage.Consensus _,
-                    PeerMessage.Strong _ ->
+                    PeerMessage.Consensus _ ->
                     true;
             default -> false;
         };
