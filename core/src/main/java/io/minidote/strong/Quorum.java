@@ -17,8 +17,7 @@ final class Quorum {
     final ReplicaId group;
     GroupStatus status;
 
-    /// The clocks in [Message]s, which come sooner than the regular reports. Their events of the
-    /// group may lack a [LateSync].
+    /// The clocks in [Message]s, which come sooner than the regular reports.
     private final Map<ReplicaId, VectorClock> told = new TreeMap<>();
 
     Quorum(Host host, ReplicaId group) {
@@ -32,7 +31,7 @@ final class Quorum {
     }
 
     void told(ReplicaId by, VectorClock clock) {
-        told.merge(by, clock.cutTo(group, 0), VectorClock::join);
+        told.merge(by, clock, VectorClock::join);
     }
 
     VectorClock onDisk(ReplicaId member) {

@@ -1,11 +1,9 @@
 package io.minidote.runtime;
 
 import io.minidote.broadcast.Frame;
-import io.minidote.replica.Action;
 import io.minidote.replica.Input;
 import io.minidote.storage.OperationLog;
 import io.minidote.storage.SyncMode;
-import io.minidote.strong.LateSync;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -87,9 +85,6 @@ public final class LogWriter {
 
     /// The bytes that had been appended when a turn last measured the disk.
     private long measuredAt;
-
-    /// Whether frames wait for a [LateSync].
-    private boolean owesSync;
 
     /// @param current the node's current incarnation
     /// @param failed stops the node after a failed write, unless the incarnation has ended
@@ -204,25 +199,10 @@ public final class LogWriter {
                 incarnation.log().append(List.of(frame));
             }
         }
-        owesSync = always && LateSync.allows(frames, gateway.view());
-        if (always && !owesSync) {
+        if (always) {
             sync(incarnation);
         }
         appendedBytes.addAndGet(bytes);
-    }
-
-    /// The number of frames that count as persisted.
-    long persisted() {
-        var log = current.get().log();
-        return owesSync ? log.appended() : log.persisted();
-    }
-
-    /// Syncs the log if an action relies on frames that are only written.
-    void before(Action action) throws IOException {
-        if (owesSync && LateSync.precedes(action)) {
-            owesSync = false;
-            sync(current.get());
-        }
     }
 
     // --- meanwhile

@@ -236,7 +236,6 @@ final class Turns {
             for (var action : actions) {
                 if (action instanceof Action.Adopt(var saved)) {
                     node.writer.append(frames);
-                    node.writer.before(action);
                     frames.clear();
                     if (!node.archive.adopt(
                             node.incarnation(), saved, node.writer.appendedBytes())) {
@@ -245,7 +244,6 @@ final class Turns {
                     }
                     adopted = true;
                 } else {
-                    node.writer.before(action);
                     perform(action, frames);
                 }
             }
@@ -256,7 +254,7 @@ final class Turns {
             var inputs = new ArrayList<Input>(2);
             if (appends) {
                 node.writer.append(frames);
-                inputs.add(new Input.Persisted(node.writer.persisted()));
+                inputs.add(new Input.Persisted(node.incarnation().log().persisted()));
                 inputs.add(node.writer.roomInput(node.writer.room()));
             }
             node.strong.moveInputsTo(inputs);

@@ -7,6 +7,7 @@ import io.minidote.crdt.Key;
 import io.minidote.link.MemoryNetwork;
 import io.minidote.link.PeerAddress;
 import io.minidote.replica.Change;
+import io.minidote.replica.Intent;
 import io.minidote.replica.ReplicaAccess.Serving;
 import io.minidote.replica.Response;
 import java.io.IOException;
@@ -97,9 +98,12 @@ public final class Nodes implements AutoCloseable {
     }
 
     static Response update(Node node, VectorClock atLeast, Change<?, ?, ?>... changes) {
+        return run(node, atLeast, Change.all(List.of(changes)));
+    }
+
+    static Response run(Node node, VectorClock atLeast, Intent intent) {
         var answer = new CompletableFuture<Response>();
-        node.update(
-                atLeast, Instant.now().plus(LONG), Change.all(List.of(changes)), answer::complete);
+        node.update(atLeast, Instant.now().plus(LONG), intent, answer::complete);
         node.flush();
         return join(answer);
     }

@@ -9,12 +9,14 @@ import static org.awaitility.Awaitility.await;
 
 import io.minidote.clock.VectorClock;
 import io.minidote.link.MemoryNetwork;
+import io.minidote.replica.Change;
 import io.minidote.replica.Response;
 import io.minidote.state.StrongRule;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
@@ -125,6 +127,27 @@ class StrongOperationsTest extends ClusterScenario {
             awaitVoters(a, b);
             write(b, "3");
             assertThat(elements(b)).containsExactly("1", "2", "3");
+        }
+    }
+
+    /// A script needs that thread's stack, and must not hold up a link or a door.
+    @Test
+    void strongRequestsRunOnTheThreadOfTheLoop() throws IOException {
+        try (var nodes = new Nodes(folder, "a", "b").with(Setting.STRONG_KEYS, RULES).openAll()) {
+            awaitVoters(nodes.get("a"), nodes.get("b"));
+            var threads = new ConcurrentSkipListSet<String>();
+            for (var i = 0; i < 20; i++) {
+                Nodes.run(
+                        nodes.get(i % 2 == 0 ? "a" : "b"),
+                        VectorClock.EMPTY,
+                        writing -> {
+                            if (writing.isStrong()) {
+                                threads.add(Thread.currentThread().getName());
+                            }
+                            return Change.all(List.of(Nodes.add("x"))).on(writing);
+                        });
+            }
+            assertThat(threads).containsExactly("minidote-a", "minidote-b");
         }
     }
 

@@ -31,7 +31,6 @@ import io.minidote.storage.Progress;
 import io.minidote.storage.Snapshots;
 import io.minidote.storage.SyncMode;
 import io.minidote.store.Layout;
-import io.minidote.strong.LateSync;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -116,9 +115,6 @@ final class RunningNode {
 
     private boolean wakeScheduled;
     private boolean syncScheduled;
-
-    /// Whether frames wait for a [LateSync].
-    private boolean owesSync;
 
     /// The number of actions until it crashes; negative for never.
     private int crashIn = -1;
@@ -404,10 +400,6 @@ final class RunningNode {
     }
 
     private void carryOut(Action action) throws IOException {
-        if (owesSync && LateSync.precedes(action)) {
-            owesSync = false;
-            disk.sync();
-        }
         switch (action) {
             case Action.Append append -> Invariant.check(false, "%s belongs into a group", append);
             case Action.Publish(var view) -> {
@@ -469,10 +461,7 @@ final class RunningNode {
             return;
         }
         disk.append(group);
-        if (!syncScheduled && LateSync.allows(group, published)) {
-            owesSync = true;
-            take(new Input.Persisted(log.appended()));
-        } else if (!syncScheduled) {
+        if (!syncScheduled) {
             syncScheduled = true;
             later(
                     chance.between(50, chance.percent(5) ? 100_000 : 4_000),

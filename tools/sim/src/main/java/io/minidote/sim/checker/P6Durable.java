@@ -7,7 +7,6 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.AddWinsSet;
 import io.minidote.replica.Response;
-import io.minidote.state.StrongFact;
 import io.minidote.transaction.Transaction;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -20,7 +19,6 @@ import java.util.Map;
 /// Looked at: what a replica has after a restart, against everything it had ever answered before;
 /// and in the end, at every replica, the mark of every acknowledged update. Of a lost disk, what no
 /// other disk had is excused, and what a forgotten replica did alone and an operator is told of.
-/// Strong transactions may return from the log of their group: [P14Linearizable] looks at that.
 final class P6Durable extends Checker {
 
     /// The clocks of all that each replica has answered.
@@ -68,9 +66,7 @@ final class P6Durable extends Checker {
                 if (!fresh) {
                     var promised = answered.getOrDefault(before, VectorClock.EMPTY);
                     check(
-                            recovered.lacking(promised).replicas().stream()
-                                    .allMatch(
-                                            origin -> origin.name().equals(StrongFact.GROUP_NAME)),
+                            recovered.covers(promised),
                             "%s came back with %s, and had answered %s",
                             at,
                             recovered,
