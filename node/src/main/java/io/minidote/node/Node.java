@@ -38,7 +38,6 @@ import io.minidote.transaction.Transaction;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -63,8 +62,6 @@ public final class Node implements ReplicaAccess, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Node.class);
 
-    private static final String LOADING = "reading the data directory";
-
     /// A time that is ahead by less counts as now: it may be the end of the current second, or come
     /// from another clock.
     private static final Duration PRESENT = Duration.ofSeconds(1);
@@ -74,12 +71,7 @@ public final class Node implements ReplicaAccess, AutoCloseable {
     private final Instant opened = clock.now();
     private final Subscribers subscribers = new Subscribers(Incarnation.nonZero(), this::send);
 
-    /// The listeners that came before the data was read.
-    private final List<Consumer<Announcement>> earlyListeners = new ArrayList<>();
-
-    private final List<Consumer<KeyChange>> earlyNoticing = new ArrayList<>();
-
-    private Optional<Input.Evaluate> evaluation = Optional.empty();
+    private final DoorListeners listeners = new DoorListeners();
 
     /// Absent until the data has been read.
     private volatile @Nullable NodeRuntime runtime;
@@ -155,22 +147,14 @@ public final class Node implements ReplicaAccess, AutoCloseable {
             throws IOException {
         var started = new NodeRuntime(configuration, storage, links, clock, subscribers, this);
         started.begin();
-        serveWith(started);
+        listeners.start(started);
+        runtime = started;
         started.beginReissuing();
         if (!configuration.get(Setting.STRONG_KEYS).isEmpty()) {
             Thread.ofVirtual().start(new StrongAdministration(this)::addConfigured);
         }
         var _ = started.loop().ended().whenComplete((_, _) -> subscribers.close());
         LOG.info("{} runs on {}", storage.replica(), storage.log().path(""));
-    }
-
-    private synchronized void serveWith(NodeRuntime started) {
-        earlyListeners.forEach(started.loop().gateway()::listen);
-        earlyNoticing.forEach(listener -> notice(started, listener));
-        evaluation.ifPresent(started.loop()::evaluateWith);
-        earlyListeners.clear();
-        earlyNoticing.clear();
-        runtime = started;
     }
 
     /// Whether the data has been read.
@@ -237,7 +221,7 @@ public final class Node implements ReplicaAccess, AutoCloseable {
     public Serving serving() {
         var here = runtime;
         if (here == null) {
-            return new Serving.NotYet(LOADING);
+            return new Serving.NotYet(RequestQueue.LOADING);
         }
         var serving = here.loop().gateway().serving();
         if (serving instanceof Serving.NotYet(var progress) && here.link().isPresent()) {
@@ -299,7 +283,8 @@ public final class Node implements ReplicaAccess, AutoCloseable {
     public void update(
             VectorClock atLeast, Instant deadline, Intent intent, Consumer<Response> answer) {
         var call = new PendingCall(answer, intent.bytes(), System.nanoTime());
-        offerWithinBudget(
+        RequestQueue.update(
+                runtime,
                 call,
                 answer,
                 new Input.Update(
@@ -313,7 +298,8 @@ public final class Node implements ReplicaAccess, AutoCloseable {
     public Runnable expect(
             VectorClock atLeast, Instant deadline, Intent intent, Consumer<Response> answer) {
         var call = new PendingCall(answer, intent.bytes(), 0, true);
-        offerWithinBudget(
+        RequestQueue.update(
+                runtime,
                 call,
                 answer,
                 new Input.Update(
@@ -331,20 +317,18 @@ public final class Node implements ReplicaAccess, AutoCloseable {
             List<Bytes> commands,
             Consumer<Response> answer) {
         var call = new PendingCall(answer, Weighed.list(commands), System.nanoTime());
-        offerWithinBudget(
-                call, answer, new Input.Strong(call, atLeast, clock.deadline(deadline), commands));
+        RequestQueue.update(
+                runtime,
+                call,
+                answer,
+                new Input.Strong(call, atLeast, clock.deadline(deadline), commands));
     }
 
     @Override
-    public synchronized void evaluateWith(Function<Bytes, Intent> intents) {
-        evaluation =
-                Optional.of(
-                        new Input.Evaluate(command ->
-                                new GuardedIntent(
-                                        GuardedIntent.decode(intents, command), shards())));
-        if (isStarted()) {
-            evaluation.ifPresent(loop()::evaluateWith);
-        }
+    public void evaluateWith(Function<Bytes, Intent> intents) {
+        listeners.evaluateWith(
+                new Input.Evaluate(command ->
+                        new GuardedIntent(GuardedIntent.decode(intents, command), shards())));
     }
 
     /// Passes on an input that has no response.
@@ -356,13 +340,8 @@ public final class Node implements ReplicaAccess, AutoCloseable {
     }
 
     @Override
-    public synchronized void listen(Consumer<Announcement> listener) {
-        var here = runtime;
-        if (here == null) {
-            earlyListeners.add(listener);
-        } else {
-            here.loop().gateway().listen(listener);
-        }
+    public void listen(Consumer<Announcement> listener) {
+        listeners.listen(listener);
     }
 
     @Override
@@ -383,30 +362,8 @@ public final class Node implements ReplicaAccess, AutoCloseable {
     }
 
     @Override
-    public synchronized Runnable notice(Consumer<KeyChange> listener) {
-        var here = runtime;
-        if (here == null) {
-            earlyNoticing.add(listener);
-        } else {
-            notice(here, listener);
-        }
-        return () -> ignore(listener);
-    }
-
-    private static void notice(NodeRuntime here, Consumer<KeyChange> listener) {
-        here.loop().gateway().notice(listener);
-        here.loop().tell(new Input.Notify(true));
-    }
-
-    private synchronized void ignore(Consumer<KeyChange> listener) {
-        var here = runtime;
-        if (here == null) {
-            earlyNoticing.remove(listener);
-        } else {
-            var gateway = here.loop().gateway();
-            gateway.ignore(listener);
-            here.loop().tell(new Input.Notify(gateway.isNoticing()));
-        }
+    public Runnable notice(Consumer<KeyChange> listener) {
+        return listeners.notice(listener);
     }
 
     @Override
@@ -437,7 +394,8 @@ public final class Node implements ReplicaAccess, AutoCloseable {
             Intent intent,
             Consumer<Response> answer) {
         var call = new PendingCall(answer, intent.bytes(), System.nanoTime());
-        offerWithinBudget(
+        RequestQueue.update(
+                runtime,
                 call,
                 answer,
                 new Input.Commit(
@@ -486,75 +444,15 @@ public final class Node implements ReplicaAccess, AutoCloseable {
             VectorClock atLeast, Instant deadline, Batch batch, Consumer<Response> answer) {
         var call = new PendingCall(answer, batch.bytes(), System.nanoTime());
         var guarded = new GuardedBatch(batch, shards());
-        offerWithinBudget(
-                call, answer, new Input.Updates(call, atLeast, clock.deadline(deadline), guarded));
-    }
-
-    private void offerWithinBudget(
-            PendingCall call, Consumer<Response> answer, Input.Request request) {
-        var here = runtime;
-        if (here == null) {
-            answer.accept(new Response.Loading(LOADING));
-            return;
-        }
-        if (here.awaitsShards()) {
-            answer.accept(new Response.Loading(here.shard().orElseThrow().progress()));
-            return;
-        }
-        var unanswered = here.loop().gateway().unanswered();
-        if (!unanswered.take(call.bytes())) {
-            refuse(
-                    here,
-                    answer,
-                    new Response.Busy(
-                            Setting.LIMIT_QUEUE_BYTES.key(),
-                            "%d bytes of updates already wait, and with %d more it would be more than %d"
-                                    .formatted(
-                                            unanswered.held(), call.bytes(), unanswered.limit())));
-        } else if (!offer(here, answer, request)) {
-            unanswered.giveBack(call.bytes());
-        }
+        RequestQueue.update(
+                runtime,
+                call,
+                answer,
+                new Input.Updates(call, atLeast, clock.deadline(deadline), guarded));
     }
 
     void ask(Consumer<Response> answer, Function<CallId, Input.Request> request) {
-        var here = runtime;
-        if (here == null) {
-            answer.accept(new Response.Loading(LOADING));
-            return;
-        }
-        var _ = offer(here, answer, request.apply(new PendingCall(answer)));
-        here.mailbox().nudge();
-    }
-
-    /// @return whether the mailbox has accepted it; if not, it is answered
-    private static boolean offer(
-            NodeRuntime here, Consumer<Response> answer, Input.Request request) {
-        switch (here.mailbox().offer(request)) {
-            case TAKEN -> {
-                return true;
-            }
-            case FULL ->
-                    refuse(
-                            here,
-                            answer,
-                            new Response.Busy(
-                                    Setting.LIMIT_QUEUE.key(),
-                                    here.configuration().get(Setting.LIMIT_QUEUE)
-                                            + " requests already wait"));
-            case CLOSED ->
-                    answer.accept(
-                            new Response.Stopped(
-                                    here.loop()
-                                            .failure()
-                                            .map(why -> "the node has stopped: " + why.getMessage())
-                                            .orElse("the node has stopped")));
-        }
-        return false;
-    }
-
-    private static void refuse(NodeRuntime here, Consumer<Response> answer, Response.Busy busy) {
-        here.loop().gateway().refusals().note(busy);
-        answer.accept(busy);
+        RequestQueue.ask(runtime, answer, request);
     }
 
     /// Reissues an update of a forgotten predecessor. Answers [Response.Updated] or

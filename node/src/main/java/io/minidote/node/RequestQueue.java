@@ -1,0 +1,90 @@
+package io.minidote.node;
+
+import io.minidote.replica.CallId;
+import io.minidote.replica.Input;
+import io.minidote.replica.Response;
+import io.minidote.runtime.PendingCall;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// Puts the requests of clients into the mailbox, or answers with the reason why not.
+final class RequestQueue {
+
+    static final String LOADING = "reading the data directory";
+
+    private RequestQueue() {}
+
+    /// Queues an update, whose bytes count until it is answered.
+    static void update(
+            @Nullable NodeRuntime here,
+            PendingCall call,
+            Consumer<Response> answer,
+            Input.Request request) {
+        if (here == null) {
+            answer.accept(new Response.Loading(LOADING));
+            return;
+        }
+        if (here.awaitsShards()) {
+            answer.accept(new Response.Loading(here.shard().orElseThrow().progress()));
+            return;
+        }
+        var unanswered = here.loop().gateway().unanswered();
+        if (!unanswered.take(call.bytes())) {
+            refuse(
+                    here,
+                    answer,
+                    new Response.Busy(
+                            Setting.LIMIT_QUEUE_BYTES.key(),
+                            "%d bytes of updates already wait, and with %d more it would be more than %d"
+                                    .formatted(
+                                            unanswered.held(), call.bytes(), unanswered.limit())));
+        } else if (!offer(here, answer, request)) {
+            unanswered.giveBack(call.bytes());
+        }
+    }
+
+    /// Queues another request, and wakes the loop.
+    static void ask(
+            @Nullable NodeRuntime here,
+            Consumer<Response> answer,
+            Function<CallId, Input.Request> request) {
+        if (here == null) {
+            answer.accept(new Response.Loading(LOADING));
+            return;
+        }
+        var _ = offer(here, answer, request.apply(new PendingCall(answer)));
+        here.mailbox().nudge();
+    }
+
+    /// @return whether the mailbox has accepted it; if not, it is answered
+    private static boolean offer(
+            NodeRuntime here, Consumer<Response> answer, Input.Request request) {
+        switch (here.mailbox().offer(request)) {
+            case TAKEN -> {
+                return true;
+            }
+            case FULL ->
+                    refuse(
+                            here,
+                            answer,
+                            new Response.Busy(
+                                    Setting.LIMIT_QUEUE.key(),
+                                    here.configuration().get(Setting.LIMIT_QUEUE)
+                                            + " requests already wait"));
+            case CLOSED ->
+                    answer.accept(
+                            new Response.Stopped(
+                                    here.loop()
+                                            .failure()
+                                            .map(why -> "the node has stopped: " + why.getMessage())
+                                            .orElse("the node has stopped")));
+        }
+        return false;
+    }
+
+    private static void refuse(NodeRuntime here, Consumer<Response> answer, Response.Busy busy) {
+        here.loop().gateway().refusals().note(busy);
+        answer.accept(busy);
+    }
+}
