@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.minidote.local.FreePorts;
 import io.minidote.local.LocalCluster;
 import io.minidote.programs.Program;
+import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -51,8 +52,16 @@ class NpmTest {
         }
     }
 
-    /// What the lock file names is fetched once, and again when that changes.
+    /// Test classes in several JVMs share the folder of the libraries, and so take turns.
     static synchronized void install() throws Exception {
+        try (var turn = new FileOutputStream("target/npm.lock");
+                var _ = turn.getChannel().lock()) {
+            fetchIfOutdated();
+        }
+    }
+
+    /// What the lock file names is fetched once, and again when that changes.
+    private static void fetchIfOutdated() throws Exception {
         var wanted = SOURCES.resolve("package-lock.json");
         var installed = SOURCES.resolve("node_modules/.package-lock.json");
         if (Files.notExists(installed)
