@@ -33,6 +33,9 @@ final class Groups {
     private final Map<ReplicaId, String> eras = new TreeMap<>();
     private VectorClock logged = VectorClock.EMPTY;
 
+    /// The requests to forget by force that were not refused. One takes effect before its answer.
+    int forcedRemovals;
+
     Groups(Run run) {
         this.run = run;
     }
@@ -55,8 +58,7 @@ final class Groups {
     /// See [Decision]. Groups that were founded concurrently share an era: only one of them may
     /// decide anything.
     String era(StrongKeys keys) {
-        var isFirst =
-                run.tally.of(Count.GROUP_RESTARTED) + run.tally.of(Count.FORGOTTEN_BY_FORCE) == 0;
+        var isFirst = run.tally.of(Count.GROUP_RESTARTED) + forcedRemovals == 0;
         return keys.group()
                 .map(group ->
                         eras.computeIfAbsent(

@@ -277,6 +277,7 @@ final class Operator {
     private void forget(
             SimulatedNode asked, ReplicaId replica, boolean force, boolean diskDestroyed) {
         forgetting++;
+        run.groups.forcedRemovals += force ? 1 : 0;
         asked.ask(
                 NAME,
                 Event.Kind.FORGET,
@@ -292,6 +293,7 @@ final class Operator {
                         if (response instanceof Response.Forgotten) {
                             run.tally.add(force ? Count.FORGOTTEN_BY_FORCE : Count.FORGOTTEN);
                         } else {
+                            run.groups.forcedRemovals -= force ? 1 : 0;
                             run.tally.add(Count.FORGET_REFUSED);
                         }
                     }
