@@ -41,6 +41,7 @@ final class SwitchBack implements AutoCloseable {
                 call(node, "MINIDOTE.WRITES", "OFF");
             }
             catchUp(nodes, redis);
+            requireAllMembers(nodes); // one may have joined meanwhile
         } catch (IOException failed) {
             throw failure(failed, resume(nodes));
         }
@@ -59,7 +60,11 @@ final class SwitchBack implements AutoCloseable {
 
     /// A member that continued to take writes would lose them.
     private static void requireAllMembers(List<RespConnection> nodes) throws IOException {
-        var missing = new TreeSet<>(members(nodes.getFirst(), "state", "member"));
+        var missing = new TreeSet<String>();
+        for (var node : nodes) {
+            missing.addAll(members(node, "state", "member"));
+            missing.addAll(members(node, "state", "joining"));
+        }
         for (var node : nodes) {
             members(node, "self", "true").forEach(missing::remove);
         }

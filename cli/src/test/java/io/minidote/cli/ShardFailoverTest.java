@@ -174,23 +174,7 @@ class ShardFailoverTest {
                 for (var i = 0; i < 6; i++) {
                     awaitAll(i / 2, i % 2, here, there);
                 }
-                IntStream.range(0, 3)
-                        .forEach(shard ->
-                                eventually(() ->
-                                        assertThat(
-                                                        shards.call(
-                                                                        shard,
-                                                                        0,
-                                                                        "MINIDOTE.ADMIN",
-                                                                        "digest")
-                                                                .text())
-                                                .isEqualTo(
-                                                        shards.call(
-                                                                        shard,
-                                                                        1,
-                                                                        "MINIDOTE.ADMIN",
-                                                                        "digest")
-                                                                .text())));
+                IntStream.range(0, 3).forEach(this::awaitEqualDigests);
                 assertThat(keys).allMatch(key -> value.equals(cluster.get(key)));
             }
         } finally {
@@ -228,6 +212,16 @@ class ShardFailoverTest {
         eventually(() ->
                 assertThat(shards.call(shard, site, "SORT_RO", TAGS.get(shard), "ALPHA").texts())
                         .isEqualTo(acknowledged));
+    }
+
+    private void awaitEqualDigests(int shard) {
+        eventually(() -> assertThat(digest(shard, 0)).isEqualTo(digest(shard, 1)));
+    }
+
+    /// Names the stable clock: that of a view stays behind while no data changes.
+    private String digest(int shard, int site) throws IOException {
+        var clock = shards.call(shard, site, "MINIDOTE.CLOCK").text();
+        return shards.call(shard, site, "MINIDOTE.ADMIN", "digest", clock).text();
     }
 
     private interface Add {

@@ -528,7 +528,8 @@ public final class Replica {
         context.antiEntropy().pump();
     }
 
-    private Status status() {
+    /// The status after the latest step. [Input.Inspect] also waits until that is on disk.
+    public Status status() {
         var membership = context.membership();
         return new Status(
                 context.self,

@@ -75,6 +75,12 @@ public final class StatusReader {
         inputs.add(new Input.Inspect(id));
     }
 
+    /// Takes a status with other members at once, because tools decide by the members in `INFO`.
+    void membersChanged(Status seen) {
+        status = Optional.of(seen);
+        nextInspect = Instant.EPOCH;
+    }
+
     private void note(Status seen) {
         var differing = seen.comparison().differing();
         if (differing > status.map(before -> before.comparison().differing()).orElse(0)) {

@@ -309,6 +309,9 @@ final class Turns {
             node.gateway.shut("leaving the cluster");
             return;
         }
+        if (newest.membership() != node.gateway.view().membership()) {
+            statusReader.membersChanged(node.incarnation().replica().status());
+        }
         node.gateway.show(newest);
         if (node.gateway.serving() instanceof Serving.NotYet(var progress)) {
             showServing(progress);

@@ -18,7 +18,9 @@ import io.minidote.replica.Change;
 import io.minidote.replica.Response;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
@@ -60,6 +62,23 @@ class ClusterStatusTest extends ClusterScenario {
                     .containsEntry("members", "2")
                     .containsKeys("member0", "member1", "unstable_updates");
             assertThat(a.administration().section("persistence")).containsKey("log_transactions");
+        }
+    }
+
+    @Test
+    void infoLosesAMemberAsSoonAsTheViewDoes() throws IOException {
+        try (var nodes = new Nodes(folder, "a", "b").openAll()) {
+            var a = nodes.get("a");
+            var b = nodes.get("b").status().orElseThrow().self();
+            nodes.get("b").administration().run(List.of("leave"), _ -> {});
+            await().pollInterval(Duration.ofMillis(1))
+                    .atMost(Nodes.LONG)
+                    .until(() -> a.view().membership().isForgotten(b));
+            assertThat(a.administration().section("replication").values())
+                    .filteredOn(line -> line.contains("replica=b#"))
+                    .singleElement()
+                    .asString()
+                    .doesNotContain("state=member");
         }
     }
 
