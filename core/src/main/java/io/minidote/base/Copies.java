@@ -20,7 +20,13 @@ final class Copies {
 
     /// Copies to the beginning of an array.
     static void get(ByteBuffer from, int offset, byte[] to, int length) {
-        if (length < Long.BYTES || length > MOST_BY_WORDS) {
+        if (length < Long.BYTES) {
+            for (var i = 0; i < length; i++) {
+                to[i] = from.get(offset + i);
+            }
+            return;
+        }
+        if (length > MOST_BY_WORDS) {
             from.get(offset, to, 0, length);
             return;
         }

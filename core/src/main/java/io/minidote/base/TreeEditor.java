@@ -8,14 +8,22 @@ import org.jspecify.annotations.Nullable;
 
 /// Changes of a [ByteTree], in any order. Of several changes of one entry the last one counts.
 ///
-/// The first few are made at once. Further ones are collected as bytes, sorted, and merged into the
-/// tree, so that no node is copied twice.
+/// A few wait as objects, and a small tree takes them in one copy. Many are collected as bytes,
+/// sorted, and merged into the tree, so that no node is copied twice.
 public final class TreeEditor {
 
+    /// Up to this number, the changes of a tree with branches are made one by one.
     private static final int FEW = 4;
+
+    private static final int MOST_WAITING = 24;
+
     private static final int PAGE_BYTES = 16 << 10;
 
     private ByteTree tree;
+
+    /// The first of the waiting changes, which are sorted.
+    private @Nullable Change waiting;
+
     private int count;
     private @Nullable Collected collected;
 
@@ -24,31 +32,64 @@ public final class TreeEditor {
     }
 
     public void put(long order, Bytes name, Bytes value) {
-        if (count++ < FEW) {
-            tree = tree.with(order, name, value);
-        } else {
-            collect(order, name, value, false);
-        }
+        add(new Change(order, name, value));
     }
 
     public void remove(long order, Bytes name) {
-        if (count++ < FEW) {
-            tree = tree.without(order, name);
+        add(new Change(order, name, null));
+    }
+
+    private void add(Change change) {
+        if (collected != null || count == MOST_WAITING) {
+            collectWaiting();
+            collect(change);
+            return;
+        }
+        Change before = null;
+        var behind = waiting;
+        while (behind != null && behind.compare(change) < 0) {
+            before = behind;
+            behind = behind.next;
+        }
+        change.next = behind != null && behind.compare(change) == 0 ? behind.next : behind;
+        if (before == null) {
+            waiting = change;
         } else {
-            collect(order, name, Bytes.EMPTY, true);
+            before.next = change;
+        }
+        count++;
+    }
+
+    private void collectWaiting() {
+        for (; waiting != null; waiting = waiting.next) {
+            collect(waiting);
         }
     }
 
-    private void collect(long order, Bytes name, Bytes value, boolean removes) {
+    private void collect(Change change) {
         if (collected == null) {
             collected = new Collected();
         }
-        collected.packer.add(TreeLeaf.of(tree.isWide, order, name, value), 0, 1);
-        collected.removals.set(collected.size++, removes);
+        var value = change.value == null ? Bytes.EMPTY : change.value;
+        collected.packer.add(TreeLeaf.of(tree.isWide, change.order, change.name, value), 0, 1);
+        collected.removals.set(collected.size++, change.value == null);
     }
 
     /// The tree with all changes so far.
     public ByteTree build() {
+        if (waiting != null && tree.root instanceof byte[] leaf) {
+            changeIfSmall(leaf);
+        }
+        if (count > FEW) {
+            collectWaiting();
+        }
+        for (; waiting != null; waiting = waiting.next) {
+            tree =
+                    waiting.value == null
+                            ? tree.without(waiting.order, waiting.name)
+                            : tree.with(waiting.order, waiting.name, waiting.value);
+        }
+        count = 0;
         if (collected != null) {
             var merge = new Merge(collected);
             var root = merge.into(tree.root, collected.size);
@@ -56,6 +97,74 @@ public final class TreeEditor {
             collected = null;
         }
         return tree;
+    }
+
+    /// Makes the waiting changes of the only leaf, unless it would have to be divided.
+    private void changeIfSmall(byte[] leaf) {
+        var size = TreeLeaf.size(leaf);
+        var bodies = (long) TreeLeaf.bodies(leaf, 0, size);
+        for (var change = waiting; change != null; change = change.next) {
+            change.found = TreeLeaf.search(leaf, change.order, change.name);
+            if (change.found >= 0) {
+                size--;
+                bodies -= TreeLeaf.bodies(leaf, change.found, change.found + 1);
+            }
+            if (change.value != null) {
+                size++;
+                bodies += TreeLeaf.bodyLength(change.name, change.value);
+            }
+        }
+        var length = bodies + (long) size * TreeLeaf.slot(tree.isWide);
+        if (length <= ByteTree.SMALL_BYTES) {
+            tree =
+                    tree.changed(
+                            fill(TreeLeaf.allocate(tree.isWide, size, (int) bodies), leaf), length);
+            waiting = null;
+        }
+    }
+
+    private byte[] fill(byte[] made, byte[] old) {
+        var done = 0;
+        var index = 0;
+        var filled = 0;
+        for (var change = waiting; change != null; change = change.next) {
+            var at = change.found < 0 ? ~change.found : change.found;
+            filled = TreeLeaf.copy(old, done, at, made, index, filled);
+            index += at - done;
+            done = change.found < 0 ? at : at + 1;
+            if (change.value != null) {
+                filled =
+                        TreeLeaf.put(
+                                made, index++, filled, change.order, change.name, change.value);
+            }
+        }
+        var _ = TreeLeaf.copy(old, done, TreeLeaf.size(old), made, index, filled);
+        return made;
+    }
+
+    private static final class Change {
+        private final long order;
+        private final Bytes name;
+
+        /// Null for a removal.
+        private final @Nullable Bytes value;
+
+        private @Nullable Change next;
+
+        /// The result of [TreeLeaf#search] in the only leaf.
+        private int found;
+
+        Change(long order, Bytes name, @Nullable Bytes value) {
+            this.order = order;
+            this.name = name;
+            this.value = value;
+        }
+
+        int compare(Change other) {
+            return order != other.order
+                    ? Long.compare(order, other.order)
+                    : name.compareTo(other.name);
+        }
     }
 
     /// Changes in the order of their arrival.

@@ -40,29 +40,48 @@ final class TreeLeaf {
 
     /// A leaf with one entry.
     static byte[] of(boolean isWide, long order, Bytes name, Bytes value) {
-        var digits = (Integer.SIZE + 6 - Integer.numberOfLeadingZeros(name.length() | 1)) / 7;
-        var leaf = allocate(isWide, 1, digits + name.length() + value.length());
-        if (isWide) {
-            LONGS.set(leaf, HEADER, order);
+        var leaf = allocate(isWide, 1, bodyLength(name, value));
+        var _ = put(leaf, 0, 0, order, name, value);
+        return leaf;
+    }
+
+    static int bodyLength(Bytes name, Bytes value) {
+        return digits(name) + name.length() + value.length();
+    }
+
+    private static int digits(Bytes name) {
+        return (Integer.SIZE + 6 - Integer.numberOfLeadingZeros(name.length() | 1)) / 7;
+    }
+
+    /// Writes an entry into a new leaf.
+    ///
+    /// @param filled the length of its bodies so far
+    /// @return that length afterwards
+    static int put(byte[] leaf, int index, int filled, long order, Bytes name, Bytes value) {
+        var slot = slot(isWide(leaf));
+        if (isWide(leaf)) {
+            LONGS.set(leaf, HEADER + index * slot, order);
         } else if (order >>> Integer.SIZE == 0) {
-            INTS.set(leaf, HEADER, (int) order);
+            INTS.set(leaf, HEADER + index * slot, (int) order);
         } else {
             throw new IllegalArgumentException("an order of 32 bits without a sign, not " + order);
         }
-        var at = HEADER + slot(isWide);
+        CHARS.set(leaf, startAt(slot, index), (char) filled);
+        var at = HEADER + size(leaf) * slot + filled;
+        var digits = digits(name);
         for (var i = 0; i < digits; i++) {
             leaf[at++] = (byte) (name.length() >>> 7 * i | (i < digits - 1 ? 0x80 : 0));
         }
         name.copyTo(leaf, at);
         value.copyTo(leaf, at + name.length());
-        return leaf;
+        return filled + digits + name.length() + value.length();
     }
 
     static boolean isWide(byte[] leaf) {
         return (leaf[0] & 1) != 0;
     }
 
-    private static int slot(boolean isWide) {
+    static int slot(boolean isWide) {
         return Character.BYTES + (isWide ? Long.BYTES : Integer.BYTES);
     }
 
@@ -197,7 +216,7 @@ final class TreeLeaf {
         return slice;
     }
 
-    private static int bodies(byte[] leaf, int from, int to) {
+    static int bodies(byte[] leaf, int from, int to) {
         return start(leaf, to) - start(leaf, from);
     }
 
@@ -205,7 +224,7 @@ final class TreeLeaf {
     ///
     /// @param filled the length of the target's bodies so far
     /// @return that length afterwards
-    private static int copy(byte[] leaf, int from, int to, byte[] target, int index, int filled) {
+    static int copy(byte[] leaf, int from, int to, byte[] target, int index, int filled) {
         if (from == to) {
             return filled;
         }

@@ -23,6 +23,7 @@ public final class CausalWriter extends ByteWriter {
 
     /// Writes replicas as numbers alone, for a reader that is given the same ones.
     public CausalWriter(ReplicaNumbers known) {
+        super(128);
         numbers = known;
         areKnown = true;
     }
@@ -67,7 +68,11 @@ public final class CausalWriter extends ByteWriter {
 
     public void writeDots(DotSet dots) {
         writeVarint(dots.size());
-        dots.list().forEach(this::writeDot);
+        if (dots instanceof Dot only) {
+            writeDot(only);
+        } else {
+            dots.list().forEach(this::writeDot);
+        }
     }
 
     public void writeClock(VectorClock clock) {

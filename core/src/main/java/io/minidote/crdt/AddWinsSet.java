@@ -203,6 +203,11 @@ public final class AddWinsSet
         }
 
         @Override
+        public boolean mayFollow(Operation operation) {
+            return true;
+        }
+
+        @Override
         public boolean leavesAsItIs(Supplier<AddWinsSet> state, Operation effect) {
             if (!(effect instanceof Operation.Add(var elements))) {
                 return false;

@@ -1,6 +1,9 @@
 package io.minidote.crdt;
 
 import io.minidote.base.Bytes;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.util.List;
 
 /// The bytes of a leaf of a [Rope]: some byte strings, followed by the position at which each but
@@ -10,6 +13,9 @@ final class Cells {
 
     /// Bytes for the position of a cell.
     static final int POSITION = 2;
+
+    private static final VarHandle POSITIONS =
+            MethodHandles.byteArrayViewVarHandle(char[].class, ByteOrder.LITTLE_ENDIAN);
 
     private Cells() {}
 
@@ -73,8 +79,13 @@ final class Cells {
         for (var i = 0; i < more; i++) {
             putStart(made, total, from + i, head + start(added, more, i));
         }
-        for (var i = to; i < count; i++) {
-            putStart(made, total, i + total - count, start(cells, count, i) + shift);
+        if (to < count) {
+            putStart(made, total, from + more, tail + shift);
+            var later = POSITION * (count - to - 1);
+            cells.copyTo(cells.length() - later, cells.length(), made, made.length - later);
+            for (var at = made.length - later; at < made.length; at += POSITION) {
+                POSITIONS.set(made, at, (char) ((char) POSITIONS.get(made, at) + shift));
+            }
         }
         return Bytes.owning(made);
     }

@@ -93,6 +93,11 @@ public interface Crdt<S extends Crdt<S, O, E>, O, E> extends Weighed {
     /// so.
     Optional<List<O>> anew();
 
+    /// The same for a type that has cheaper operations at a higher format level.
+    default Optional<List<O>> anew(int level) {
+        return anew();
+    }
+
     /// The value for clients, without any metadata of replication: a [Boolean], [Long],
     /// [java.math.BigInteger], [Double], [io.minidote.base.Bytes], or a sorted set, a list or a
     /// sequenced map of those.

@@ -53,8 +53,7 @@ public interface DataType<S extends Crdt<S, O, E>, O, E> {
     boolean removes(E effect);
 
     /// Whether an operation has the same result behind other changes of its transaction as in a
-    /// transaction of its own. Its effect then depends on [Stamp#saw], but not on the stamp's time
-    /// or clock.
+    /// transaction of its own. It then need not [undo][Crdt#undoes] them, nor have a later time.
     default boolean mayFollow(O operation) {
         return false;
     }

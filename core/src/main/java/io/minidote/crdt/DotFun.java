@@ -200,6 +200,9 @@ public sealed interface DotFun<V extends Weighed> extends Weighed {
     /// Drops the stable entries that another one beats. None of them can become the newest again:
     /// an effect that silences the winner has seen both.
     static <V extends Timed> DotFun<V> withoutBeaten(DotFun<V> store, VectorClock stable) {
+        if (store instanceof Entry<V>) {
+            return store;
+        }
         return newest(store)
                 .map(best -> store.without(dot -> stable.contains(dot) && !dot.equals(best.dot())))
                 .orElse(store);

@@ -73,6 +73,11 @@ final class ExpiryType implements DataType<Expiry, Operation, Operation> {
     }
 
     @Override
+    public boolean mayFollow(Operation operation) {
+        return operation instanceof Operation.ExpireAt;
+    }
+
+    @Override
     public void writeEffect(Operation effect, CausalWriter out) {
         switch (effect) {
             case Operation.ExpireAt(var millis) -> {

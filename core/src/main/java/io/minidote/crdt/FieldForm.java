@@ -42,7 +42,11 @@ record FieldForm(Predicate<DataType<?, ?, ?>> may)
 
     @Override
     public void write(Field<?, ?, ?> field, Crdt<?, ?, ?> object, CausalWriter out) {
-        write(field.type(), object, out);
+        if (object instanceof StringValue string) {
+            StringValue.TYPE.writeKept(string, out); // the same bytes in fewer steps
+        } else {
+            write(field.type(), object, out);
+        }
     }
 
     @SuppressWarnings("unchecked") // a field is stored with an object of its type
@@ -53,6 +57,9 @@ record FieldForm(Predicate<DataType<?, ?, ?>> may)
 
     @Override
     public Crdt<?, ?, ?> read(Field<?, ?, ?> field, CausalReader in) {
+        if (may == ANY.may && field.type() == StringValue.TYPE) {
+            return StringValue.TYPE.readKept(in);
+        }
         return in.<Crdt<?, ?, ?>>nested(() -> field.type().readState(in));
     }
 
@@ -83,6 +90,9 @@ record FieldForm(Predicate<DataType<?, ?, ?>> may)
                 || !string.adjusted().totals().isEmpty()
                 || !string.edits().isEmpty()) {
             return null;
+        }
+        if (string.adjusted().assigned() instanceof DotFun.Entry<?> only) {
+            return only.dot();
         }
         var dots = DotSet.EMPTY;
         for (var entry : string.adjusted().assigned().entries()) {

@@ -28,6 +28,7 @@ final class FieldParts {
         public @Nullable List<Field<?, ?, ?>> undoneBy(Operation operation) {
             return switch (operation) {
                 case Operation.Update(var change) -> List.of(change.field());
+                case Operation.Assign assign -> FieldAssignments.fields(assign);
                 case Operation.Remove(var gone) ->
                         gone.stream().flatMap(FieldParts::withRelated).toList();
                 case Operation.Leave(var removal, _) -> undoneBy(removal);
@@ -39,6 +40,8 @@ final class FieldParts {
         public @Nullable List<Field<?, ?, ?>> changedBy(Effect effect) {
             return switch (effect) {
                 case Effect.Update(var update) -> List.of(update.field());
+                case Effect.Assign(var all) ->
+                        all.stream().<Field<?, ?, ?>>map(Field.Effect::field).toList();
                 case Effect.Remove(var resets) ->
                         resets.stream()
                                 .flatMap(reset -> withRelated(reset.field()))

@@ -10,6 +10,7 @@ import io.minidote.clock.VectorClock;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -44,6 +45,16 @@ public record RecursiveResetMap(Fields fields)
 
         record Update(Field.Change<?, ?, ?> change) implements Operation {}
 
+        /// Assigns several strings as one change, which costs far less than an [Update] of each.
+        /// Needs format level 2.
+        ///
+        /// @param strings one or more names with their values; of equal names the last one counts
+        record Assign(List<Map.Entry<Bytes, Bytes>> strings) implements Operation {
+            public Assign {
+                strings = FieldAssignments.ordered(strings);
+            }
+        }
+
         /// @param fields one or more
         record Remove(List<Field<?, ?, ?>> fields) implements Operation {
             public Remove {
@@ -76,6 +87,13 @@ public record RecursiveResetMap(Fields fields)
 
         record Update(Field.Effect<?, ?, ?> effect) implements Effect {}
 
+        /// @param assignments one or more assignments, each of another field, in their order
+        record Assign(List<Field.Effect<?, ?, ?>> assignments) implements Effect {
+            public Assign {
+                assignments = List.copyOf(assignments);
+            }
+        }
+
         /// @param resets one or more resets or deletions, each of another field, in their order
         record Remove(List<Field.Effect<?, ?, ?>> resets) implements Effect {
             public Remove {
@@ -106,6 +124,7 @@ public record RecursiveResetMap(Fields fields)
             return switch (this) {
                 case Update(var effect) ->
                         isAboutString(effect.field()) ? List.of(effect.field().key()) : List.of();
+                case Assign(var all) -> all.stream().map(each -> each.field().key()).toList();
                 case Clear(var resets) -> new Remove(resets).strings();
                 case Remove(var resets) -> names(resets.stream().map(Field.Effect::field));
             };
@@ -187,6 +206,10 @@ public record RecursiveResetMap(Fields fields)
                                 ? new Operation.Remove(left)
                                 : operation);
             }
+            case Operation.Assign assign ->
+                    expires()
+                            ? FieldAssignments.split(assign, each -> at(each, time))
+                            : List.of(assign);
             case Operation.Reset _, Operation.Leave _, Operation.Delete _ -> List.of(operation);
         };
     }
@@ -210,6 +233,9 @@ public record RecursiveResetMap(Fields fields)
             case Operation.Update(var change)
                     when change.operation() instanceof StringValue.Operation update && expires() ->
                     string(change.field().key(), update, time, stamped, told, self);
+            case Operation.Assign assign when expires() ->
+                    FieldAssignments.split(
+                            assign, each -> timed(each, before, time, stamped, told, self));
             case Operation.Remove _, Operation.Reset _ when expires() ->
                     List.of(new Operation.Leave(at(operation, time).getFirst(), time));
             default -> at(operation, time);
@@ -347,6 +373,7 @@ public record RecursiveResetMap(Fields fields)
     public Prepared<Effect> prepare(Operation operation, ReplicaId self) {
         return switch (operation) {
             case Operation.Update(var change) -> prepare(change, self);
+            case Operation.Assign assign -> Prepared.as(FieldAssignments.prepare(assign, fields));
             case Operation.Remove(var gone) -> reset(withLives(gone), self);
             case Operation.Reset() -> reset(fields.fields(), self);
             case Operation.Delete(var gone) ->
@@ -452,12 +479,12 @@ public record RecursiveResetMap(Fields fields)
         return resets.isEmpty() ? Prepared.nothing() : Prepared.as(new Effect.Remove(resets));
     }
 
-    /// A reset is always valid.
+    /// Assignments and resets are always valid.
     @Override
     public Prepared<Effect> confirm(Effect effect, ReplicaId self) {
         return switch (effect) {
             case Effect.Update(var update) -> update(fields.confirm(update, self));
-            case Effect.Remove _, Effect.Clear _ -> Prepared.as(effect);
+            case Effect.Assign _, Effect.Remove _, Effect.Clear _ -> Prepared.as(effect);
         };
     }
 
@@ -477,6 +504,8 @@ public record RecursiveResetMap(Fields fields)
                                                 .filter(undone -> undone.test(update))
                                                 .isPresent()));
             }
+            case Operation.Assign assign ->
+                    Optional.of(updates(update -> FieldAssignments.undoes(assign, update)));
             case Operation.Reset() -> Optional.of(effect -> !deletes(effect));
             case Operation.Delete _ -> Optional.empty();
             case Operation.Leave(var removal, _) -> undoes(removal);
@@ -485,8 +514,13 @@ public record RecursiveResetMap(Fields fields)
 
     @Override
     public boolean mayDiffer(RecursiveResetMap earlier, Operation operation) {
-        return !(operation instanceof Operation.Update(var change))
-                || fields.differs(earlier.fields, change.field());
+        return switch (operation) {
+            case Operation.Update(var change) -> fields.differs(earlier.fields, change.field());
+            case Operation.Assign assign ->
+                    FieldAssignments.fields(assign).stream()
+                            .anyMatch(field -> fields.differs(earlier.fields, field));
+            default -> true;
+        };
     }
 
     @Override
@@ -507,6 +541,7 @@ public record RecursiveResetMap(Fields fields)
         return new RecursiveResetMap(
                 switch (effect) {
                     case Effect.Update(var update) -> fields.apply(List.of(update), stamp);
+                    case Effect.Assign(var all) -> fields.apply(all, stamp);
                     case Effect.Remove(var resets) -> fields.apply(resets, stamp);
                     case Effect.Clear(var resets) ->
                             fields.apply(resets, stamp).withoutSeenStrings(stamp);
@@ -517,6 +552,7 @@ public record RecursiveResetMap(Fields fields)
     public Prepared<Operation> again(Effect effect, Predicate<Dot> saw, HybridTime time) {
         return switch (effect) {
             case Effect.Remove _, Effect.Clear _ -> Prepared.refused("it takes something away");
+            case Effect.Assign assign -> FieldAssignments.again(assign, fields, saw, time);
             case Effect.Update(var update) ->
                     switch (fields.again(update, saw, time)) {
                         case Prepared.Effect<Field.Change<?, ?, ?>>(var change) ->
@@ -546,6 +582,16 @@ public record RecursiveResetMap(Fields fields)
     }
 
     @Override
+    public Optional<List<Operation>> anew(int level) {
+        if (!onlyStrings() || !exists()) {
+            return anew();
+        }
+        var strings = new ArrayList<Map.Entry<Bytes, Bytes>>(size());
+        forEach(StringValue.TYPE, (name, string) -> strings.add(Map.entry(name, string.value())));
+        return Optional.of(FieldAssignments.of(strings, level));
+    }
+
+    @Override
     public long weight() {
         return Weighed.object(4) + fields.weight();
     }
@@ -562,7 +608,12 @@ public record RecursiveResetMap(Fields fields)
 
     @Override
     public List<Beaten> beaten(Effect effect) {
-        return effect instanceof Effect.Update(var update) ? fields.beaten(update) : List.of();
+        return switch (effect) {
+            case Effect.Update(var update) -> fields.beaten(update);
+            case Effect.Assign(var all) when !awaitsStability().isEmpty() ->
+                    all.stream().flatMap(each -> fields.beaten(each).stream()).toList();
+            default -> List.of();
+        };
     }
 
     @Override

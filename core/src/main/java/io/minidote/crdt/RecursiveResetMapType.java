@@ -13,6 +13,7 @@ final class RecursiveResetMapType implements DataType<RecursiveResetMap, Operati
     private static final int UPDATE = 1;
     private static final int REMOVE = 2;
     private static final int CLEAR = 3;
+    private static final int ASSIGN = 4;
 
     @Override
     public String name() {
@@ -51,8 +52,16 @@ final class RecursiveResetMapType implements DataType<RecursiveResetMap, Operati
     public boolean removes(Effect effect) {
         return switch (effect) {
             case Effect.Update(var update) -> Fields.removes(update);
+            case Effect.Assign _ -> false;
             case Effect.Remove _, Effect.Clear _ -> true;
         };
+    }
+
+    @Override
+    public boolean mayFollow(Operation operation) {
+        return operation instanceof Operation.Update(var change)
+                && change.operation() instanceof StringValue.Operation inner
+                && StringValue.TYPE.mayFollow(inner);
     }
 
     @Override
@@ -64,6 +73,7 @@ final class RecursiveResetMapType implements DataType<RecursiveResetMap, Operati
     public int effectLevel(Effect effect) {
         return switch (effect) {
             case Effect.Update(var update) -> Fields.level(update);
+            case Effect.Assign _ -> FieldAssignments.LEVEL;
             case Effect.Clear _ -> 2;
             case Effect.Remove(var resets) ->
                     resets.stream().mapToInt(Fields::level).max().orElse(0);
@@ -87,22 +97,27 @@ final class RecursiveResetMapType implements DataType<RecursiveResetMap, Operati
                 out.writeByte(UPDATE);
                 Field.writeEffect(update, out);
             }
+            case Effect.Assign(var all) -> write(ASSIGN, all, out);
             case Effect.Remove(var resets) -> write(REMOVE, resets, out);
             case Effect.Clear(var resets) -> write(CLEAR, resets, out);
         }
     }
 
-    private static void write(int kind, List<Field.Effect<?, ?, ?>> resets, CausalWriter out) {
+    private static void write(int kind, List<Field.Effect<?, ?, ?>> effects, CausalWriter out) {
         out.writeByte(kind);
-        out.writeVarint(resets.size());
-        for (var reset : resets) {
-            Field.writeEffect(reset, out);
+        out.writeVarint(effects.size());
+        for (var effect : effects) {
+            Field.writeEffect(effect, out);
         }
     }
 
     @Override
     public Effect readEffect(CausalReader in) {
-        var kind = Codes.readKind(in, CLEAR);
+        var kind = Codes.readKind(in, ASSIGN);
+        if (kind == ASSIGN) {
+            return new Effect.Assign(
+                    in.readAscending("fields", FieldAssignments::read, Field.Effect::field));
+        }
         if (kind == UPDATE) {
             return new Effect.Update(Field.readEffect(in));
         }

@@ -151,6 +151,11 @@ final class ScoredSetType implements DataType<ScoredSet, Operation, Effect> {
     }
 
     @Override
+    public boolean mayFollow(Operation operation) {
+        return operation instanceof Operation.Increase;
+    }
+
+    @Override
     public boolean isEarlierEffect(Effect effect) {
         return effectLevel(effect) == 0;
     }

@@ -95,8 +95,7 @@ public record StringValue(Adjusted<Bytes> adjusted, Edits edits)
     @Override
     public Prepared<Effect> prepare(Operation operation, ReplicaId self) {
         return switch (operation) {
-            case Operation.Assign(var bytes) ->
-                    Prepared.as(new Effect.Assign(bytes, adjusted.totals().seen()));
+            case Operation.Assign(var bytes) -> Prepared.as(assigning(bytes));
             case Operation.Increment(var n) -> increment(n, self);
             case Operation.IncrementDecimal(var n) -> increment(n, self);
             case Operation.Reset() ->
@@ -119,6 +118,10 @@ public record StringValue(Adjusted<Bytes> adjusted, Edits edits)
                     edit(edit, rank, adjusted.totals().withOwn(seen, self));
             case Effect.Assign _, Effect.Reset _ -> Prepared.as(effect);
         };
+    }
+
+    Effect assigning(Bytes bytes) {
+        return new Effect.Assign(bytes, adjusted.totals().seen());
     }
 
     private Prepared<Effect> increment(long n, ReplicaId self) {
@@ -381,7 +384,7 @@ public record StringValue(Adjusted<Bytes> adjusted, Edits edits)
         return Weighed.object(8)
                 + adjusted.weight()
                 + edits.weight()
-                + Math.max(0, edits.furthest() - assignedLength());
+                + (edits.furthest() == 0 ? 0 : Math.max(0, edits.furthest() - assignedLength()));
     }
 
     @Override

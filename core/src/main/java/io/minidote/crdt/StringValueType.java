@@ -200,6 +200,12 @@ final class StringValueType implements DataType<StringValue, Operation, Effect> 
     }
 
     @Override
+    public boolean mayFollow(Operation operation) {
+        return operation instanceof Operation.Increment
+                || operation instanceof Operation.IncrementDecimal;
+    }
+
+    @Override
     public boolean isEarlierEffect(Effect effect) {
         return switch (effect) {
             case Effect.Assign(_, var seen) -> areWhole(seen);

@@ -109,7 +109,10 @@ public final class NewNames {
         if (effect instanceof RecursiveResetMap.Effect.Clear && !has(name(Location.of(key)))) {
             vanishes(allFields(Location.of(key)));
         }
-        var replaces = before.hasAsMany(after) && effect instanceof RecursiveResetMap.Effect.Update;
+        var replaces =
+                before.hasAsMany(after)
+                        && (effect instanceof RecursiveResetMap.Effect.Update
+                                || effect instanceof RecursiveResetMap.Effect.Assign);
         if (before != RecursiveResetMap.EMPTY && !replaces) {
             noteFields(key, effect.strings(), before, after);
         }

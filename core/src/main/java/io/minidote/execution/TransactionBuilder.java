@@ -377,7 +377,8 @@ public final class TransactionBuilder implements Writing {
             var mayFollow =
                     !keys.settled.isEmpty()
                             && key.type().mayFollow(operation)
-                            && !open.newest.lives();
+                            && !rules.isOver(open)
+                            && !open.newest.fieldsLive();
             var count = steps == null ? 1 : steps.count + 1;
             if (count > MOST_SHARED
                     || (mayFollow ? sharing.isAnswered(key.key()) : sharing.isUsed(key.key()))) {

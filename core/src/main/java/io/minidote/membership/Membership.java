@@ -107,6 +107,9 @@ public record Membership(
     /// Whether no other node can be making updates. A forgotten one can, unless it has ended: it
     /// may even have forgotten this one, and be the only member on its side.
     public boolean isOnlyWriter(ReplicaId self) {
+        if (leaving.isEmpty() && retired.isEmpty()) {
+            return joins.size() < 2; // nearly always
+        }
         return remaining().size() < 2
                 && Stream.concat(leaving.keySet().stream(), retired.keySet().stream())
                         .allMatch(gone -> ended.contains(gone) || gone.name().equals(self.name()));

@@ -103,9 +103,11 @@ public final class LostWrites {
     }
 
     private void note(Key<?, ?, ?> key, List<Beaten> before, List<Beaten> after) {
+        var known = new HashSet<Place>(); // never iterated
+        before.forEach(each -> known.add(new Place(each.dot(), key, each.part())));
         for (var beaten : after) {
-            if (isOwn(beaten.dot()) && !has(before, beaten)) {
-                var place = new Place(beaten.dot(), key, beaten.part());
+            var place = new Place(beaten.dot(), key, beaten.part());
+            if (isOwn(beaten.dot()) && !known.contains(place)) {
                 note(
                         Optional.of(place),
                         new LostWrite(
@@ -117,12 +119,6 @@ public final class LostWrites {
                                 beaten.since()));
             }
         }
-    }
-
-    private static boolean has(List<Beaten> before, Beaten beaten) {
-        return before.stream()
-                .anyMatch(each ->
-                        each.dot().equals(beaten.dot()) && each.part().equals(beaten.part()));
     }
 
     /// Records the writes that are lost when a winning deletion empties an object. Called before

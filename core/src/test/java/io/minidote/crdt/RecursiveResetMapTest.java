@@ -62,6 +62,7 @@ class RecursiveResetMapTest extends CrdtContract<RecursiveResetMap, Operation, E
                     fields.contains(field) || field.equals(EXPIRY) && fields.contains(STRING)
                             ? reset(field)
                             : Optional.empty();
+            case Operation.Assign _ -> throw new AssertionError("see FieldAssignmentsTest");
             case Operation.Reset() -> reset(field);
             case Operation.Delete(var fields) ->
                     field.equals(STRING) || field.equals(EXPIRY)

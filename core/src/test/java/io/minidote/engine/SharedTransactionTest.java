@@ -6,10 +6,19 @@ import io.minidote.base.Bytes;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.AddWinsSet;
 import io.minidote.crdt.BoundedCounter;
+import io.minidote.crdt.Crdt;
+import io.minidote.crdt.DataType;
+import io.minidote.crdt.Edit;
 import io.minidote.crdt.Elements;
+import io.minidote.crdt.EntryStream;
 import io.minidote.crdt.Expiry;
+import io.minidote.crdt.Field;
 import io.minidote.crdt.Key;
+import io.minidote.crdt.RecursiveResetMap;
+import io.minidote.crdt.ScoredSet;
 import io.minidote.crdt.Sequence;
+import io.minidote.crdt.StreamId;
+import io.minidote.crdt.StreamOperation;
 import io.minidote.crdt.StringValue;
 import io.minidote.engine.Cluster.Asked;
 import io.minidote.engine.Cluster.Machine;
@@ -25,6 +34,7 @@ import io.minidote.state.Location;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.stream.Stream;
@@ -290,6 +300,109 @@ class SharedTransactionTest {
         var before = a.view;
         a.restart();
         assertThat(Digest.of(a.view, before.clock())).isEqualTo(Digest.of(before, before.clock()));
+    }
+
+    private static Change<?, ?, ?> atFewKeys(Random random) {
+        var name = Bytes.of(random.nextInt(2));
+        var part = Bytes.of(random.nextInt(3));
+        var ofString =
+                List.<StringValue.Operation>of(
+                                new StringValue.Operation.Increment(2),
+                                new StringValue.Operation.Increment(-1),
+                                new StringValue.Operation.Assign(part),
+                                new Edit.Append(part),
+                                new StringValue.Operation.Reset())
+                        .get(random.nextInt(5));
+        return switch (random.nextInt(6)) {
+            case 0 -> oneOf(random, name, StringValue.TYPE, List.of(ofString));
+            case 1 ->
+                    oneOf(
+                            random,
+                            name,
+                            RecursiveResetMap.TYPE,
+                            List.of(
+                                    new RecursiveResetMap.Operation.Update(
+                                            new Field<>(part, StringValue.TYPE).change(ofString))));
+            case 2 ->
+                    oneOf(
+                            random,
+                            name,
+                            AddWinsSet.TYPE,
+                            List.of(
+                                    new AddWinsSet.Operation.Add(List.of(part)),
+                                    new AddWinsSet.Operation.Remove(List.of(part)),
+                                    new AddWinsSet.Operation.Reset()));
+            case 3 ->
+                    oneOf(
+                            random,
+                            name,
+                            ScoredSet.TYPE,
+                            List.of(
+                                    new ScoredSet.Operation.Increase(part, 1),
+                                    new ScoredSet.Operation.Add(
+                                            Map.of(part, new ScoredSet.Score(7))),
+                                    new ScoredSet.Operation.Remove(List.of(part))));
+            case 4 ->
+                    oneOf(
+                            random,
+                            name,
+                            EntryStream.TYPE,
+                            List.of(
+                                    new StreamOperation.Append(1, List.of(part, part)),
+                                    new StreamOperation.Trim(StreamId.GREATEST),
+                                    new StreamOperation.CreateGroup(name, StreamId.ZERO),
+                                    new StreamOperation.Deliver(name, part, 1, true),
+                                    new StreamOperation.Reset()));
+            default ->
+                    oneOf(
+                            random,
+                            name,
+                            Expiry.TYPE,
+                            List.of(
+                                    new Expiry.Operation.ExpireAt(
+                                            Expiry.LATEST - random.nextInt(9)),
+                                    new Expiry.Operation.ExpireAt(
+                                            random.nextInt(4) == 0 ? 1 : Expiry.LATEST),
+                                    new Expiry.Operation.Persist()));
+        };
+    }
+
+    private static <S extends Crdt<S, O, E>, O, E> Change<S, O, E> oneOf(
+            Random random, Bytes name, DataType<S, O, E> type, List<O> operations) {
+        return new Change<>(
+                new Key<>(BUCKET, name, type), operations.get(random.nextInt(operations.size())));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3})
+    void updatesThatFollowAtOneKeyHaveTheirOwnResultsAlsoAfterAReplay(int seed) {
+        var together = Cluster.running("a").machine("a");
+        var other = Cluster.running("a");
+        var alone = other.machine("a");
+        var random = new Random(seed);
+        for (var round = 0; round < 100; round++) {
+            var changes =
+                    Stream.<Change<?, ?, ?>>generate(() -> atFewKeys(random)).limit(16).toList();
+            var batch = Batch.of(changes.stream().map(each -> Change.all(List.of(each))).toList());
+            together.step(
+                    new Input.Updates(
+                            new Asked("all " + round), VectorClock.EMPTY, Instant.MAX, batch));
+            for (var i = 0; i < changes.size(); i++) {
+                alone.step(update(other, round + " " + i, changes.get(i)));
+            }
+            for (var change : changes) {
+                assertThat(together.value(change.key()))
+                        .as("round %d", round)
+                        .isEqualTo(alone.value(change.key()));
+            }
+            if (round % 10 == 9) {
+                var before = together.view;
+                together.restart();
+                assertThat(Digest.of(together.view, before.clock()).get(BUCKET))
+                        .isEqualTo(Digest.of(before, before.clock()).get(BUCKET));
+            }
+        }
+        assertThat(together.log.size()).isLessThan(alone.log.size() / 2);
     }
 
     /// Updates that come as one request have the results of single ones.

@@ -14,6 +14,7 @@ import io.minidote.replica.Intent;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 
 /// Batches of an intent and small updates behind it, on a few keys of one type each.
@@ -33,9 +34,31 @@ final class Pipelines {
     private static Batch behind(Intent first, Chance chance) {
         var intents = new ArrayList<>(List.of(first));
         for (var left = chance.below(MOST + 1); left > 0; left--) {
-            intents.add(Change.all(List.of(any(chance))));
+            intents.add(intent(any(chance)));
         }
         return Batch.of(intents);
+    }
+
+    /// Assigns a further string of a map in the same change, once the format level allows that.
+    private static Intent intent(Change<?, ?, ?> change) {
+        var single = Change.all(List.of(change));
+        if (!(change.operation()
+                instanceof
+                RecursiveResetMap.Operation.Update(
+                        Field.Change<?, ?, ?>(
+                                var field,
+                                StringValue.Operation.Assign(var value))))) {
+            return single;
+        }
+        var both =
+                new Change<>(
+                        new Key<>(BUCKET, change.key().key(), RecursiveResetMap.TYPE),
+                        new RecursiveResetMap.Operation.Assign(
+                                List.of(
+                                        Map.entry(field.key(), value),
+                                        Map.entry(Bytes.EMPTY, value))));
+        return single.instead(
+                writing -> (writing.level() < 2 ? single : Change.all(List.of(both))).on(writing));
     }
 
     private static Change<?, ?, ?> any(Chance chance) {

@@ -15,6 +15,7 @@ import io.minidote.crdt.Stamp;
 import io.minidote.doors.redis.data.Slices;
 import io.minidote.doors.redis.rdb.Item;
 import io.minidote.doors.redis.rdb.Slice;
+import io.minidote.membership.Upgrade;
 import io.minidote.state.Objects;
 import io.minidote.state.ObjectsBuilder;
 import io.minidote.store.Chunks;
@@ -96,7 +97,7 @@ public final class ImportSize {
                                 new Field<>(Bytes.EMPTY, type).change(operation));
                     }
                 };
-        Slices.operations(slice, now, sink);
+        Slices.operations(slice, now, Upgrade.LEVEL, sink);
         if (expires != Item.NEVER && !continues) {
             sink.update(
                     Expiry.TYPE, new Expiry.Operation.ExpireAt(Math.min(expires, Expiry.LATEST)));

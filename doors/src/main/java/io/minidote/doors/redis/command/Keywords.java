@@ -38,7 +38,7 @@ final class Keywords {
         return known;
     }
 
-    private static boolean spells(Bytes word, String known) {
+    static boolean spells(Bytes word, String known) {
         var same = word.length() == known.length();
         for (var i = 0; same && i < word.length(); i++) {
             same = capital(word, i) == known.charAt(i);
@@ -47,6 +47,7 @@ final class Keywords {
     }
 
     private static int capital(Bytes word, int index) {
-        return word.at(index) & ~('a' - 'A');
+        var letter = word.at(index);
+        return letter >= 'a' && letter <= 'z' ? letter - ('a' - 'A') : letter;
     }
 }

@@ -163,6 +163,11 @@ public final class Request {
         return upper(words[index]);
     }
 
+    /// Whether a word is a keyword, in any letter case.
+    public boolean isKeyword(int index, String keyword) {
+        return Keywords.spells(words[index], keyword);
+    }
+
     public static String upper(Bytes word) {
         return Keywords.upper(word);
     }

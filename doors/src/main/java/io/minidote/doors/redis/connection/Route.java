@@ -97,7 +97,7 @@ record Route(
             return StreamReads.waits(command, request);
         }
         for (var i = 1; i < request.size(); i++) {
-            if (request.keyword(i).equals("BLOCK")) {
+            if (request.isKeyword(i, "BLOCK")) {
                 return true;
             }
         }

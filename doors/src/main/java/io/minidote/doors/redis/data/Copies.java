@@ -149,7 +149,7 @@ public final class Copies {
     public static <S extends Crdt<S, O, E>, O, E> Answer make(
             Writing writing, S value, Key<S, O, E> copy, Bytes from) {
         FreeHeap.require(ObjectSize.ofCopy(value));
-        var operations = value.anew();
+        var operations = value.anew(writing.level());
         if (operations.isEmpty()) {
             return notCopied(copy.type(), from);
         }

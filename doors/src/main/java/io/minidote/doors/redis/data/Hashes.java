@@ -3,6 +3,7 @@ package io.minidote.doors.redis.data;
 import io.minidote.base.Bytes;
 import io.minidote.crdt.Decimal;
 import io.minidote.crdt.Field;
+import io.minidote.crdt.FieldAssignments;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.RecursiveResetMap;
 import io.minidote.crdt.RecursiveResetMap.Effect;
@@ -256,20 +257,52 @@ public final class Hashes {
                 writing,
                 request,
                 (key, before) -> {
-                    for (var i = 2; i < request.size(); i += 2) {
-                        var field = request.word(i);
-                        if (assign(writing, key, field, request.word(i + 1), Answer.OK)
-                                instanceof Answer.Failure failure) {
-                            return failure;
-                        }
-                        if (before.expires()
-                                && FieldLifetimes.give(writing, key, field, Life.DROPPED)
-                                        instanceof Answer.Failure failure) {
-                            return failure;
-                        }
+                    var done =
+                            before.expires()
+                                    ? assignEach(writing, key, before, request)
+                                    : assignAll(writing, key, request);
+                    if (done instanceof Answer.Failure) {
+                        return done;
                     }
                     return answer.apply((long) writing.read(key).strings() - before.strings());
                 });
+    }
+
+    private static Answer assignAll(
+            Writing writing, Key<RecursiveResetMap, Operation, Effect> key, Request request) {
+        var strings = new ArrayList<Map.Entry<Bytes, Bytes>>(request.size() / 2 - 1);
+        for (var i = 2; i < request.size(); i += 2) {
+            strings.add(Map.entry(request.word(i), request.word(i + 1)));
+        }
+        for (var operation : FieldAssignments.of(strings, writing.level())) {
+            if (RedisType.update(writing, key, operation, () -> Answer.OK)
+                    instanceof Answer.Failure failure) {
+                return failure;
+            }
+        }
+        return Answer.OK;
+    }
+
+    /// Also removes the expiry of each field. That of an assigned string goes first, so that the
+    /// assignment need not keep it.
+    private static Answer assignEach(
+            Writing writing,
+            Key<RecursiveResetMap, Operation, Effect> key,
+            RecursiveResetMap before,
+            Request request) {
+        Answer done = Answer.OK;
+        for (var i = 2; i < request.size() && !(done instanceof Answer.Failure); i += 2) {
+            var field = request.word(i);
+            var dropsFirst = string(before, field).isAssigned();
+            if (dropsFirst) {
+                done = FieldLifetimes.give(writing, key, field, Life.DROPPED);
+            }
+            done = assign(writing, key, field, request.word(i + 1), done);
+            if (!dropsFirst && !(done instanceof Answer.Failure)) {
+                done = FieldLifetimes.give(writing, key, field, Life.DROPPED);
+            }
+        }
+        return done;
     }
 
     private static Answer setIfNew(Writing writing, Request request) {

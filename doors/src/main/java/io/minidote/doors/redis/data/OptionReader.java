@@ -45,10 +45,7 @@ final class OptionReader {
 
     /// Skips the next word if it is this keyword and at least `behind` words follow it.
     boolean skips(String keyword, int behind) {
-        if (hasNext()
-                && left() > behind
-                && request.word(at).length() == keyword.length()
-                && request.keyword(at).equals(keyword)) {
+        if (hasNext() && left() > behind && request.isKeyword(at, keyword)) {
             at++;
             return true;
         }

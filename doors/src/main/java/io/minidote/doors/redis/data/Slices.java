@@ -7,6 +7,7 @@ import io.minidote.crdt.DataType;
 import io.minidote.crdt.EntryStream;
 import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Field;
+import io.minidote.crdt.FieldAssignments;
 import io.minidote.crdt.HyperLogLog;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.Prepared;
@@ -24,6 +25,7 @@ import io.minidote.replica.Writing;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 
@@ -61,13 +63,13 @@ public final class Slices {
                         }
                     }
                 };
-        operations(slice, writing.expiredUpTo(), sink);
+        operations(slice, writing.expiredUpTo(), writing.level(), sink);
         return sink.answer;
     }
 
     /// @param expired fields that expire by this time are left out
     /// @throws NoSuchElementException if the words don't fit the kind
-    public static void operations(Slice slice, long expired, Sink sink) {
+    public static void operations(Slice slice, long expired, int level, Sink sink) {
         var all = slice.words();
         var words = all.iterator();
         switch (slice.kind()) {
@@ -83,8 +85,8 @@ public final class Slices {
                 }
                 sink.update(ScoredSet.TYPE, new ScoredSet.Operation.Add(scores));
             }
-            case HASH, EXPIRING_HASH ->
-                    fields(words, slice.kind() == Slice.Kind.EXPIRING_HASH, expired, sink);
+            case HASH -> fields(words, level, sink);
+            case EXPIRING_HASH -> expiringFields(words, expired, sink);
             case SKIPPED -> {}
             default -> {
                 while (words.hasNext()) {
@@ -105,12 +107,20 @@ public final class Slices {
         }
     }
 
-    private static void fields(
-            Iterator<Bytes> words, boolean hasExpiries, long expired, Sink sink) {
+    private static void fields(Iterator<Bytes> words, int level, Sink sink) {
+        var strings = new ArrayList<Map.Entry<Bytes, Bytes>>();
+        while (words.hasNext()) {
+            strings.add(Map.entry(words.next(), words.next()));
+        }
+        FieldAssignments.of(strings, level)
+                .forEach(each -> sink.update(RecursiveResetMap.TYPE, each));
+    }
+
+    private static void expiringFields(Iterator<Bytes> words, long expired, Sink sink) {
         while (words.hasNext()) {
             var name = words.next();
             var value = new StringValue.Operation.Assign(words.next());
-            var due = hasExpiries ? Math.min(number(words), Expiry.LATEST) : 0;
+            var due = Math.min(number(words), Expiry.LATEST);
             if (due == 0 || due > expired) {
                 field(new Field<>(name, StringValue.TYPE).change(value), sink);
             }

@@ -103,6 +103,8 @@ final class ChangedParts {
                     members.forEach(each -> name(each.member()));
             case ScoredSet.Effect.Increase increase -> name(increase.member());
             case RecursiveResetMap.Effect.Update(var inner) -> name(inner.field().key());
+            case RecursiveResetMap.Effect.Assign(var all) ->
+                    all.forEach(each -> name(each.field().key()));
             case RecursiveResetMap.Effect.Remove(var resets) ->
                     resets.forEach(each -> name(each.field().key()));
             case StringValue.Effect.Edited(var edit, var rank, var seen) -> {

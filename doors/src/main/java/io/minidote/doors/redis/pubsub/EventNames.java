@@ -74,7 +74,7 @@ final class EventNames {
                     "hincrbyfloat";
             case RecursiveResetMap.Effect.Update(Field.Effect<?, ?, ?>(_, Expiry.Operation life)) ->
                     of(life).equals(GONE) ? GONE : "h" + of(life);
-            case RecursiveResetMap.Effect.Update _ -> "hset";
+            case RecursiveResetMap.Effect.Update _, RecursiveResetMap.Effect.Assign _ -> "hset";
             case RecursiveResetMap.Effect.Remove _ -> "hdel";
             case AddWinsSet.Operation.Add _ -> "sadd";
             case AddWinsSet.Operation.Remove _ -> "srem";

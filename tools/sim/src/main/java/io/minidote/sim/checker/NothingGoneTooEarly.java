@@ -186,6 +186,7 @@ final class NothingGoneTooEarly extends Checker {
     private static List<Field.Effect<?, ?, ?>> inMap(RecursiveResetMap.Effect effect) {
         return switch (effect) {
             case RecursiveResetMap.Effect.Update(var update) -> List.of(update);
+            case RecursiveResetMap.Effect.Assign(var all) -> all;
             case RecursiveResetMap.Effect.Remove(var resets) -> resets;
             case RecursiveResetMap.Effect.Clear(var resets) -> resets;
         };

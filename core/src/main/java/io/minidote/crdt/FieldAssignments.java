@@ -1,0 +1,122 @@
+package io.minidote.crdt;
+
+import io.minidote.base.Bytes;
+import io.minidote.clock.CausalReader;
+import io.minidote.clock.Dot;
+import io.minidote.clock.HybridTime;
+import io.minidote.crdt.RecursiveResetMap.Effect;
+import io.minidote.crdt.RecursiveResetMap.Operation;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/// The assignment of several strings in a map as one change. Each string has the result of an
+/// assignment of its own; all share one dot.
+///
+/// A later operation of the same transaction does not drop the effect. It has seen the effect, so
+/// it replaces the values anyway.
+public final class FieldAssignments {
+
+    static final int LEVEL = 2;
+
+    private static final Comparator<Map.Entry<Bytes, Bytes>> BY_NAME =
+            (one, other) -> one.getKey().compareTo(other.getKey());
+
+    private FieldAssignments() {}
+
+    /// The cheapest operations that assign values to names at a format level.
+    public static List<Operation> of(List<Map.Entry<Bytes, Bytes>> strings, int level) {
+        if (strings.size() == 1) {
+            return List.of(single(strings.getFirst()));
+        }
+        return level < LEVEL || strings.isEmpty()
+                ? strings.stream().map(FieldAssignments::single).toList()
+                : List.of(new Operation.Assign(strings));
+    }
+
+    private static Operation single(Map.Entry<Bytes, Bytes> string) {
+        return new Operation.Update(
+                field(string).change(new StringValue.Operation.Assign(string.getValue())));
+    }
+
+    private static Field<StringValue, StringValue.Operation, StringValue.Effect> field(
+            Map.Entry<Bytes, Bytes> string) {
+        return new Field<>(string.getKey(), StringValue.TYPE);
+    }
+
+    /// The last entry of each name, in ascending order.
+    static List<Map.Entry<Bytes, Bytes>> ordered(List<Map.Entry<Bytes, Bytes>> strings) {
+        var sorted = new ArrayList<>(strings);
+        sorted.sort(BY_NAME);
+        var count = 0;
+        for (var i = 0; i < sorted.size(); i++) {
+            if (i + 1 == sorted.size()
+                    || !sorted.get(i).getKey().equals(sorted.get(i + 1).getKey())) {
+                sorted.set(count++, sorted.get(i));
+            }
+        }
+        return List.copyOf(count < sorted.size() ? sorted.subList(0, count) : sorted);
+    }
+
+    static List<Field<?, ?, ?>> fields(Operation.Assign assign) {
+        return assign.strings().stream().<Field<?, ?, ?>>map(FieldAssignments::field).toList();
+    }
+
+    /// The steps of each single assignment, for a map whose strings have times to live.
+    static List<Operation> split(
+            Operation.Assign assign, Function<Operation, List<Operation>> steps) {
+        return assign.strings().stream()
+                .flatMap(each -> steps.apply(single(each)).stream())
+                .toList();
+    }
+
+    static Effect prepare(Operation.Assign assign, Fields fields) {
+        var effects = new Field.Effect<?, ?, ?>[assign.strings().size()];
+        for (var i = 0; i < effects.length; i++) {
+            var string = assign.strings().get(i);
+            var field = field(string);
+            effects[i] = new Field.Effect<>(field, fields.get(field).assigning(string.getValue()));
+        }
+        return new Effect.Assign(List.of(effects));
+    }
+
+    /// See [StringValue#undoes].
+    static boolean undoes(Operation.Assign assign, Field.Effect<?, ?, ?> earlier) {
+        return earlier.effect() instanceof StringValue.Effect effect
+                && !(effect instanceof StringValue.Effect.Reset)
+                && Collections.binarySearch(
+                                assign.strings(),
+                                Map.entry(earlier.field().key(), Bytes.EMPTY),
+                                BY_NAME)
+                        >= 0;
+    }
+
+    /// See [Crdt#again].
+    static Prepared<Operation> again(
+            Effect.Assign assign, Fields fields, Predicate<Dot> saw, HybridTime time) {
+        var strings = new ArrayList<Map.Entry<Bytes, Bytes>>();
+        for (var each : assign.assignments()) {
+            if (fields.again(each, saw, time) instanceof Prepared.Refused<?>(var why)) {
+                return Prepared.refused(why);
+            }
+            strings.add(
+                    Map.entry(
+                            each.field().key(),
+                            ((StringValue.Effect.Assign) each.effect()).bytes()));
+        }
+        return Prepared.as(new Operation.Assign(strings));
+    }
+
+    static Field.Effect<?, ?, ?> read(CausalReader in) {
+        var start = in.position();
+        var effect = Field.readEffect(in);
+        if (!(effect.effect() instanceof StringValue.Effect.Assign)) {
+            throw in.malformed(start, "the assignment of a string", "another effect");
+        }
+        return effect;
+    }
+}
