@@ -74,6 +74,10 @@ final class HeapRoom {
     /// The size at which the heap last refused to grow, as it does at `-Xmx`.
     private long largest;
 
+    /// Whether the heap has shrunk, and has not got its young generation back. It has no garbage to
+    /// wait for then.
+    private boolean isCompact;
+
     /// The size below which the heap does not shrink.
     private final long smallest;
 
@@ -123,7 +127,8 @@ final class HeapRoom {
         var size = heap.size();
         var free = size - heap.content();
         if (free < Math.min(recent, young) * 3 / 4) {
-            if (size != largest && isFreed(total)) {
+            if (size != largest && (isCompact || isFreed(total))) {
+                isCompact &= recent < young;
                 heap.mark();
                 largest = heap.size() == size && size < live + room / 2 ? size : 0;
             }
@@ -152,6 +157,7 @@ final class HeapRoom {
             }
         }
         largest = 0;
+        isCompact = true;
         looksUntilShrinking = heap.size() < begin - 2 * LEAST_ROOM ? SETTLING : 6 * LOOKS;
     }
 

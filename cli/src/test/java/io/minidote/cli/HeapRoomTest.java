@@ -97,6 +97,15 @@ class HeapRoomTest {
     }
 
     @Test
+    void calmNodeGetsRoomAtTheFirstLookOfALoad() {
+        look(100, BUSY);
+        look(2 * HeapRoom.LOOKS, CALM);
+        assertThat(heap.size - heap.live).isLessThan(BUSY / 4);
+        look(1, BUSY / 2);
+        assertThat(heap.size - heap.live).isGreaterThan(BUSY / 3);
+    }
+
+    @Test
     void garbageAmongOldObjectsDoesNotMakeTheHeapGrow() {
         for (var i = 0; i < 2_000; i++) {
             var markings = heap.markings;

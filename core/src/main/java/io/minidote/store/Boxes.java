@@ -63,10 +63,6 @@ final class Boxes {
         return newest;
     }
 
-    int size() {
-        return count - freeCount;
-    }
-
     int add(Object object) {
         var number = freeCount > 0 ? free[--freeCount] : count++;
         if (number >>> newest.shift >= WIDTH) {

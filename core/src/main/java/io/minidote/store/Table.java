@@ -7,7 +7,6 @@ import io.minidote.base.Weighed;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
 import io.minidote.clock.ReplicaNumbers;
-import java.util.Arrays;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.IntConsumer;
@@ -135,32 +134,14 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
 
     @Override
     public void fetch(int[] wanted, int count) {
-        if (records.blocks.taken() <= CACHED && weight <= CACHED) {
+        if (records.blocks.taken() <= CACHED) {
             return;
         }
-        var withObjects = boxes.size() > size / 8 ? Arrays.copyOf(wanted, count) : null;
         fetched += reader.load(wanted, count);
-        if (withObjects != null) {
-            fetchBoxed(withObjects, count);
-        }
         for (var i = 0; i < count; i++) {
             wanted[i] = records.blocks.upcoming(i); // where their next records will be written
         }
         fetched += records.load(wanted, count);
-    }
-
-    /// Loads the values at places that are objects, as far as their weights lead.
-    private void fetchBoxed(int[] wanted, int count) {
-        var values = new Object[count];
-        for (var i = 0; i < count; i++) {
-            var record = places.find(wanted[i]);
-            if (record != 0 && records.isBoxed(record)) {
-                values[i] = boxes.newest().get(records.number(record));
-            }
-        }
-        for (var each : values) {
-            fetched += each instanceof Weighed boxed ? boxed.weight() : 0;
-        }
     }
 
     @Override
