@@ -40,6 +40,11 @@ final class HyperLogLogType implements DataType<HyperLogLog, Operation, Effect> 
     }
 
     @Override
+    public boolean mayFollow(Operation operation) {
+        return !(operation instanceof Operation.Reset);
+    }
+
+    @Override
     public void writeEffect(Effect effect, CausalWriter out) {
         switch (effect) {
             case Effect.Add(var registers, var begins) -> {

@@ -201,8 +201,7 @@ final class StringValueType implements DataType<StringValue, Operation, Effect> 
 
     @Override
     public boolean mayFollow(Operation operation) {
-        return operation instanceof Operation.Increment
-                || operation instanceof Operation.IncrementDecimal;
+        return !(operation instanceof Operation.Assign || operation instanceof Operation.Reset);
     }
 
     @Override

@@ -96,7 +96,7 @@ class DraftTest {
         assertThat(draft.effects()).hasSize(2);
     }
 
-    /// Each field of an HSET is an update of its own, which must not visit all earlier ones.
+    /// The update of a field must not visit all earlier ones of its transaction.
     @Test
     void manyFieldsTakeLittleTimeEach() {
         var draft =

@@ -13,6 +13,7 @@ import io.minidote.crdt.Elements;
 import io.minidote.crdt.EntryStream;
 import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Field;
+import io.minidote.crdt.HyperLogLog;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.RecursiveResetMap;
 import io.minidote.crdt.ScoredSet;
@@ -313,7 +314,7 @@ class SharedTransactionTest {
                                 new Edit.Append(part),
                                 new StringValue.Operation.Reset())
                         .get(random.nextInt(5));
-        return switch (random.nextInt(6)) {
+        return switch (random.nextInt(7)) {
             case 0 -> oneOf(random, name, StringValue.TYPE, List.of(ofString));
             case 1 ->
                     oneOf(
@@ -353,6 +354,14 @@ class SharedTransactionTest {
                                     new StreamOperation.CreateGroup(name, StreamId.ZERO),
                                     new StreamOperation.Deliver(name, part, 1, true),
                                     new StreamOperation.Reset()));
+            case 5 ->
+                    oneOf(
+                            random,
+                            name,
+                            HyperLogLog.TYPE,
+                            List.of(
+                                    new HyperLogLog.Operation.Add(List.of(part)),
+                                    new HyperLogLog.Operation.Reset()));
             default ->
                     oneOf(
                             random,
