@@ -115,7 +115,7 @@
                 </executions>
                 <configuration>
                     <!-- Most of them wait for links, timeouts and disks most of the time. -->
-                    <forkCount>4</forkCount>
+                    <forkCount>3</forkCount>
                     <systemPropertyVariables>
                         <minidote.installation>${minidote.installation}</minidote.installation>
                         <!-- Nodes that live for seconds end before the second stage of their JVM pays. -->

@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import { after, test } from 'node:test';
+import { setTimeout } from 'node:timers/promises';
 import Bull from 'bull';
 import { Queue, QueueEvents, Worker } from 'bullmq';
 import Redis from 'ioredis';
@@ -66,22 +67,37 @@ test('consumers that wait at both replicas get each entry of their group once', 
   const done = [];
   const work = async (port, name) => {
     const redis = client(port);
-    while (done.length < 20) {
+    await redis.client('SETNAME', 'worker');
+    for (let left = 40; left > 0; left--) {
       const found = await redis.xreadgroup(
-        ...['GROUP', 'workers', name, 'COUNT', 1, 'BLOCK', 500, 'STREAMS', 'jobs', '>'],
+        ...['GROUP', 'workers', name, 'COUNT', 1, 'BLOCK', 0, 'STREAMS', 'jobs', '>'],
       );
-      for (const [id] of found?.[0][1] ?? []) {
-        done.push(id);
-        await redis.xack('jobs', 'workers', id);
-      }
+      if (!found) return;
+      const [[id]] = found[0][1];
+      done.push(id);
+      await redis.xack('jobs', 'workers', id);
     }
   };
+  // An entry that finds no waiting worker at its replica may be given out at both.
+  const waiting = async (redis) => {
+    for (let left = 3000; left > 0; left--) {
+      const lines = (await redis.client('LIST')).split('\n');
+      const blocked = lines.filter((line) => / name=worker /.test(line) && / flags=\w*b/.test(line));
+      if (blocked.length === 2) return blocked.map((line) => /^id=(\d+)/.exec(line)[1]);
+      await setTimeout(10);
+    }
+    assert.fail('the workers do not wait');
+  };
   const workers = [work(here, 'ann'), work(here, 'bob'), work(there, 'carl'), work(there, 'dora')];
-  const [one, other] = [client(here), client(there)];
+  const replicas = [client(there), client(here)];
   const added = [];
   for (let n = 0; n < 20; n++) {
-    added.push(await (n % 2 ? one : other).xadd('jobs', '*', 'n', n));
-    await together(); // a worker that is busy here may leave an entry to both
+    await Promise.all(replicas.map(waiting));
+    added.push(await replicas[n % 2].xadd('jobs', '*', 'n', n));
+    await together();
+  }
+  for (const redis of replicas) {
+    for (const id of await waiting(redis)) await redis.client('UNBLOCK', id);
   }
   await Promise.all(workers);
   assert.deepEqual(done.sort(), added.sort());

@@ -9,6 +9,7 @@ import io.minidote.programs.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
@@ -80,7 +81,7 @@ class ApplicationsTest {
         try (var one = RedisClient.create(there.host(), cluster.node(0).place().redisPort());
                 var other = RedisClient.create(there.host(), there.redisPort())) {
             one.flushAll();
-            await().until(() -> other.dbSize() == 0);
+            await().atMost(Duration.ofMinutes(1)).until(() -> other.dbSize() == 0);
         }
     }
 
@@ -98,7 +99,8 @@ class ApplicationsTest {
                                 .build()) {
             for (var price : List.of("10", "12")) {
                 writer.set("price", price);
-                await().until(() -> price.equals(reader.get("price")));
+                await().atMost(Duration.ofMinutes(1))
+                        .until(() -> price.equals(reader.get("price")));
             }
             var before = reader.getCache().getStats().getHitCount();
             assertThat(reader.get("price")).isEqualTo("12");

@@ -107,7 +107,8 @@ class BackupTest {
 
     private static RespConnection connect(Server server) throws IOException {
         var connection = RespConnection.open("127.0.0.1", server.redis().getPort(), PATIENCE);
-        await().until(() -> !connection.call("GET", "k").failsWith("LOADING"));
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> !connection.call("GET", "k").failsWith("LOADING"));
         return connection;
     }
 

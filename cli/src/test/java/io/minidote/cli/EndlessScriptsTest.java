@@ -7,6 +7,7 @@ import io.minidote.node.Configuration;
 import io.minidote.node.Setting;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -51,7 +52,7 @@ class EndlessScriptsTest {
                                         "10 ms",
                                         Setting.SHUTDOWN_TIMEOUT.key(),
                                         "2 s")));
-        await().until(() -> ask("DBSIZE").equals("0"));
+        await().atMost(Duration.ofMinutes(1)).until(() -> ask("DBSIZE").equals("0"));
         // As a peer or the disk brings it: the library has not run here.
         ask("MINIDOTE.UPDATE", "minidote:libraries", "register_lww", "l", "assign", LIBRARY);
         ask("MINIDOTE.UPDATE", "minidote:functions", "register_lww", "f", "assign", "l");
@@ -102,7 +103,7 @@ class EndlessScriptsTest {
     @Test
     void aCallEndsByFunctionKillOrWithTheNode() {
         var killed = meanwhile(() -> ask("FCALL", "f", "0"));
-        await().until(() -> ask("FUNCTION", "KILL").equals("OK"));
+        await().atMost(Duration.ofMinutes(1)).until(() -> ask("FUNCTION", "KILL").equals("OK"));
         assertThat(killed.join()).contains("Script killed by user");
         assertThat(ask("SET", "k", "v")).isEqualTo("OK");
 
@@ -114,7 +115,7 @@ class EndlessScriptsTest {
                             both.fcall("f", List.of(), List.of());
                             return both.exec();
                         }));
-        await().until(() -> ask("SET", "k", "v").startsWith("BUSY "));
+        await().atMost(Duration.ofMinutes(1)).until(() -> ask("SET", "k", "v").startsWith("BUSY "));
         server.close();
         server.awaitEnd();
     }

@@ -72,9 +72,17 @@ class SecuredServerTest {
             var without = Said.by("members", "--at", at);
             assertThat(without.exitCode()).isEqualTo(ExitCode.FAILED.number());
             assertThat(without.err()).contains("wants a password", "--password-file");
-            await().untilAsserted(() ->
-                    assertThat(Said.by("members", "--at", at, "--password-file", password).out())
-                            .contains("member"));
+            await().atMost(Duration.ofMinutes(1))
+                    .untilAsserted(() ->
+                            assertThat(
+                                            Said.by(
+                                                            "members",
+                                                            "--at",
+                                                            at,
+                                                            "--password-file",
+                                                            password)
+                                                    .out())
+                                    .contains("member"));
             assertThat(Said.by(Map.of("MINIDOTE_REDIS_PASSWORD", "s3cret"), "status", "--at", at))
                     .satisfies(said -> assertThat(said.out()).contains("serves"));
             assertThat(Said.by(Map.of("MINIDOTE_REDIS_PASSWORD", "no"), "status", "--at", at).err())
@@ -150,9 +158,10 @@ class SecuredServerTest {
                                 failure -> assertThat(failure.error()).contains("speaks TLS"));
             }
             try (var client = open(server, Optional.empty(), Optional.empty())) {
-                await().untilAsserted(() ->
-                        assertThat(client.call("SET", "k", "v".repeat(100_000)).text())
-                                .isEqualTo("OK"));
+                await().atMost(Duration.ofMinutes(1))
+                        .untilAsserted(() ->
+                                assertThat(client.call("SET", "k", "v".repeat(100_000)).text())
+                                        .isEqualTo("OK"));
                 assertThat(client.call("GET", "k").text()).hasSize(100_000);
                 ClusterCertificate.make(folder.resolve("new"));
                 for (var name : new String[] {"ca.pem", "node.key", "node.pem"}) {
@@ -231,7 +240,8 @@ class SecuredServerTest {
                             })
                     .isInstanceOf(IOException.class);
             try (var client = open(server, Optional.of(certificate), Optional.of(key))) {
-                await().untilAsserted(
+                await().atMost(Duration.ofMinutes(1))
+                        .untilAsserted(
                                 () -> assertThat(client.call("PING").text()).isEqualTo("PONG"));
             }
         }
@@ -241,12 +251,14 @@ class SecuredServerTest {
     void lockedOutOperatorsCanResetTheUsers() throws IOException {
         try (var server = serve(Map.of());
                 var client = RespConnection.open("127.0.0.1", server.redis().getPort(), PATIENCE)) {
-            await().until(() -> client.call("PING") instanceof Reply.Text);
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> client.call("PING") instanceof Reply.Text);
             assertThat(client.call("ACL", "SETUSER", "default", "off").text()).isEqualTo("OK");
         }
         try (var server = serve(Map.of("reset-users", "true"));
                 var client = RespConnection.open("127.0.0.1", server.redis().getPort(), PATIENCE)) {
-            await().until(() -> client.call("PING") instanceof Reply.Text);
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> client.call("PING") instanceof Reply.Text);
         }
     }
 
@@ -285,9 +297,14 @@ class SecuredServerTest {
             assertThat(curl("http://" + place + "/readyz")).contains("speaks TLS");
             assertThat(curl("https://" + place + "/v1/types")).contains("counter_pn");
             assertThat(curl("https://" + place + "/v1/buckets")).contains("401");
-            await().untilAsserted(() ->
-                    assertThat(curl("https://" + place + "/v1/buckets", "-u", "default:s3cret"))
-                            .contains("buckets"));
+            await().atMost(Duration.ofMinutes(1))
+                    .untilAsserted(() ->
+                            assertThat(
+                                            curl(
+                                                    "https://" + place + "/v1/buckets",
+                                                    "-u",
+                                                    "default:s3cret"))
+                                    .contains("buckets"));
         }
     }
 

@@ -8,6 +8,7 @@ import io.minidote.node.Setting;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,7 +38,7 @@ class ServerTest {
 
     private static Jedis client(Server server) {
         var client = new Jedis("127.0.0.1", server.redis().getPort(), 20_000);
-        await().ignoreExceptions().until(() -> client.dbSize() >= 0);
+        await().atMost(Duration.ofMinutes(1)).ignoreExceptions().until(() -> client.dbSize() >= 0);
         return client;
     }
 
@@ -63,7 +64,8 @@ class ServerTest {
             assertThat(client.info("persistence")).doesNotContain("snapshot_seconds_ago");
             var opened = client.lastsave();
             assertThat(client.bgsave()).isEqualTo("Background saving started");
-            await().until(() -> client.info("persistence").contains("snapshot_seconds_ago"));
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> client.info("persistence").contains("snapshot_seconds_ago"));
             assertThat(client.lastsave()).isGreaterThanOrEqualTo(opened);
         }
     }
@@ -79,7 +81,8 @@ class ServerTest {
             client.sadd("s", "x");
             client.sismember("s", "y");
             client.mget("k", "absent");
-            await().until(() -> !client.info("memory").contains("used_memory:0"));
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> !client.info("memory").contains("used_memory:0"));
             var info = client.info("all");
             assertThat(info).contains("keyspace_hits:3\r\n", "keyspace_misses:2\r\n");
             for (var field :

@@ -220,7 +220,7 @@ class ShardFailoverTest {
 
     /// Names the stable clock: that of a view stays behind while no data changes.
     private String digest(int shard, int site) throws IOException {
-        var clock = shards.call(shard, site, "MINIDOTE.CLOCK").text();
+        var clock = shards.call(shard, site, "MINIDOTE.ADMIN", "digest").text().split("\\s", -1)[1];
         return shards.call(shard, site, "MINIDOTE.ADMIN", "digest", clock).text();
     }
 

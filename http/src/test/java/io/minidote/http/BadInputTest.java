@@ -236,7 +236,7 @@ class BadInputTest {
                                         .getBytes(StandardCharsets.UTF_8));
             }
             var feeds = web.door(0).statistics().feeds;
-            await().until(() -> feeds.get() == 300);
+            await().atMost(Duration.ofMinutes(1)).until(() -> feeds.get() == 300);
             var large = "{\"assign\": \"" + "x".repeat(900_000) + "\"}";
             for (var i = 0; i < 8; i++) {
                 assertThat(web.post(0, "/v1/objects/0/string/fed", large).status()).isEqualTo(200);

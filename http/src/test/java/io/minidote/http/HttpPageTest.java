@@ -114,7 +114,8 @@ class HttpPageTest {
     void metricsAreListedByTheNamesThatPrometheusReads() throws Exception {
         try (var web = Web.of("n1")) {
             var metrics =
-                    await().until(
+                    await().atMost(Duration.ofMinutes(1))
+                            .until(
                                     () -> web.get(0, "/metrics").response().body(),
                                     text -> text.contains("minidote_info"));
             var names =

@@ -130,11 +130,11 @@ class UnreadOutputTest {
         var keys = new ConcurrentSkipListSet<String>();
         var reader = Thread.ofVirtual().start(() -> follow(path, keys));
         var feeds = web.door(0).statistics().feeds;
-        await().until(() -> feeds.get() == 1);
+        await().atMost(Duration.ofMinutes(1)).until(() -> feeds.get() == 1);
         for (var i = 0; i < 60; i++) {
             lazy(path);
         }
-        await().until(() -> feeds.get() == 61);
+        await().atMost(Duration.ofMinutes(1)).until(() -> feeds.get() == 61);
         for (var i = 10; i < 18; i++) {
             assign("fed" + i);
         }

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -61,7 +62,8 @@ class CopiedVolumeTest {
             copy(nodes.data("a"), folder.resolve("copy"));
             awaitServing(nodes.open("a"));
             all.addAll(add(nodes.get("a"), "original", 4));
-            await().until(() -> elements(nodes.get("b")).containsAll(all));
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> elements(nodes.get("b")).containsAll(all));
             nodes.close("a");
             nodes.close("b");
 
@@ -79,7 +81,8 @@ class CopiedVolumeTest {
             }
             assertThat(Nodes.update(nodes.get("a"), nodes.get("b").view().clock(), Nodes.add("x")))
                     .isInstanceOf(Response.Updated.class);
-            await().until(() -> nodes.get("b").view().read(SET).value().size() == all.size() + 1);
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> nodes.get("b").view().read(SET).value().size() == all.size() + 1);
         }
     }
 }

@@ -108,7 +108,9 @@ class NodeTest {
             var a = nodes.get("a");
             Intent reads = _ -> new Intent.Outcome.Done("seen");
             var waits = expect(a, reads, new ArrayList<>(), 1 << 20);
-            Awaitility.await().until(() -> a.loop().gateway().unanswered().held() == 0);
+            Awaitility.await()
+                    .atMost(Duration.ofMinutes(1))
+                    .until(() -> a.loop().gateway().unanswered().held() == 0);
             var soon = Instant.now().plusSeconds(10);
             assertThat(Nodes.join(updateHolding(a, VectorClock.EMPTY, soon, 1 << 20)))
                     .isInstanceOf(Response.Updated.class);

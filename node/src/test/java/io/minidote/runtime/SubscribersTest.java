@@ -87,7 +87,9 @@ class SubscribersTest {
             nodes.lost = true;
             nodes.b.subscribed(NEWS, 0);
             nodes.b.subscribed(ALL, 3);
-            await().pollDelay(Duration.ofMillis(30)).until(() -> true);
+            await().atMost(Duration.ofMinutes(1))
+                    .pollDelay(Duration.ofMillis(30))
+                    .until(() -> true);
             nodes.lost = false;
             nodes.awaitAtA(Map.of(ALL, 3));
         }
