@@ -258,6 +258,12 @@ public final class NodeProcess {
         }
     }
 
+    /// Whether the JVM has failed before it ran any code of the node. It does so if a `SIGTERM`
+    /// arrives while it sets up its modules.
+    public boolean failedBeforeMain() {
+        return lastLines().contains("Error occurred during initialization of VM");
+    }
+
     /// A node did not become or stay what it was to be.
     public static final class NodeFailed extends RuntimeException {
         private final int exitStatus;

@@ -164,7 +164,7 @@ public final class Nodes implements AutoCloseable {
             process.get().stop(STOPPING);
             // The reporting thread may need the lock, so this waits without it.
             int status = process.get().ended().join();
-            if (!ASKED.contains(status)) {
+            if (!ASKED.contains(status) && !process.get().failedBeforeMain()) {
                 hasEndedBadly(name, status);
             }
         }
