@@ -56,6 +56,11 @@ final class Accusations {
         return isUpheld(peer, text, _ -> true);
     }
 
+    /// Records a claim that this replica will not obey by itself. It still ceases to be a witness.
+    void note(ReplicaId peer, String text) {
+        var _ = isUpheld(peer, text);
+    }
+
     /// The same for a claim that only some witnesses can contradict.
     boolean isUpheld(ReplicaId peer, String text, Predicate<ReplicaId> knowsBetter) {
         var before = claims.get(peer);
@@ -65,7 +70,7 @@ final class Accusations {
         var first = before == null ? context.steadyTime : before.first();
         claims.put(peer, new Claim(first, context.steadyTime, text));
         var witnesses = witnesses();
-        if (witnesses.isEmpty() || !isOver(first, HEARING)) {
+        if (!isOver(first, HEARING)) {
             return witnesses.isEmpty();
         }
         for (var member : context.membership().remaining()) {

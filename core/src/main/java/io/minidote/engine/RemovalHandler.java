@@ -28,6 +28,8 @@ import java.util.SortedSet;
 /// start over.
 final class RemovalHandler {
 
+    private static final String FORGOTTEN = "it has forgotten this replica";
+
     /// @param excused the leaving members of which this replica need not report how much it has
     /// @param donor the clock of the member that admitted this replica
     private record Admission(SortedSet<ReplicaId> excused, VectorClock donor) {}
@@ -258,12 +260,15 @@ final class RemovalHandler {
                 !membership.remains(envelope.from())
                         && remaining.stream().anyMatch(membership::isForgotten);
         if (bothSides && remaining.stream().anyMatch(mine::contains)) {
-            return; // a member of both sides will tell one of them
+            // A member of both sides will tell one of them. This replica must not vouch for it
+            // meanwhile.
+            context.accusations.note(envelope.from(), FORGOTTEN);
+            return;
         }
         if (!bothSides
                 || isOutnumberedBy(remaining.size())
                 || RemovalDecision.givesWay(mine, remaining)) {
-            if (context.accusations.isUpheld(envelope.from(), "it has forgotten this replica")) {
+            if (context.accusations.isUpheld(envelope.from(), FORGOTTEN)) {
                 startOver("%s says that the cluster goes on without it".formatted(envelope.from()));
             }
         } else if (RemovalDecision.givesWay(remaining, mine)) {

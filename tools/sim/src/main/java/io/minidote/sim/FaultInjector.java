@@ -87,7 +87,8 @@ final class FaultInjector {
                 && operator.isDone()
                 && nodes.stream().anyMatch(SimulatedNode::hasServed)
                 && nodes.stream().allMatch(FaultInjector::isSettled)
-                && chance.percent(50)) {
+                && chance.percent(50)
+                && nodes.stream().noneMatch(this::isForgotten)) {
             run.tally.add(Count.ENDED_AS_CHAIN);
             everyLinkWorks = false;
             network.healAll();
@@ -113,6 +114,13 @@ final class FaultInjector {
                         || node.hasServed()
                                 && view.membership().cluster() != 0
                                 && view.membership().leaving().isEmpty());
+    }
+
+    /// Such a node may start over only when its witnesses hear the accusers, which needs their
+    /// links.
+    private boolean isForgotten(SimulatedNode node) {
+        return nodes.stream()
+                .anyMatch(other -> other.published().membership().isForgotten(node.self()));
     }
 
     /// Whether all nodes hear each other directly at the end.
