@@ -58,6 +58,12 @@ public interface DataType<S extends Crdt<S, O, E>, O, E> {
         return false;
     }
 
+    /// The operations that replace one whose effect later ones can't [undo][Crdt#undoes], though
+    /// they could undo its parts. Empty for all others.
+    default List<O> split(O operation) {
+        return List.of();
+    }
+
     /// Whether an effect leaves the value for clients unchanged, if that can be told without
     /// applying it.
     ///

@@ -136,7 +136,7 @@ public final class Draft<S extends Crdt<S, O, E>, O, E> {
 
     /// Drops the effects that an operation undoes, and tells whether there were any.
     private boolean undo(O operation) {
-        var count = effects.size() - droppedCount();
+        var count = size();
         if (count == 0 || count > FEW && !view.mayDiffer(seen, operation)) {
             return false;
         }
@@ -244,6 +244,11 @@ public final class Draft<S extends Crdt<S, O, E>, O, E> {
             }
         }
         return false;
+    }
+
+    /// The number of [#effects].
+    public int size() {
+        return effects.size() - droppedCount();
     }
 
     /// Starts again with an empty object, because the transaction has deleted the whole key.

@@ -62,11 +62,7 @@ public final class FieldAssignments {
         return List.copyOf(count < sorted.size() ? sorted.subList(0, count) : sorted);
     }
 
-    static List<Field<?, ?, ?>> fields(Operation.Assign assign) {
-        return assign.strings().stream().<Field<?, ?, ?>>map(FieldAssignments::field).toList();
-    }
-
-    /// The steps of each single assignment, for a map whose strings have times to live.
+    /// The steps of each single assignment.
     static List<Operation> split(
             Operation.Assign assign, Function<Operation, List<Operation>> steps) {
         return assign.strings().stream()

@@ -28,7 +28,6 @@ final class FieldParts {
         public @Nullable List<Field<?, ?, ?>> undoneBy(Operation operation) {
             return switch (operation) {
                 case Operation.Update(var change) -> List.of(change.field());
-                case Operation.Assign assign -> FieldAssignments.fields(assign);
                 case Operation.Remove(var gone) ->
                         gone.stream().flatMap(FieldParts::withRelated).toList();
                 case Operation.Leave(var removal, _) -> undoneBy(removal);

@@ -42,6 +42,10 @@ public final class OperationParts {
                         forEach(key, action);
                         forEach(value, action);
                     });
+            case Map.Entry<?, ?> entry -> {
+                forEach(entry.getKey(), action);
+                forEach(entry.getValue(), action);
+            }
             case Optional<?> one -> one.ifPresent(each -> forEach(each, action));
             default -> {}
         }
@@ -67,6 +71,7 @@ public final class OperationParts {
                         case Record _ -> print.add(part.getClass().getSimpleName());
                         case Collection<?> all -> print.add(all.size());
                         case Map<?, ?> all -> print.add(all.size());
+                        case Map.Entry<?, ?> _ -> {}
                         case Optional<?> one -> print.add(one.isPresent() ? 1 : 0);
                         case DataType<?, ?, ?> type -> print.add(type.name());
                         case Elements elements -> elements.addTo(print);

@@ -514,13 +514,8 @@ public record RecursiveResetMap(Fields fields)
 
     @Override
     public boolean mayDiffer(RecursiveResetMap earlier, Operation operation) {
-        return switch (operation) {
-            case Operation.Update(var change) -> fields.differs(earlier.fields, change.field());
-            case Operation.Assign assign ->
-                    FieldAssignments.fields(assign).stream()
-                            .anyMatch(field -> fields.differs(earlier.fields, field));
-            default -> true;
-        };
+        return !(operation instanceof Operation.Update(var change))
+                || fields.differs(earlier.fields, change.field());
     }
 
     @Override

@@ -65,6 +65,13 @@ final class RecursiveResetMapType implements DataType<RecursiveResetMap, Operati
     }
 
     @Override
+    public List<Operation> split(Operation operation) {
+        return operation instanceof Operation.Assign assign
+                ? FieldAssignments.split(assign, List::of)
+                : List.of();
+    }
+
+    @Override
     public boolean isEarlierEffect(Effect effect) {
         return effectLevel(effect) == 0;
     }

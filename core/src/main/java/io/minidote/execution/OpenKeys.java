@@ -33,6 +33,10 @@ final class OpenKeys implements IntFunction<Stamp> {
     /// database.
     private static final int MOST_READ = 256;
 
+    /// From this number of effects on one object, operations are [split][DataType#split]. So a
+    /// script that overwrites values in a loop leaves few effects.
+    private static final int SPLIT_FROM = 3;
+
     private static final Comparator<Effect<?, ?, ?>> BY_PLACE =
             Comparator.comparingInt(Effect::offset);
 
@@ -188,7 +192,12 @@ final class OpenKeys implements IntFunction<Stamp> {
                     ? Prepared.refused(why)
                     : Prepared.nothing();
         }
-        var prepared = draft(key, type).update(named, next);
+        var draft = draft(key, type);
+        var parts = draft.size() < SPLIT_FROM ? List.<O>of() : type.split(named);
+        if (!parts.isEmpty()) {
+            return changeAll(key, type, parts);
+        }
+        var prepared = draft.update(named, next);
         if (prepared instanceof Prepared.Effect<E>) {
             next++;
         } else if (prepared instanceof Prepared.Refused<E>

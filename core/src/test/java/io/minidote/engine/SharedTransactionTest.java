@@ -201,6 +201,36 @@ class SharedTransactionTest {
         assertThat(transactions(cluster.machine("a"), updates)).containsExactly(2, 1, 1, 1);
     }
 
+    @Test
+    void stringsThatARequestOverwritesInALoopAreLoggedAFewTimes() {
+        var cluster = Cluster.running("a");
+        var a = cluster.machine("a");
+        var hash = new Key<>(BUCKET, Bytes.of("hash"), RecursiveResetMap.TYPE);
+        var x = new Field<>(Bytes.of("x"), StringValue.TYPE);
+        var changes = new ArrayList<Change<?, ?, ?>>();
+        for (var i = 0; i < 2_000; i++) {
+            changes.add(
+                    new Change<>(
+                            hash,
+                            new RecursiveResetMap.Operation.Assign(
+                                    List.of(
+                                            Map.entry(x.key(), Bytes.of(i)),
+                                            Map.entry(Bytes.of("y"), Bytes.of(i))))));
+            changes.add(
+                    new Change<>(
+                            hash,
+                            new RecursiveResetMap.Operation.Update(
+                                    x.change(new StringValue.Operation.Increment(1)))));
+        }
+
+        a.step(
+                new Input.Update(
+                        new Asked("loop"), VectorClock.EMPTY, Instant.MAX, Change.all(changes)));
+
+        assertThat(a.view.read(hash).get(x).value()).isEqualTo(Bytes.of(2_000));
+        assertThat(a.log.getLast().bytes().length()).isLessThan(500);
+    }
+
     private static Change<?, ?, ?> any(Random random) {
         var name = Bytes.of("k" + random.nextInt(KEYS));
         var string = new Key<>(BUCKET, name, StringValue.TYPE);
