@@ -4,6 +4,7 @@ import io.minidote.local.FreePorts;
 import io.minidote.local.LocalCluster;
 import io.minidote.local.Reply;
 import io.minidote.local.RespConnection;
+import io.minidote.local.SlowLinks;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
