@@ -57,6 +57,9 @@ public final class CuttableLink implements Link {
                 return;
             }
             cut = fewer;
+            if (receiver != null) {
+                receiver.lost(peer);
+            }
             if (receiver != null && connected.contains(peer)) {
                 receiver.connected(peer);
             }
@@ -83,11 +86,16 @@ public final class CuttableLink implements Link {
 
     @Override
     public boolean send(String peer, Bytes message) {
+        return send(peer, message, Priority.BULK);
+    }
+
+    @Override
+    public boolean send(String peer, Bytes message, Priority priority) {
         if (cut.contains(peer)) {
             lost.incrementAndGet();
             return true;
         }
-        return link.send(peer, message);
+        return link.send(peer, message, priority);
     }
 
     @Override
@@ -168,6 +176,18 @@ public final class CuttableLink implements Link {
                 lost.incrementAndGet();
             } else {
                 mine.received(peer, message);
+            }
+        }
+
+        @Override
+        public void lost(String peer) {
+            mine.lost(peer);
+        }
+
+        @Override
+        public void arriving(String peer) {
+            if (!cut.contains(peer)) {
+                mine.arriving(peer);
             }
         }
 

@@ -10,8 +10,8 @@ import java.util.Map;
 ///
 /// Peers are configured or learnt: from their own connections, from the places where the node was
 /// told to look, and from reports of other peers. A message is received whole and unchanged or not
-/// at all. In the normal case, while connections last, messages from one peer are received once and
-/// in the order in which they were sent.
+/// at all. In the normal case, while connections last, messages from one peer are received once,
+/// and those of one [Priority] in the order in which they were sent.
 public interface Link extends AutoCloseable {
 
     /// Begins to listen, to connect and to receive; does not wait for any peer. Once only.
@@ -26,6 +26,11 @@ public interface Link extends AutoCloseable {
     ///
     /// @throws IllegalArgumentException when the message is larger than [LinkOptions#maxMessage]
     boolean send(String peer, Bytes message);
+
+    /// The same with a priority other than [Priority#BULK]. A link may ignore it.
+    default boolean send(String peer, Bytes message, Priority priority) {
+        return send(peer, message);
+    }
 
     LinkStatus status();
 
@@ -67,6 +72,13 @@ public interface Link extends AutoCloseable {
         void disconnected(String peer);
 
         void received(String peer, Bytes message);
+
+        /// Messages for this peer may have been lost: its connection has ended, or its queue was
+        /// emptied or had no room. Told after the loss, and after a full queue has drained.
+        default void lost(String peer) {}
+
+        /// Bytes of an incomplete message of this peer are arriving. Told a few times a second.
+        default void arriving(String peer) {}
 
         /// Called after the last of several messages that have arrived together.
         default void flush() {}

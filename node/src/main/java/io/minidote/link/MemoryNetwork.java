@@ -234,10 +234,16 @@ public final class MemoryNetwork {
                 while (!sendQueue.closed()) {
                     var other = awaitOtherEnd();
                     List<Bytes> messages = other == null ? List.of() : sendQueue.take(BATCH);
+                    var isLost = false;
                     for (var message : messages) {
                         var arrived = other != null && other.receive(mine.self, message);
+                        isLost |= !arrived;
                         (arrived ? sent : lost).incrementAndGet();
                         sentBytes.addAndGet(arrived ? message.length() : 0);
+                    }
+                    var receiver = mine.receiver;
+                    if ((sendQueue.reachedGap() || isLost) && receiver != null) {
+                        receiver.lost(peer);
                     }
                     if (messages.isEmpty()) {
                         sendQueue.await(WAIT_NANOS);

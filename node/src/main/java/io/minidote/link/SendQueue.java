@@ -4,8 +4,10 @@ import io.minidote.base.Bytes;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
-/// The queue of messages to one peer: first in, first out, and bounded in bytes.
+/// The queue of messages to one peer: first in, first out within each [Priority], and bounded in
+/// bytes. Bulk data can't keep other messages out: an eighth more is reserved for them.
 ///
 /// Producers never block; one thread takes.
 public final class SendQueue {
@@ -16,14 +18,26 @@ public final class SendQueue {
     private final long capacity;
     private final ConsumerLock lock = new ConsumerLock();
 
-    /// At most [#capacity] bytes, overhead included; empty and final once closed.
-    private final ArrayDeque<Bytes> messages = new ArrayDeque<>();
+    /// @param number counts the messages of all lanes
+    private record Waiting(long number, Bytes message) {
+        long cost() {
+            return (long) message.length() + OVERHEAD;
+        }
+    }
+
+    /// By priority; empty and final once closed.
+    private final List<ArrayDeque<Waiting>> lanes =
+            Stream.of(Priority.values()).map(_ -> new ArrayDeque<Waiting>()).toList();
 
     private long bytes;
+    private long offered;
     private long refused;
 
-    /// Whether the consumer waits for a message.
-    private boolean awaiting;
+    /// The number of the message after the first refusal that has not been reported; -1 if none.
+    private long gap = -1;
+
+    /// The number of lanes, from the first, in which the consumer waits for a message.
+    private int awaited;
 
     private boolean closed;
 
@@ -31,18 +45,25 @@ public final class SendQueue {
         this.capacity = capacity;
     }
 
-    /// False, and counted, when there is no room.
+    /// Offers bulk data.
     public boolean offer(Bytes message) {
+        return offer(message, Priority.BULK);
+    }
+
+    /// False, and counted, when there is no room.
+    public boolean offer(Bytes message, Priority priority) {
         var cost = (long) message.length() + OVERHEAD;
+        var reserve = priority == Priority.BULK ? 0 : capacity / 8;
         lock.lock();
         try {
-            if (closed || bytes + cost > capacity) {
+            if (closed || bytes + cost - reserve > capacity) {
                 refused++;
+                gap = gap < 0 ? offered : gap;
                 return false;
             }
-            messages.add(message);
+            lanes.get(priority.ordinal()).add(new Waiting(offered++, message));
             bytes += cost;
-            if (awaiting) {
+            if (priority.ordinal() < awaited) {
                 lock.wake();
             }
             return true;
@@ -52,20 +73,32 @@ public final class SendQueue {
     }
 
     /// Takes the next messages without waiting: as many as have `limit` bytes together, overhead
-    /// included, or a single larger one, or none.
+    /// included, or a single larger one, or none. They come from one lane, unless all fit.
     public List<Bytes> take(int limit) {
         lock.lock();
         try {
+            if (bytes <= limit) {
+                return takeAll(limit);
+            }
+            var first = lanes.stream().filter(lane -> !lane.isEmpty()).findFirst();
+            return take(first.orElseThrow(), limit);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /// Takes all messages in the order of their offers, if they have no more than `limit` bytes
+    /// together; else none.
+    public List<Bytes> takeAll(int limit) {
+        lock.lock();
+        try {
             var taken = new ArrayList<Bytes>();
-            var room = (long) limit;
-            while (!messages.isEmpty()) {
-                var cost = messages.getFirst().length() + (long) OVERHEAD;
-                if (cost > room && !taken.isEmpty()) {
-                    break;
+            while (bytes > 0 && bytes <= limit) {
+                var oldest = lanes.getFirst();
+                for (var lane : lanes) {
+                    oldest = firstNumber(lane) < firstNumber(oldest) ? lane : oldest;
                 }
-                taken.add(messages.removeFirst());
-                bytes -= cost;
-                room -= cost;
+                taken.add(remove(oldest));
             }
             return taken;
         } finally {
@@ -73,14 +106,79 @@ public final class SendQueue {
         }
     }
 
-    /// Returns when there is something to take, after a nudge, once closed, or when time is up.
-    public void await(long nanos) throws InterruptedException {
+    /// As [#take(int)], from one lane.
+    public List<Bytes> take(Priority priority, int limit) {
         lock.lock();
         try {
-            awaiting = true;
-            lock.await(messages.isEmpty() && !closed ? nanos : 0);
+            return take(lanes.get(priority.ordinal()), limit);
         } finally {
-            awaiting = false;
+            lock.unlock();
+        }
+    }
+
+    private List<Bytes> take(ArrayDeque<Waiting> lane, int limit) {
+        var taken = new ArrayList<Bytes>();
+        var room = (long) limit;
+        while (!lane.isEmpty() && (lane.getFirst().cost() <= room || taken.isEmpty())) {
+            room -= lane.getFirst().cost();
+            taken.add(remove(lane));
+        }
+        return taken;
+    }
+
+    private Bytes remove(ArrayDeque<Waiting> lane) {
+        var first = lane.removeFirst();
+        bytes -= first.cost();
+        return first.message();
+    }
+
+    private static long firstNumber(ArrayDeque<Waiting> lane) {
+        return lane.isEmpty() ? Long.MAX_VALUE : lane.getFirst().number();
+    }
+
+    /// The length of the first message of a lane; -1 if it is empty.
+    public int firstLength(Priority priority) {
+        lock.lock();
+        try {
+            var first = lanes.get(priority.ordinal()).peekFirst();
+            return first == null ? -1 : first.message().length();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /// True once after a refusal, when all messages before it have been taken. If the sender were
+    /// told earlier, it would repeat messages that still wait here.
+    public boolean reachedGap() {
+        lock.lock();
+        try {
+            if (gap < 0 || lanes.stream().anyMatch(lane -> firstNumber(lane) < gap)) {
+                return false;
+            }
+            gap = -1;
+            return true;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /// Returns when there is something to take, after a nudge, once closed, or when time is up.
+    public void await(long nanos) throws InterruptedException {
+        await(nanos, Priority.BULK);
+    }
+
+    /// The same for a consumer that takes nothing from the lanes after `last`.
+    public void await(long nanos, Priority last) throws InterruptedException {
+        lock.lock();
+        try {
+            awaited = last.ordinal() + 1;
+            var isEmpty = true;
+            for (var lane = 0; lane < awaited; lane++) {
+                isEmpty &= lanes.get(lane).isEmpty();
+            }
+            lock.await(isEmpty && !closed ? nanos : 0);
+        } finally {
+            awaited = 0;
             lock.unlock();
         }
     }
@@ -111,8 +209,8 @@ public final class SendQueue {
     public int clear() {
         lock.lock();
         try {
-            var forgotten = messages.size();
-            messages.clear();
+            var forgotten = lanes.stream().mapToInt(ArrayDeque::size).sum();
+            lanes.forEach(ArrayDeque::clear);
             bytes = 0;
             return forgotten;
         } finally {
@@ -125,7 +223,7 @@ public final class SendQueue {
         lock.lock();
         try {
             closed = true;
-            messages.clear();
+            lanes.forEach(ArrayDeque::clear);
             bytes = 0;
             lock.wake();
         } finally {

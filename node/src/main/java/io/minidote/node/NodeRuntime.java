@@ -8,6 +8,7 @@ import io.minidote.eviction.EvictionPolicy;
 import io.minidote.link.CuttableLink;
 import io.minidote.link.Link;
 import io.minidote.link.LinkOptions;
+import io.minidote.link.Priority;
 import io.minidote.runtime.EarlierViews;
 import io.minidote.runtime.Incarnation;
 import io.minidote.runtime.Loop;
@@ -191,7 +192,7 @@ final class NodeRuntime implements AutoCloseable {
         var view = view();
         if (link.isPresent() && view.isUpgraded()) {
             var envelope = new Envelope(storage.replica(), view.membership().cluster(), message);
-            link.get().send(peer, PeerCodec.write(envelope));
+            link.get().send(peer, PeerCodec.write(envelope), Priority.of(message));
         }
     }
 

@@ -6,6 +6,7 @@ import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.ReplicaId;
 import io.minidote.codec.PeerCodec;
 import io.minidote.consensus.Group;
+import io.minidote.link.Priority;
 import io.minidote.replica.Input;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -120,7 +121,8 @@ final class GroupHost implements Group.Host {
         var cluster = node.gateway.view().membership().cluster();
         var envelope =
                 new Envelope(node.storage.replica(), cluster, new PeerMessage.Consensus(message));
-        node.link.ifPresent(link -> link.send(to.name(), PeerCodec.write(envelope)));
+        node.link.ifPresent(
+                link -> link.send(to.name(), PeerCodec.write(envelope), Priority.CONSENSUS));
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.minidote.broadcast.PeerMessage.Capacity;
 import io.minidote.clock.ReplicaId;
 import io.minidote.codec.PeerCodec;
 import io.minidote.link.Link;
+import io.minidote.link.Priority;
 import io.minidote.state.View;
 import java.time.Duration;
 import java.time.Instant;
@@ -44,7 +45,7 @@ public final class PeerCapacities {
                 .peers()
                 .forEach((peer, counts) -> {
                     if (counts.connected()) {
-                        link.get().send(peer, message);
+                        link.get().send(peer, message, Priority.URGENT);
                     }
                 });
     }

@@ -5,6 +5,7 @@ import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.codec.PeerCodec;
 import io.minidote.link.Link;
+import io.minidote.link.Priority;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -46,7 +47,7 @@ final class PeerSender {
                 envelope.message() instanceof PeerMessage.AskForState
                         && clock.now().isBefore(nextState);
         if (link.isPresent() && !tooEarly) {
-            link.get().send(peer, encode(envelope));
+            link.get().send(peer, encode(envelope), Priority.of(envelope.message()));
         }
     }
 

@@ -216,6 +216,22 @@ public abstract class LinkContract {
     }
 
     @Test
+    void aRefusedMessageIsReportedWhenTheQueueHasDrained() throws Exception {
+        var atA = new Recorder();
+        var atB = new Recorder();
+        address("b");
+        var a = start(patient(options("a", "b")), atA);
+        var message = filled(100_000);
+        var taken = IntStream.range(0, 30).filter(_ -> a.send("b", message)).count();
+        assertThat(atA.losses()).isEmpty();
+
+        start(patient(options("b", "a")), atB);
+
+        within(() -> assertThat((long) atB.received().size()).isEqualTo(taken));
+        within(() -> assertThat(atA.losses()).containsExactly("b"));
+    }
+
+    @Test
     void emptyMessagesFillAQueueToo() throws Exception {
         var a = start("a", new Recorder(), "b");
 

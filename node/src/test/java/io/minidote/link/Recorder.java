@@ -12,7 +12,9 @@ public final class Recorder implements Link.Receiver {
     private final List<String> hints = new ArrayList<>();
     private final List<String> froms = new ArrayList<>();
     private final List<Bytes> messages = new ArrayList<>();
+    private final List<String> losses = new ArrayList<>();
 
+    private int arrivals;
     private Standing standing = Standing.NONE;
     private List<PeerAddress> learnt = List.of();
 
@@ -30,6 +32,26 @@ public final class Recorder implements Link.Receiver {
     public synchronized void received(String peer, Bytes message) {
         froms.add(peer);
         messages.add(message);
+    }
+
+    @Override
+    public synchronized void lost(String peer) {
+        losses.add(peer);
+    }
+
+    @Override
+    public synchronized void arriving(String peer) {
+        arrivals++;
+    }
+
+    /// The peers for which messages were reported as lost.
+    public synchronized List<String> losses() {
+        return List.copyOf(losses);
+    }
+
+    /// How often an incomplete message was reported.
+    public synchronized int arrivals() {
+        return arrivals;
     }
 
     @Override

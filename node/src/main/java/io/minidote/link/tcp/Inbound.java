@@ -24,7 +24,12 @@ final class Inbound {
     /// A TLS handshake begins with this, where a frame has the upper half of its length.
     private static final int TLS_HANDSHAKE = 0x1603;
 
+    private static final long ARRIVING_NANOS = 200_000_000L;
+
     final long openedAt = System.nanoTime();
+
+    /// When the receiver was last told that a message is arriving.
+    private long toldAt = openedAt - ARRIVING_NANOS;
 
     private final Connection connection;
     private final int maxMessage;
@@ -252,6 +257,10 @@ final class Inbound {
                     } finally {
                         from.reading(this, false);
                     }
+                } else if (System.nanoTime() - toldAt >= ARRIVING_NANOS) {
+                    toldAt = System.nanoTime();
+                    receiver.arriving(from.name);
+                    receiver.flush();
                 }
             }
         }

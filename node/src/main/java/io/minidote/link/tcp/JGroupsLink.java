@@ -5,6 +5,7 @@ import io.minidote.link.Link;
 import io.minidote.link.LinkOptions;
 import io.minidote.link.LinkStatus;
 import io.minidote.link.PeerAddress;
+import io.minidote.link.Priority;
 import io.minidote.link.Standing;
 import io.minidote.link.tls.Tls;
 import java.io.IOException;
@@ -136,6 +137,11 @@ public final class JGroupsLink implements Link {
 
     @Override
     public boolean send(String to, Bytes message) {
+        return send(to, message, Priority.BULK);
+    }
+
+    @Override
+    public boolean send(String to, Bytes message, Priority priority) {
         if (message.length() > options.maxMessage()) {
             throw new IllegalArgumentException(
                     "a message of %d bytes to %s is too large; the maximum is %d, which follows from limit.transaction and limit.message"
@@ -150,7 +156,7 @@ public final class JGroupsLink implements Link {
             peer.lost.incrementAndGet();
             return false;
         }
-        return peer.sendQueue.offer(message);
+        return peer.sendQueue.offer(message, priority);
     }
 
     @Override
@@ -365,6 +371,22 @@ public final class JGroupsLink implements Link {
             var current = target;
             if (current != null) {
                 current.received(peer, message);
+            }
+        }
+
+        @Override
+        public void lost(String peer) {
+            var current = target;
+            if (current != null) {
+                current.lost(peer);
+            }
+        }
+
+        @Override
+        public void arriving(String peer) {
+            var current = target;
+            if (current != null) {
+                current.arriving(peer);
             }
         }
 

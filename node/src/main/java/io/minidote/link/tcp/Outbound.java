@@ -124,6 +124,14 @@ final class Outbound implements Runnable {
         peer.bansUs = false;
         refusals.welcome(address.place());
         LOG.debug("{}: connected to {}", self.name(), address);
+        try {
+            transmit(open, introduction);
+        } finally {
+            peer.broke();
+        }
+    }
+
+    private void transmit(PeerClient open, Introduction introduction) throws Exception {
         var beatNanos = self.options().beat().toNanos();
         var hearing = peer.hearing();
         open.say(new LinkFrame.Beat(hearing), 1);
@@ -140,6 +148,9 @@ final class Outbound implements Runnable {
             if (now - toldAt >= beatNanos) {
                 told = tell(open, told);
                 toldAt = now;
+            }
+            if (peer.sendQueue.reachedGap()) {
+                peer.tellLoss();
             }
             var messages = peer.sendQueue.take(BATCH);
             if (messages.isEmpty()) {

@@ -300,13 +300,32 @@ final class Peer {
         lock.lock();
         try {
             bansUs = false;
-            lost.addAndGet(sendQueue.clear());
+            dropQueued();
             if (inbound != null) {
                 inbound.abandon();
             }
         } finally {
             lock.unlock();
         }
+    }
+
+    private void dropQueued() {
+        var dropped = sendQueue.clear();
+        lost.addAndGet(dropped);
+        if (dropped > 0) {
+            tellLoss();
+        }
+    }
+
+    /// The connection to the peer has ended, with unknown loss. The messages that wait are dropped
+    /// too: the node sends them again, behind the lost ones.
+    void broke() {
+        lost.addAndGet(sendQueue.clear());
+        tellLoss();
+    }
+
+    void tellLoss() {
+        receiver.lost(name);
     }
 
     /// Tells nothing more.
@@ -349,7 +368,7 @@ final class Peer {
             receiver.connected(name);
         } else {
             // All of it is sent anew once the peer is back; until then it would only take memory.
-            lost.addAndGet(sendQueue.clear());
+            dropQueued();
             receiver.disconnected(name);
         }
     }

@@ -135,6 +135,23 @@ class JGroupsLinkTest extends DiscoveryContract {
     }
 
     @Test
+    void anIncompleteMessageAndTheEndOfAConnectionAreReported() throws Exception {
+        var atA = new Recorder();
+        var atB = new Recorder();
+        address("b");
+        var a = start("a", atA, "b");
+        var b = start("b", atB, "a");
+
+        a.send("b", filled(MAX_MESSAGE));
+        within(() -> assertThat(atB.received().size()).isOne());
+        assertThat(atB.arrivals()).isPositive();
+        assertThat(atA.losses()).isEmpty();
+        b.close();
+
+        within(() -> assertThat(atA.losses()).contains("b"));
+    }
+
+    @Test
     void aSilentCallerIsDisconnected() throws Exception {
         var b = start("b", new Recorder(), "a");
         var at = address("b");

@@ -1,0 +1,31 @@
+package io.minidote.link;
+
+import io.minidote.broadcast.PeerMessage;
+
+/// The lane of a message on its way to a peer. Messages of one lane keep their order. While a link
+/// has a backlog, those of an earlier lane overtake those of a later one.
+public enum Priority {
+    /// Signs of life, reports and small requests.
+    URGENT,
+
+    /// Messages about strong keys. They have a lane of their own because some are large.
+    CONSENSUS,
+
+    /// Updates and states, and messages that are meant to arrive after them.
+    BULK;
+
+    public static Priority of(PeerMessage message) {
+        return switch (message) {
+            case PeerMessage.Updates _,
+                    PeerMessage.Brief _,
+                    PeerMessage.State _,
+                    PeerMessage.Pruned _,
+                    PeerMessage.Compare _,
+                    PeerMessage.Chains _,
+                    PeerMessage.YouAreForgotten _ ->
+                    BULK;
+            case PeerMessage.Consensus _, PeerMessage.Strong _ -> CONSENSUS;
+            default -> URGENT;
+        };
+    }
+}
