@@ -25,7 +25,8 @@ import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 import java.util.zip.ZipException;
 
-/// A file with the data of all keys at one moment. `docs/formats.md` describes its bytes.
+/// A file with the data of all keys at one moment. `docs/contributing/formats.md` describes its
+/// bytes.
 ///
 /// Texts have one character for each byte. The file is compressed by gzip, whose checksum covers
 /// all of it. It ends with the number of its entries, so an incomplete file is recognized.

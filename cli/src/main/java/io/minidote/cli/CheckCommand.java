@@ -31,8 +31,8 @@ import picocli.CommandLine.Spec;
             "Checks the consistency of a recorded history: the requests and replies of clients, one"
                     + " transaction a line. For each rule it shows the number of checks, and the"
                     + " transactions that break it. Exits with 1 if a rule is broken or could not be"
-                    + " checked, and with 2 if the file is no history. docs/history-format.md describes"
-                    + " the file and the rules.",
+                    + " checked, and with 2 if the file is no history."
+                    + " docs/contributing/history-format.md describes the file and the rules.",
             "",
             "Examples:",
             "  minidote check history.jsonl",
@@ -45,7 +45,7 @@ final class CheckCommand implements Callable<Integer> {
     private static final int LONG = 20_000;
 
     enum Format {
-        /// Lines of JSON; see docs/history-format.md.
+        /// Lines of JSON; see docs/contributing/history-format.md.
         json,
 
         /// Lines of `r(key,value,session,transaction)` and `w(…)`.

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Locks, BullMQ and the recipes of `docs/recipes.md` at three processes. `-Dminidote.long` runs
+/// Locks, BullMQ and the recipes of `docs/strong.md` at three processes. `-Dminidote.long` runs
 /// 10,000 jobs, and more faults.
 class StrongApplicationsTest {
 
@@ -136,11 +136,13 @@ class StrongApplicationsTest {
         var during = new ArrayList<Matcher>();
         var after = new ArrayList<Matcher>();
         var phase = before;
-        for (var line : Files.readAllLines(Path.of("../docs/recipes.md"))) {
+        var page = Files.readString(Path.of("../docs/strong.md"));
+        var start = page.indexOf("\n## Recipes");
+        for (var line : page.substring(start, page.indexOf("\n## ", start + 1)).split("\n", -1)) {
             var rule = RULE.matcher(line);
             if (rule.matches()) {
                 cluster.add(rule.group(1));
-            } else if (line.startsWith("## ")) {
+            } else if (line.startsWith("### ")) {
                 phase = before;
             } else if (line.equals("    # n3 is cut off")) {
                 phase = during;

@@ -23,7 +23,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.zip.CRC32C;
 
-/// Encodes and decodes the messages between replicas. `docs/formats.md` shows the layout.
+/// Encodes and decodes the messages between replicas. `docs/contributing/formats.md` shows the
+/// layout.
 public final class PeerCodec {
 
     /// The version of the peer protocol; a message of another is refused.

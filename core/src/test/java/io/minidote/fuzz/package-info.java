@@ -5,7 +5,8 @@
 ///
 /// Each decoder has a [FuzzTarget]: a test whose name ends with `FuzzTest`, and a corpus in
 /// `src/test/fuzz`. The build runs it over the corpus and some mutations of it from one seed;
-/// `.ci/fuzz` lets Jazzer look for more for as long as one likes. See `docs/testing.md`.
+/// `.ci/fuzz` lets Jazzer look for more for as long as one likes. See
+/// `docs/contributing/testing.md`.
 ///
 /// Start reading at [FuzzTarget].
 package io.minidote.fuzz;

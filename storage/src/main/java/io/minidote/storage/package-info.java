@@ -24,5 +24,6 @@
 /// All access to the disk goes through [io.minidote.storage.Disk], so tests can replace it by a
 /// simulated disk that loses unsynced data.
 ///
-/// Start reading at [io.minidote.storage.OperationLog]; the bytes are in docs/formats.md.
+/// Start reading at [io.minidote.storage.OperationLog]; the bytes are in
+/// docs/contributing/formats.md.
 package io.minidote.storage;

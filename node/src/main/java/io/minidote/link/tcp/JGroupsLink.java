@@ -31,9 +31,9 @@ import org.slf4j.LoggerFactory;
 ///
 /// Of JGroups we use the connections ([org.jgroups.blocks.cs.TcpServer] and
 /// [org.jgroups.blocks.cs.TcpClient]), not the stack of protocols above them, which talks to the
-/// members of a view; see `docs/internals.md`, "Connections between nodes". Two nodes have two
-/// connections, one each way; the node that opened a connection sends on it. Each peer has a
-/// sending thread, each incoming connection a receiving one; one thread watches the time for all,
+/// members of a view; see `docs/contributing/internals.md`, "Connections between nodes". Two nodes
+/// have two connections, one each way; the node that opened a connection sends on it. Each peer has
+/// a sending thread, each incoming connection a receiving one; one thread watches the time for all,
 /// and one looks for unknown peers.
 public final class JGroupsLink implements Link {
 

@@ -15,7 +15,7 @@ import java.util.function.Supplier;
 /// by a [Welcome] or a [Refusal]; everything else goes the way of the hello.
 ///
 /// On the wire: the [Seal] of what follows it (four bytes), the kind (one byte), the content. The
-/// stream below puts the length before each frame (four bytes); see `docs/formats.md`.
+/// stream below puts the length before each frame (four bytes); see `docs/contributing/formats.md`.
 public sealed interface LinkFrame {
 
     /// The first bytes of the content of a hello, a welcome and a refusal, in every version there

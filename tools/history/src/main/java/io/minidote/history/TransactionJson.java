@@ -13,7 +13,7 @@ import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.ObjectWriteContext;
 import tools.jackson.core.json.JsonFactory;
 
-/// Transactions as lines of JSON, as docs/history-format.md specifies them.
+/// Transactions as lines of JSON, as docs/contributing/history-format.md specifies them.
 final class TransactionJson {
 
     /// The version of the format. It grows with a change that older readers would misinterpret.

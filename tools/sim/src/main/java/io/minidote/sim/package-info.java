@@ -10,6 +10,6 @@
 /// Time is a queue of events, and all randomness comes from the seed. So equal seeds give equal
 /// runs, and a failure can be repeated.
 ///
-/// Start reading at [io.minidote.sim.Simulation]; docs/testing.md explains how to read a failing
-/// seed.
+/// Start reading at [io.minidote.sim.Simulation]; docs/contributing/testing.md explains how to read
+/// a failing seed.
 package io.minidote.sim;

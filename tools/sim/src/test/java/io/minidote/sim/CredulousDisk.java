@@ -9,7 +9,7 @@ import java.util.function.BiConsumer;
 import java.util.zip.CRC32C;
 
 /// A disk whose reader ignores checksums: every read content fits its checksum. The layouts are
-/// those of docs/formats.md.
+/// those of docs/contributing/formats.md.
 final class CredulousDisk implements Disk {
 
     private static final int GROUP_HEADER = 40;

@@ -4,7 +4,7 @@ import java.util.List;
 
 /// The result of one rule for a history.
 ///
-/// @param rule its name, as in docs/history-format.md
+/// @param rule its name, as in docs/contributing/history-format.md
 /// @param meaning a short description of the rule
 /// @param checks the number of comparisons that could have found a violation
 /// @param violations the number of violations

@@ -21,7 +21,8 @@ import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/// How long a long history takes; docs/testing.md says how to run it. It asserts nothing.
+/// How long a long history takes; docs/contributing/testing.md says how to run it. It asserts
+/// nothing.
 class JudgeMeasurement {
 
     private static final int REPLICAS = 3;

@@ -4,8 +4,8 @@ import java.util.List;
 
 /// The result of one check.
 ///
-/// @param name of the check: a rule of docs/history-format.md, or a promise of docs/consistency.md
-///   with its number
+/// @param name of the check: a rule of docs/contributing/history-format.md, or a promise of
+///   docs/consistency.md with its number
 /// @param meaning a short description of the check
 /// @param looks the number of comparisons that could have found a violation
 /// @param findings the violations found
