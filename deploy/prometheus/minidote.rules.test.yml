@@ -207,3 +207,27 @@ tests:
             exp_annotations:
               summary: 'A member told a to drop its data, and others contradict it'
               description: 'minidote status names the member. If all links work and this repeats, expel it.'
+
+  - interval: 1m
+    input_series:
+      - series: 'minidote_shard_up{job="minidote", instance="a", shard="s2"}'
+        values: '1 0x9'
+      - series: 'minidote_shard_up{job="minidote", instance="a", shard="s3"}'
+        values: '1x10'
+      - series: 'minidote_redis_writes_refused{job="minidote", instance="a"}'
+        values: '1x10'
+    alert_rule_test:
+      - eval_time: 3m
+        alertname: MinidoteShardUnreachable
+        exp_alerts:
+          - exp_labels: {severity: critical, job: minidote, instance: a, shard: s2}
+            exp_annotations:
+              summary: 'Shard s2 does not serve a'
+              description: 'Its keys may be unavailable. minidote status names the cause. Start its nodes, or check its load balancer.'
+      - eval_time: 6m
+        alertname: MinidoteWritesRefused
+        exp_alerts:
+          - exp_labels: {severity: warning, job: minidote, instance: a}
+            exp_annotations:
+              summary: 'a answers writes with READONLY'
+              description: 'This follows minidote export --switch. Stop the node, or send it MINIDOTE.WRITES ON.'

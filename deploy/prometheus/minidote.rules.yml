@@ -17,6 +17,22 @@ groups:
           summary: '{{ $labels.instance }} does not serve clients'
           description: 'It reads its data or waits for a member. /readyz and minidote status say how far it is.'
 
+      - alert: MinidoteShardUnreachable
+        expr: minidote_shard_up == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: 'Shard {{ $labels.shard }} does not serve {{ $labels.instance }}'
+          description: 'Its keys may be unavailable. minidote status names the cause. Start its nodes, or check its load balancer.'
+
+      - alert: MinidoteWritesRefused
+        expr: minidote_redis_writes_refused == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.instance }} answers writes with READONLY'
+          description: 'This follows minidote export --switch. Stop the node, or send it MINIDOTE.WRITES ON.'
+
       - alert: MinidoteContradicted
         expr: minidote_contradicted == 1
         labels: {severity: critical}

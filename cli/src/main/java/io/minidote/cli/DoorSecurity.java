@@ -1,6 +1,7 @@
 package io.minidote.cli;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.SavedText;
 import io.minidote.doors.redis.RedisDoor;
 import io.minidote.doors.redis.options.DoorTls;
 import io.minidote.link.UnusableTls;
@@ -9,7 +10,6 @@ import io.minidote.node.Configuration;
 import io.minidote.node.OpenPorts;
 import io.minidote.node.Setting;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -32,6 +32,9 @@ final class DoorSecurity implements AutoCloseable {
     private final Optional<Tls> tls;
     private final CountDownLatch closed = new CountDownLatch(1);
     private Optional<Bytes> password;
+
+    /// The latest fault of the password file, so that it is logged once.
+    private String trouble = "";
 
     private DoorSecurity(Configuration configuration) throws IOException {
         this.configuration = configuration;
@@ -110,12 +113,21 @@ final class DoorSecurity implements AutoCloseable {
                     "user %s can't read it".formatted(System.getProperty("user.name")));
         }
         try (var in = Files.newInputStream(file)) {
-            var text = new String(in.readNBytes(LONGEST_PASSWORD), StandardCharsets.UTF_8);
-            return text.lines()
-                    .findFirst()
-                    .filter(line -> !line.isEmpty())
-                    .orElseThrow(
-                            () -> new IOException("its first line is empty; expected a password"));
+            // UTF-32 takes four bytes for each character, and for the mark.
+            var text = SavedText.decode(in.readNBytes(4 * (LONGEST_PASSWORD + 2)));
+            var line = text.lines().findFirst().orElse("");
+            if (line.isEmpty()) {
+                throw new IOException("its first line is empty; expected a password");
+            }
+            if (line.length() > LONGEST_PASSWORD) {
+                throw new IOException(
+                        "its first line has more than %d characters; expected a password"
+                                .formatted(LONGEST_PASSWORD));
+            }
+            if (line.contains("\uFFFD") || text.contains("\0")) {
+                throw new IOException("its first line is no text in UTF-8; save the file as UTF-8");
+            }
+            return line;
         }
     }
 
@@ -153,13 +165,18 @@ final class DoorSecurity implements AutoCloseable {
     private void renewPassword(RedisDoor door) {
         try {
             var now = password(configuration);
+            trouble = "";
             if (!now.equals(password)) {
                 password = now;
                 door.users().password(now);
                 LOG.info("the password changed with redis.password-file");
             }
         } catch (IOException unreadable) {
-            LOG.debug("the password stays unchanged: {}", unreadable.getMessage());
+            var why = String.valueOf(unreadable.getMessage());
+            if (!why.equals(trouble)) {
+                trouble = why;
+                LOG.warn("the password stays unchanged, because of redis.password-file: {}", why);
+            }
         }
     }
 

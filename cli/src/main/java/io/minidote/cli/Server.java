@@ -88,9 +88,11 @@ final class Server implements AutoCloseable {
         node.expectShardReports();
         var administration = new ServerAdministration(configuration, node);
         var door = door(configuration, node, administration, security);
+        node.reportRefusedWrites(door::refusesWrites);
         var http = new Http(Optional.empty(), "");
         try {
             http = http(configuration, new Backend(node, door, security), security);
+            http.door().ifPresent(open -> administration.hasConsoleAt(open.address().getPort()));
             var unjoinable = start(node, configuration);
             var server = new Server(node, door, http, unjoinable, security);
             security.renew(door);

@@ -33,6 +33,7 @@ final class ServerAdministration implements Admin, NodeInfo {
     private final Node node;
 
     private volatile Optional<Runnable> stop = Optional.empty();
+    private volatile Optional<String> console = Optional.empty();
 
     ServerAdministration(Configuration configuration, Node node) {
         this.configuration = configuration;
@@ -42,6 +43,11 @@ final class ServerAdministration implements Admin, NodeInfo {
     /// Sets the action that stops the server.
     void stopsWith(Runnable stop) {
         this.stop = Optional.of(stop);
+    }
+
+    /// Tells other shards the port of this node's console.
+    void hasConsoleAt(int port) {
+        console = shards().flatMap(_ -> ConsoleAddress.of(configuration, port));
     }
 
     @Override
@@ -70,6 +76,7 @@ final class ServerAdministration implements Admin, NodeInfo {
         var lines = new LinkedHashMap<String, String>();
         if (name.equals("cluster")) {
             shards().map(ShardReport::settings).ifPresent(lines::putAll);
+            console.ifPresent(address -> lines.put(ShardReport.CONSOLE, address));
         }
         if (node.isStarted()) {
             lines.putAll(node.administration().section(name));

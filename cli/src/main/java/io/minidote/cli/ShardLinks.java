@@ -7,15 +7,11 @@ import io.minidote.local.RespConnection;
 import io.minidote.node.OwnShard;
 import io.minidote.node.ShardReport;
 import io.minidote.shard.Shard;
-import java.io.EOFException;
 import java.io.IOException;
-import java.net.SocketException;
-import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import javax.net.ssl.SSLException;
 
 /// A node's connections to the other shards, as their Redis client. Each brings the messages of
 /// PUBLISH there, and a report every second. No data passes.
@@ -65,22 +61,19 @@ final class ShardLinks implements AutoCloseable {
                 if (threads.isShutdown()) {
                     return;
                 }
-                own.heard(shard, ShardReport.failed(why(failed)));
+                var failure = new ConnectionFailure(failed);
+                own.heard(shard, ShardReport.failed(why(failure)));
                 // A refused login or certificate won't be accepted a moment later.
-                wait =
-                        failed instanceof SocketException || failed instanceof EOFException
-                                ? RETRY
-                                : REPORT_EVERY;
+                wait = failure.isUnreachable() ? RETRY : REPORT_EVERY;
             }
         } while (pause(wait));
     }
 
-    private static String why(Exception failed) {
-        return switch (failed) {
-            case UnknownHostException _ -> "there is no host of that name";
-            case SSLException _ -> "TLS failed, see shard.tls.ca: " + failed.getMessage();
-            default -> String.valueOf(failed.getMessage());
-        };
+    private static String why(ConnectionFailure failure) {
+        return failure.isUnreachable()
+                ? "it is unreachable; start its nodes, or check its load balancer and the network"
+                : failure.ofTls("shard.tls.ca", "redis.tls.ca of this node")
+                        .orElseGet(failure::text);
     }
 
     private void listen(Shard shard, RespConnection connection) throws IOException {

@@ -6,8 +6,7 @@ import io.minidote.local.RespConnection;
 import io.minidote.node.Configuration;
 import io.minidote.node.Setting;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
@@ -26,7 +25,7 @@ record ShardLogin(Configuration configuration) {
         var login = new ShardLogin(configuration);
         if (configuration.shards().isPresent()) {
             try {
-                var _ = login.tls();
+                var _ = login.tls(login.authority());
                 var _ = login.password();
             } catch (IOException unusable) {
                 throw new CommandFailed(
@@ -37,10 +36,17 @@ record ShardLogin(Configuration configuration) {
     }
 
     RespConnection connect(String host, int port) throws IOException {
-        var tls = tls();
-        return tls.isPresent()
-                ? RespConnection.open(host, port, PATIENCE, tls.get(), checksName())
-                : RespConnection.open(host, port, PATIENCE);
+        var authority = authority();
+        var tls = tls(authority);
+        if (tls.isEmpty()) {
+            return RespConnection.open(host, port, PATIENCE);
+        }
+        // The node's own chain may contain a public authority, which also signs for strangers.
+        var checksName =
+                authority.isEmpty()
+                        && Tls.isChain(
+                                configuration.get(Setting.REDIS_TLS_CERTIFICATE).orElseThrow());
+        return RespConnection.open(host, port, PATIENCE, tls.get(), checksName);
     }
 
     /// Falls back to the user `default`, because a new shard has no other. A failure shows in the
@@ -72,10 +78,24 @@ record ShardLogin(Configuration configuration) {
         }
     }
 
-    /// Expects TLS at the other shards if this node's own port has it.
-    private Optional<SSLContext> tls() throws IOException {
+    /// The private authority of the Redis ports: the configured one, or else that of the peers if
+    /// it has signed the certificate of this node's port.
+    private Optional<Path> authority() throws IOException {
+        var named = configuration.get(Setting.SHARD_TLS_CA);
         var certificate = configuration.get(Setting.REDIS_TLS_CERTIFICATE);
-        var trusted = configuration.get(Setting.SHARD_TLS_CA).or(() -> certificate);
+        var peers = configuration.get(Setting.PEER_TLS_CA);
+        return named.isEmpty()
+                        && certificate.isPresent()
+                        && peers.isPresent()
+                        && Tls.isSignedForPeers(certificate.get(), peers.get())
+                ? peers
+                : named;
+    }
+
+    /// Expects TLS at the other shards if this node's own port has it.
+    private Optional<SSLContext> tls(Optional<Path> authority) throws IOException {
+        var certificate = configuration.get(Setting.REDIS_TLS_CERTIFICATE);
+        var trusted = authority.or(() -> certificate);
         return trusted.isEmpty()
                 ? Optional.empty()
                 : Optional.of(
@@ -85,17 +105,5 @@ record ShardLogin(Configuration configuration) {
                                 certificate.filter(
                                         _ -> configuration.get(Setting.REDIS_TLS_CA).isPresent()),
                                 configuration.get(Setting.REDIS_TLS_KEY)));
-    }
-
-    /// The node's own chain may contain a public authority, which also signs for strangers.
-    private boolean checksName() throws IOException {
-        if (configuration.get(Setting.SHARD_TLS_CA).isPresent()) {
-            return false;
-        }
-        var chain =
-                Files.readString(
-                        configuration.get(Setting.REDIS_TLS_CERTIFICATE).orElseThrow(),
-                        StandardCharsets.ISO_8859_1);
-        return chain.indexOf("BEGIN CERTIFICATE") != chain.lastIndexOf("BEGIN CERTIFICATE");
     }
 }

@@ -53,7 +53,7 @@ final class SourceAccess {
 
     /// As in `redis-cli -u`, a single word before the `@` is the password. With a password file it
     /// is the user. No error quotes the address.
-    SourceServer server(String address) throws IOException {
+    SourceServer server(String address) {
         var parts = ADDRESS.matcher(address);
         var port =
                 !parts.matches()
@@ -70,7 +70,7 @@ final class SourceAccess {
         var password = decoded(parts.group("secret"));
         if (passwordFile != null) {
             user = parts.group("user") == null ? password : user;
-            password = DoorSecurity.firstLine(passwordFile);
+            password = password(passwordFile);
         }
         var isSecured = !parts.group("tls").isEmpty() || ca != null || certificate != null;
         return new SourceServer(
@@ -80,6 +80,17 @@ final class SourceAccess {
                 password,
                 isSecured ? Optional.of(tls()) : Optional.empty(),
                 !anyName);
+    }
+
+    private static String password(Path file) {
+        try {
+            return DoorSecurity.firstLine(file);
+        } catch (IOException unreadable) {
+            throw new CommandFailed(
+                    ExitCode.USAGE,
+                    "--source-password-file is '%s': %s".formatted(file, unreadable.getMessage()),
+                    unreadable);
+        }
     }
 
     private static String decoded(@Nullable String part) {

@@ -113,6 +113,14 @@ class FaultyMemberTest {
         await().atMost(SOON)
                 .until(() -> node.probe("SET", "account", "stolen") instanceof Reply.Failure);
         assertThat(node.ended()).isNotDone();
+        await().atMost(SOON)
+                .untilAsserted(() ->
+                        assertThat(says(others.getFirst(), "status").out())
+                                .containsPattern("n2 +expelled")
+                                .doesNotContain("unknown"));
+        assertThat(get(others.getLast(), "/metrics").body())
+                .contains("minidote_link_up{member=\"n1\"}")
+                .doesNotContain("minidote_link_up{member=\"n2\"}");
         assertThat(says(others.getFirst(), "verify").out()).startsWith("all members agree");
         assertThat(others.getFirst().probe("GET", "account").text()).isEqualTo(VALUE);
     }

@@ -1,5 +1,6 @@
 package io.minidote.http;
 
+import io.minidote.doors.redis.RedisDoor;
 import io.minidote.doors.redis.statistics.DoorStatistics;
 import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.snapshots.ClassicHistogramBuckets;
@@ -26,6 +27,10 @@ final class DoorMetrics implements MultiCollector {
     public MetricSnapshots collect() {
         var metrics = new Snapshots();
         backend.redis().ifPresent(redis -> redis(redis, metrics));
+        metrics.gauge(
+                "minidote_redis_writes_refused",
+                "1 while Redis clients get READONLY, as after export --switch, else 0.",
+                backend.redisDoor().filter(RedisDoor::refusesWrites).isPresent());
         http(metrics);
         return metrics.build();
     }

@@ -42,6 +42,19 @@ final class NodeMetrics implements MultiCollector {
                 "minidote_ready",
                 "1 while the node serves clients, else 0.",
                 backend.replica().serving() instanceof Serving.Yes);
+        var shards = new TreeMap<String, Number>();
+        backend.node()
+                .flatMap(node -> node.shard())
+                .ifPresent(own ->
+                        own.map()
+                                .others()
+                                .forEach(other ->
+                                        shards.put(other.name(), own.isUp(other) ? 1 : 0)));
+        metrics.gauge(
+                "minidote_shard_up",
+                "1 while another shard answers at its address in shard.map and serves, else 0.",
+                "shard",
+                shards);
         backend.node()
                 .flatMap(node -> node.statistics())
                 .ifPresent(node -> {
@@ -257,11 +270,13 @@ final class NodeMetrics implements MultiCollector {
     }
 
     private static void links(NodeStatistics node, Snapshots metrics) {
+        var up = ofLinks(node, link -> link.connected() ? 1 : 0);
+        up.keySet().removeIf(node::hasDeparted);
         metrics.gauge(
                 "minidote_link_up",
                 "1 while this node and a member hear each other, else 0.",
                 MEMBER,
-                ofLinks(node, link -> link.connected() ? 1 : 0));
+                up);
         metrics.gauge(
                 "minidote_link_queued_bytes",
                 "Bytes that wait to be sent to a member.",

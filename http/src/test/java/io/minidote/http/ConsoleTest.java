@@ -11,6 +11,7 @@ import io.minidote.node.Node;
 import io.minidote.node.Setting;
 import io.minidote.node.ShardReport;
 import io.minidote.shard.Shard;
+import io.minidote.shard.Slots;
 import io.minidote.state.StrongRule;
 import java.io.IOException;
 import java.net.ServerSocket;
@@ -108,6 +109,74 @@ class ConsoleTest {
                     .contains("s2 is not available");
             show("/");
         }
+    }
+
+    @Test
+    void aShardShowsItsOwnKeysAndLinksToTheOwnerOfOthers() throws IOException {
+        var all =
+                List.of(
+                        new Shard("s1", "127.0.0.1", 1, 0, 99),
+                        new Shard("s2", "127.0.0.1", 2, 100, 9_999),
+                        new Shard("s3", "127.0.0.1", 3, 10_000, 16_383));
+        var sharded = Configuration.defaults().with(Setting.SHARD_MAP, all);
+        var ports = freePorts(2);
+        var consoles = ports.stream().map(port -> "http://localhost:" + port).toList();
+        try (var one = Node.inMemory(sharded.with(Setting.SHARD_NAME, "s1"), new MemoryNetwork());
+                var two =
+                        Node.inMemory(sharded.with(Setting.SHARD_NAME, "s2"), new MemoryNetwork());
+                var _ =
+                        HttpDoor.open(
+                                HttpDoorOptions.at(ports.get(0)).withConsoles(consoles), one);
+                var _ =
+                        HttpDoor.open(
+                                HttpDoorOptions.at(ports.get(1)).withConsoles(consoles), two)) {
+            // The console of s2 is in http.consoles. That of s3 is known from its report.
+            var own = one.shard().orElseThrow();
+            own.heard(
+                    all.get(2),
+                    ShardReport.parse(
+                            "shard_identity:%s\nshard_node:n\nshard_console:http://localhost:3"
+                                    .formatted(own.map().identity(all.get(2)))));
+            browser.open(URI.create(consoles.getFirst()));
+            browser.awaitPart("#nodes a", "s2/");
+            browser.click(".side button");
+            browser.await(VALUES, "1");
+            browser.awaitTexts(".conflict");
+
+            var link = "document.querySelector('%s [data-key=owner] a')?.href";
+            browser.open(URI.create(consoles.getFirst() + "/#/data/0/b"));
+            browser.await(link.formatted("[data-key=foreign]"), consoles.get(1) + "/#/data/0/b");
+            browser.awaitPart("[data-key=scope]", "cover only shard s1. Other shards: s2, s3");
+            browser.fill("#search", "a");
+            browser.await(link.formatted(".keys"), "http://localhost:3/#/data/0/a");
+            assertThat(browser.errors).isEmpty();
+
+            for (var key : List.of("", "ä€", "{a}b", "x{}{a}", "{{a}}", "}{b}{a}", "{a")) {
+                var slot = Slots.of(Bytes.of(key));
+                var script =
+                        "import('./shards.js').then(it => it.otherOwner([{ name: 'owner', slots: '%d-%d' }], '%s')?.name)"
+                                .formatted(slot, slot, key);
+                assertThat(browser.evaluate(script)).as(key).isEqualTo("owner");
+            }
+            show("/");
+        }
+    }
+
+    @Test
+    void refusedWritesAreShownAndAnExpelledNodeNeedsNoAdvice() {
+        show("/");
+        browser.awaitElement(".advice");
+        var advice =
+                browser.evaluate(
+                        """
+                        (async () => {
+                          const status = await (await fetch('/v1/status')).json();
+                          status.redis_writes_refused = true;
+                          status.members.push({ name: 'n4', state: 'expelled', connected: false });
+                          return (await import('./advice.js')).advice(status).map(line => line.textContent).join();
+                        })()
+                        """);
+        assertThat(advice).contains("refuses writes", "MINIDOTE.WRITES ON").doesNotContain("n4");
     }
 
     @Test

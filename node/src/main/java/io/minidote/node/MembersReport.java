@@ -19,6 +19,7 @@ import java.util.SequencedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /// The replicas and nodes of a cluster as one node sees them: a part of its [StatusReport].
 ///
@@ -105,15 +106,31 @@ record MembersReport(
 
     /// A node that the link knows by name, and of which no replica is known.
     private Other unheard(String name, LinkStatus.Peer counts) {
-        var hasLeft = replica.membership().ended().stream().anyMatch(id -> id.name().equals(name));
         return new Other(
                 name,
                 Optional.empty(),
-                hasLeft ? "left" : "unknown",
+                departure(replica, name).orElse("unknown"),
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
                 Optional.of(counts));
+    }
+
+    /// The way in which a node has gone from the cluster; empty if it is or never was a member.
+    static Optional<String> departure(Status replica, String name) {
+        var membership = replica.membership();
+        Predicate<ReplicaId> isNamed = id -> id.name().equals(name);
+        if (membership.remaining().stream().anyMatch(isNamed)) {
+            return Optional.empty();
+        }
+        if (replica.faults().banned().contains(name)) {
+            return Optional.of("expelled");
+        }
+        if (membership.ended().stream().anyMatch(isNamed)) {
+            return Optional.of("left");
+        }
+        return Optional.of("forgotten")
+                .filter(_ -> membership.retired().keySet().stream().anyMatch(isNamed));
     }
 
     static String word(Enum<?> value) {

@@ -42,6 +42,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.ObjIntConsumer;
@@ -77,6 +78,7 @@ public final class Node implements ReplicaAccess, AutoCloseable {
     private volatile @Nullable NodeRuntime runtime;
 
     private volatile boolean getsShardReports;
+    private volatile BooleanSupplier refusesRedisWrites = () -> false;
 
     /// A node that has not read its data yet: see [#start].
     public Node() {}
@@ -179,6 +181,15 @@ public final class Node implements ReplicaAccess, AutoCloseable {
 
     boolean getsShardReports() {
         return getsShardReports;
+    }
+
+    /// Lets the status show whether the Redis door refuses writes.
+    public void reportRefusedWrites(BooleanSupplier refuses) {
+        refusesRedisWrites = refuses;
+    }
+
+    boolean refusesRedisWrites() {
+        return refusesRedisWrites.getAsBoolean();
     }
 
     /// Empty without shards, and until the data has been read.

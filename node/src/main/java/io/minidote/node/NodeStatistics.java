@@ -109,6 +109,11 @@ public record NodeStatistics(
                 gateway.refusals().counts());
     }
 
+    /// Whether a node has left, or was forgotten or expelled. `nodes` may still name it.
+    public boolean hasDeparted(String name) {
+        return MembersReport.departure(replica, name).isPresent();
+    }
+
     private static Latencies latencies(LatencyHistogram histogram) {
         return new Latencies(histogram.counts(), histogram.seconds());
     }

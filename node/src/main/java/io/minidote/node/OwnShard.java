@@ -136,6 +136,11 @@ public final class OwnShard {
                                 .formatted(shard.name(), shard.address(), why));
     }
 
+    /// Whether another shard answers with the same map, and serves.
+    public boolean isUp(Shard shard) {
+        return trouble(shard).isEmpty() && report(shard).number("serving") == 1;
+    }
+
     private boolean differs(Shard shard) {
         var report = report(shard);
         return report.failure().isEmpty() && !report.identity().equals(map.identity(shard));

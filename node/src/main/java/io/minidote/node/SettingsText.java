@@ -1,10 +1,9 @@
 package io.minidote.node;
 
+import io.minidote.base.SavedText;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
-import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
@@ -23,7 +22,7 @@ final class SettingsText {
 
     static String read(Path path) throws IOException {
         var bytes = Files.readAllBytes(path);
-        var charset = charset(bytes);
+        var charset = SavedText.charset(bytes);
         var in = ByteBuffer.wrap(bytes);
         var text = CharBuffer.allocate(bytes.length + 1);
         if (charset.newDecoder().decode(in, text, true).isError()) {
@@ -40,21 +39,6 @@ final class SettingsText {
         return (all.startsWith("\uFEFF") ? all.substring(1) : all)
                 .replace("\r\n", "\n")
                 .replace('\r', '\n');
-    }
-
-    /// Settings begin with a letter, a bracket or a comment, so a zero byte among the first two
-    /// shows UTF-16 also where there is no mark.
-    private static Charset charset(byte[] bytes) {
-        if (bytes.length < 2) {
-            return StandardCharsets.UTF_8;
-        }
-        var first = (bytes[0] & 0xFF) << 8 | bytes[1] & 0xFF;
-        if (first == 0xFFFE || first > 0xFF && bytes[1] == 0) {
-            return StandardCharsets.UTF_16LE;
-        }
-        return first == 0xFEFF || first > 0 && bytes[0] == 0
-                ? StandardCharsets.UTF_16BE
-                : StandardCharsets.UTF_8;
     }
 
     /// What is wrong with a line of TOML, where it is a character that looks like another one.

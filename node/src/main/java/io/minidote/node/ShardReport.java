@@ -22,6 +22,9 @@ public record ShardReport(Map<String, String> fields, Optional<String> failure) 
 
     private static final String PREFIX = "shard_";
 
+    /// The field with the address of the node's console.
+    public static final String CONSOLE = PREFIX + "console";
+
     public ShardReport {
         fields = Map.copyOf(fields);
     }
@@ -84,6 +87,12 @@ public record ShardReport(Map<String, String> fields, Optional<String> failure) 
 
     String node() {
         return fields.getOrDefault(PREFIX + "node", "");
+    }
+
+    /// Only an origin, because the console makes a link of it.
+    Optional<String> console() {
+        return Optional.ofNullable(fields.get(CONSOLE))
+                .filter(origin -> origin.matches("https?://[\\w.:\\[\\]-]+"));
     }
 
     long number(String name) {

@@ -55,6 +55,7 @@ record ShardStatus(Shard shard, boolean isOwn, ShardReport report, Optional<Stri
         trouble.ifPresent(why -> values.put("trouble", why));
         if (hasFigures()) {
             values.put("node", report.node());
+            report.console().ifPresent(origin -> values.put("console", origin));
             List.of("members", "reachable", "keys", "memory_used", "memory_max")
                     .forEach(name -> values.put(name, report.number(name)));
         }

@@ -49,6 +49,7 @@ import java.util.stream.Collectors;
 record StatusReport(
         Status replica,
         Serving serving,
+        boolean refusesRedisWrites,
         List<ShardStatus> shards,
         Duration up,
         long peakMemory,
@@ -78,6 +79,7 @@ record StatusReport(
         return new StatusReport(
                 replica,
                 node.serving(),
+                node.refusesRedisWrites(),
                 ShardStatus.of(node, replica),
                 node.age(),
                 loop.statusReader().peakMemory(),
@@ -156,6 +158,7 @@ record StatusReport(
                 values.put("progress", progress);
             }
         }
+        values.put("redis_writes_refused", refusesRedisWrites);
         values.put("up_seconds", up.toSeconds());
         values.put("time", replica.time().toString());
         replica.clocks().trouble().ifPresent(trouble -> values.put("clock_trouble", trouble));

@@ -59,8 +59,9 @@ final class StatusText {
                                     : "serves";
                     case Serving.NotYet(var progress) -> "does not serve yet: " + progress;
                 };
-        return "%s %s; %s, up %s"
-                .formatted(replica.self(), serves, cluster, Readable.time(report.up()));
+        var writes = report.refusesRedisWrites() ? "; refuses writes of Redis clients" : "";
+        return "%s %s%s; %s, up %s"
+                .formatted(replica.self(), serves, writes, cluster, Readable.time(report.up()));
     }
 
     String members() {
@@ -142,6 +143,11 @@ final class StatusText {
 
     private SequencedMap<String, String> facts() {
         var facts = new LinkedHashMap<String, String>();
+        if (report.refusesRedisWrites()) {
+            facts.put(
+                    "writes",
+                    "get READONLY at the Redis port, as after export --switch; MINIDOTE.WRITES ON ends that");
+        }
         replica.clocks().trouble().ifPresent(trouble -> facts.put("clocks", trouble));
         facts.putAll(report.faults().facts());
         if (!report.unprotected().isEmpty()) {

@@ -141,6 +141,11 @@ public final class RedisDoor implements AutoCloseable {
         return context.statistics();
     }
 
+    /// Whether MINIDOTE.WRITES OFF is in force.
+    public boolean refusesWrites() {
+        return context.pause().refusesWrites();
+    }
+
     /// The connected clients, the oldest first.
     public List<ClientInfo> clients() {
         return context.connections().stream().map(Connected::clientInfo).toList();

@@ -5,6 +5,8 @@ import { bytes, duration } from './numbers.js';
 
 const short = replica => replica.split('#')[0];
 
+export const isPresent = member => !['retired', 'left', 'forgotten', 'expelled'].includes(member.state);
+
 export function advice(status) {
   const found = [...troubles(status)];
   if (found.length === 0) {
@@ -27,6 +29,9 @@ function names(members) {
 function* troubles(status) {
   if (!status.serving) {
     yield ['bad', `This node does not serve yet: ${status.progress}`, 'Clients get LOADING until it has everything.'];
+  }
+  if (status.redis_writes_refused) {
+    yield ['warn', 'This node refuses writes of Redis clients', 'They get READONLY, as after minidote export --switch. MINIDOTE.WRITES ON ends that.'];
   }
   if (status.comparison?.differing_keys) {
     const { differences, contradicted } = status.comparison;
@@ -67,7 +72,7 @@ function* troubles(status) {
   if (status.clock_trouble) {
     yield ['warn', `The clocks differ: ${status.clock_trouble}`, 'Set the clocks of the machines, best by NTP. Until then, later writes may lose.'];
   }
-  const others = status.members.filter(member => !member.self && !['retired', 'left'].includes(member.state));
+  const others = status.members.filter(member => !member.self && isPresent(member));
   const cut = others.filter(member => member.cut_off);
   const down = others.filter(member => !member.cut_off && member.connected === false);
   const behind = others.filter(member => !member.cut_off && member.connected && member.lag_seconds > 10);

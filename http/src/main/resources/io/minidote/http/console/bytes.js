@@ -2,7 +2,7 @@
 // otherwise {base64}. Every notation keeps all bytes.
 
 // The bytes of a value, as a string with one character for each byte.
-const toBinary = value => (typeof value === 'string'
+export const toBinary = value => (typeof value === 'string'
   ? Array.from(new TextEncoder().encode(value), byte => String.fromCharCode(byte)).join('')
   : atob(value.base64));
 

@@ -2,7 +2,7 @@
 
 import { h, toast } from './dom.js';
 import { administer } from './api.js';
-import { advice } from './advice.js';
+import { advice, isPresent } from './advice.js';
 import { bytes, count, duration } from './numbers.js';
 import { replicasOfKey } from './replicas.js';
 import { shards } from './shards.js';
@@ -16,10 +16,10 @@ const ON_THE_WAY = 1;
 
 export function clusterView(state) {
   const status = withCuts(state);
-  const members = status.members.filter(member => member.state !== 'retired' && member.state !== 'left').sort(byName);
+  const members = status.members.filter(isPresent).sort(byName);
   return [
     h('div', { class: 'advice', 'data-key': 'advice' }, advice(status)),
-    status.shards && shards(status.shards),
+    state.shards && shards(state.shards),
     h('div', { class: 'columns', 'data-key': 'map' },
       members.length > 1 && members.length <= ON_MAP ? map(state, members) : wall(members),
       replicasOfKey(state)),

@@ -9,7 +9,7 @@ import { dataView, leaveData } from './data.js';
 import { focusContent, listenToKeys } from './keyboard.js';
 import { account, loginView } from './login.js';
 import { lostView } from './lost.js';
-import { askOthers, pills, statuses } from './nodes.js';
+import { askOthers, knownShards, pills, statuses } from './nodes.js';
 import { count } from './numbers.js';
 import { leaveReplicas } from './replicas.js';
 
@@ -27,7 +27,7 @@ const pulse = new Reading(() => ask('/v1/pulse'), render);
 
 // The data of all views. `nodes` has the status of each node by its HTTP address; this node has the
 // key ''.
-const state = { nodes: new Map(), pulse: undefined, render, renderSoon };
+const state = { nodes: new Map(), shards: undefined, pulse: undefined, render, renderSoon };
 let shown;
 let planned;
 
@@ -55,7 +55,7 @@ function render() {
   const current = needsLogin() ? undefined : VIEWS.find(each => each.path === name) ?? VIEWS[0];
   if (shown !== current) shown?.leave?.();
   shown = current;
-  Object.assign(state, { nodes: statuses(status), pulse: pulse.value });
+  Object.assign(state, { nodes: statuses(status), shards: knownShards(status), pulse: pulse.value });
   document.title = status.value ? `${status.value.replica.split('#')[0]} · Minidote` : 'Minidote';
   show(part('nav'), current && VIEWS.map(({ path, title }) => h('a', { href: `#/${path}`, 'aria-current': path === current.path && 'page' }, title,
     path === 'lost' && status.value?.lost_writes > 0 && h('span', { class: 'badge' }, count(status.value.lost_writes)))));

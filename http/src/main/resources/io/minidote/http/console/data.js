@@ -7,6 +7,7 @@ import { button, form, progress } from './controls.js';
 import { address, closeKey, keyView } from './key.js';
 import { newKeyView } from './newkey.js';
 import { count } from './numbers.js';
+import { otherOwner, ownerNote, shardLink } from './shards.js';
 
 // The number of keys that the list grows by.
 const PAGE = 200;
@@ -26,18 +27,33 @@ export function leaveData() {
   closeKey();
 }
 
-export function dataView({ render }, [bucket = '0', key]) {
+export function dataView({ render, shards }, [bucket = '0', key]) {
   buckets ??= new Reading(() => ask('/v1/buckets'), render);
   types ??= new Reading(() => ask('/v1/types'), render);
   if (!types.value) types.refresh(1000);
   if (!isSame(list?.bucket, bucket)) load(bucket, render);
-  if (key === undefined) closeKey();
-  const context = { bucket, types: types.value?.types ?? [], render, reload: () => list && load(list.bucket, render) };
+  const owner = key !== undefined && otherOwner(shards, key);
+  if (key === undefined || owner) closeKey();
+  const context = { bucket, types: types.value?.types ?? [], shards, render, reload: () => list && load(list.bucket, render) };
   return [h('div', { class: `browse ${key === undefined ? '' : 'open'}`, 'data-key': 'data' },
-    keys(context, key), key === undefined ? newKeyView(context) : keyView(context, key))];
+    keys(context, key), key === undefined ? newKeyView(context) : owner ? foreignKey(owner, bucket, key) : keyView(context, key))];
 }
 
-function keys({ bucket, render, reload }, current) {
+const foreignKey = (owner, bucket, key) => h('section', { class: 'card', 'data-key': 'foreign' },
+  h('div', { class: 'head' }, h('h2', { id: 'opened', tabindex: '-1' }, 'A key of another shard'),
+    h('a', { id: 'close', class: 'right small', href: address(bucket) }, 'Close')),
+  ownerNote(owner, key, address(bucket, key)));
+
+// Names the shard that the list covers, and the owner of the searched key.
+function scope(shards, bucket) {
+  const others = shards.filter(shard => !shard.self);
+  const owner = search && !isPattern(search) && otherOwner(shards, search);
+  return [h('p', { class: 'quiet small', 'data-key': 'scope' }, `List and search cover only shard ${shards.find(shard => shard.self).name}. Other shards: `,
+    others.flatMap((shard, i) => [i > 0 && ', ', shardLink(shard, address(bucket))])),
+  owner && ownerNote(owner, search, address(bucket, search))];
+}
+
+function keys({ bucket, shards, render, reload }, current) {
   const open = () => {
     if (search && !isPattern(search)) location.hash = address(bucket, search);
     else reload();
@@ -53,6 +69,7 @@ function keys({ bucket, render, reload }, current) {
       h('a', { class: 'button', href: address(bucket), on: { click: () => setTimeout(() => document.getElementById('new-key')?.focus(), 50) } }, 'New key'),
       h('input', { id: 'search', type: 'search', value: search, placeholder: 'Search: a text, or user:*', 'aria-label': 'Search keys', autocomplete: 'off',
         title: 'With *, ? or [ it is a pattern for the whole key. Enter opens the key of this name.', on: { input } })),
+    shards?.length > 1 && scope(shards, bucket),
     h('ul', {}, list.keys.map((each, i) => keyLine(bucket, each, isSame(each.key, current), i === 0))),
     list.problem ? progress(list)
       : list.isBusy ? h('p', { class: 'quiet small' }, search ? 'Searching…' : 'Loading…')

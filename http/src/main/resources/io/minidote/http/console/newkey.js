@@ -6,6 +6,7 @@ import { text } from './bytes.js';
 import { confirmed, field, form } from './controls.js';
 import { entry } from './editors.js';
 import { address, KEY } from './key.js';
+import { otherOwner } from './shards.js';
 
 const IN_REDIS = { map_rr: 'hash', sequence: 'list', set_aw: 'set', sorted_set: 'zset' };
 
@@ -14,14 +15,20 @@ const LASTING = ['set_go', 'map_go', 'counter_b'];
 
 let chosen = 'string';
 
-export function newKeyView({ bucket, types, render, reload }) {
+export function newKeyView({ bucket, types, shards, render, reload }) {
   const choose = event => {
     chosen = event.target.value;
     render();
   };
+  const submit = data => {
+    if (!otherOwner(shards, data.key)) return create({ bucket, key: data.key }, chosen, entry(chosen).operation(data), reload);
+    toast(`${data.key} was not created, because it belongs to another shard.`, true);
+    location.hash = address(bucket, data.key);
+    return false;
+  };
   return h('section', { class: 'card new', 'data-key': 'new' },
     h('div', { class: 'head' }, h('h2', {}, 'New key'), h('span', { class: 'quiet small' }, 'or choose a key to read and edit it')),
-    form({ class: 'stack' }, data => create({ bucket, key: data.key }, chosen, entry(chosen).operation(data), reload),
+    form({ class: 'stack' }, submit,
       h('label', {}, 'Key', field('key', 'Key', { id: 'new-key', placeholder: undefined, required: true })),
       h('label', {}, 'Type', h('select', { name: 'type', on: { change: choose } }, types.filter(({ name }) => entry(name)).map(({ name }) =>
         h('option', { value: name, selected: name === chosen }, name, IN_REDIS[name] && ` (Redis ${IN_REDIS[name]})`)))),

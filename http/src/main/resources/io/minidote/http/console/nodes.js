@@ -2,6 +2,7 @@
 
 import { h } from './dom.js';
 import { ask, Reading, UNKNOWN_USER } from './api.js';
+import { ownShard } from './shards.js';
 
 // Maximum number of other nodes that are asked in one round. A larger cluster is asked in turns.
 const AT_ONCE = 8;
@@ -39,14 +40,23 @@ function distinct(own) {
   const others = [...readings].filter(([, { value, problem }]) => value || problem).sort(([, a], [, b]) => !b.problem - !a.problem);
   const byName = new Map();
   for (const [node, { value, problem }] of [['', own], ...others]) {
-    const name = value?.replica.split('#')[0] ?? (node || location.origin).split('//')[1];
-    if (!byName.has(name)) byName.set(name, { node, name, status: value, problem });
+    const shard = ownShard(value)?.name;
+    const isForeign = Boolean(own.value && value) && shard !== ownShard(own.value)?.name;
+    const name = (isForeign && shard ? `${shard}/` : '') + (value?.replica.split('#')[0] ?? (node || location.origin).split('//')[1]);
+    if (!byName.has(name)) byName.set(name, { node, name, status: value, problem, isForeign });
   }
   return [...byName.values()];
 }
 
-// The status of this node, and of the others that answer, by address.
-export const statuses = own => new Map(distinct(own).filter(({ node, problem }) => !node || !problem).map(({ node, status }) => [node, status]));
+// The status of this node, and of the others of its shard that answer, by address.
+export const statuses = own => new Map(distinct(own).filter(({ node, problem, isForeign }) => !node || !problem && !isForeign)
+  .map(({ node, status }) => [node, status]));
+
+// All shards; undefined without shards. A console that this browser reaches precedes the address that a shard reports.
+export const knownShards = own => own.value?.shards?.map(shard => ({
+  ...shard,
+  console: distinct(own).find(({ status, problem }) => !problem && ownShard(status)?.name === shard.name)?.node || shard.console,
+}));
 
 export const pills = own => distinct(own).sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true })).map(each => {
   const [color, title] = condition(each, own.value?.members ?? []);

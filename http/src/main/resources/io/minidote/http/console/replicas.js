@@ -3,11 +3,12 @@
 import { h } from './dom.js';
 import { ask, follow, path, Reading, update } from './api.js';
 import { text } from './bytes.js';
-import { KEY } from './key.js';
+import { address, KEY } from './key.js';
+import { otherOwner, ownerNote, ownKey } from './shards.js';
 
 const short = replica => replica.split('#')[0];
 
-let key = localStorage.getItem('key') ?? 'visits';
+let key = localStorage.getItem('key');
 
 // For each second, the values by the addresses of the nodes.
 const past = [];
@@ -20,7 +21,9 @@ const shown = new Map();
 const MOST = 9;
 
 export function replicasOfKey(state) {
-  const known = [...state.nodes].filter(([, status]) => status);
+  key ??= ownKey(state.shards, 'visits');
+  const owner = otherOwner(state.shards, key);
+  const known = owner ? [] : [...state.nodes].filter(([, status]) => status);
   const nodes = known.slice(0, MOST)
     .sort((a, b) => a[1].replica.localeCompare(b[1].replica, 'en', { numeric: true }));
   [...shown.keys()].filter(node => !nodes.some(([each]) => each === node)).forEach(unwatch);
@@ -42,6 +45,7 @@ export function replicasOfKey(state) {
         h('span', { class: 'quiet small' }, nodes.length > 1 && h('span', { class: `dot color${i % 5}` }), ' ', short(status.replica)),
         h('output', { class: isNumber(values[i]) ? '' : 'text', title: text(values[i] ?? null) }, values[i] === undefined ? '…' : values[i] === null ? 'none' : text(values[i])),
         h('button', { 'aria-label': `Add 1 at ${short(status.replica)}`, on: { click: () => add(node) } }, '+1')))),
+    owner && ownerNote(owner, key, address('0', key)),
     problem && h('p', { class: 'conflict' }, problem.message),
     race(nodes),
     state.pulse?.consoles.length === 0 && h('p', { class: 'quiet small', style: { marginTop: '12px' } },

@@ -1,6 +1,7 @@
 package io.minidote.link.tls;
 
 import io.minidote.base.Excerpt;
+import io.minidote.base.SavedText;
 import io.minidote.link.TlsFiles;
 import io.minidote.link.UnusableTls;
 import java.io.ByteArrayInputStream;
@@ -98,7 +99,7 @@ public final class Credentials {
 
         List<Pem> pems() throws UnusableTls {
             try {
-                return Pem.all(new String(bytes, StandardCharsets.ISO_8859_1));
+                return Pem.all(SavedText.decode(bytes));
             } catch (IllegalArgumentException wrong) {
                 throw unusable("it is not PEM: %s", Excerpt.of(String.valueOf(wrong.getMessage())));
             }
@@ -213,6 +214,27 @@ public final class Credentials {
         } catch (IOException | GeneralSecurityException failed) {
             throw unusable(failed);
         }
+    }
+
+    /// Whether an authority in `ca` has signed the certificate of a server.
+    static boolean isSigned(String setting, Path certificate, String caSetting, Path ca)
+            throws UnusableTls {
+        var chain = certificates(Content.read(setting, certificate));
+        try {
+            var trust = trust(certificates(Content.read(caSetting, ca)));
+            ((X509TrustManager) trust.getTrustManagers()[0])
+                    .checkServerTrusted(chain.toArray(X509Certificate[]::new), "UNKNOWN");
+            return true;
+        } catch (CertificateException _) {
+            return false;
+        } catch (IOException | GeneralSecurityException failed) {
+            throw unusable(failed);
+        }
+    }
+
+    /// Whether a file has more than one certificate.
+    static boolean isChain(String setting, Path file) throws UnusableTls {
+        return certificates(Content.read(setting, file)).size() > 1;
     }
 
     public SSLContext context() {

@@ -26,6 +26,8 @@ public final class Tls {
 
     private static final Logger LOG = LoggerFactory.getLogger("io.minidote.link.JGroupsLink");
 
+    private static final String REDIS_CERTIFICATE = "redis.tls.certificate";
+
     private final String self;
     private final String others;
     private final Credentials.Files files;
@@ -77,6 +79,16 @@ public final class Tls {
         } catch (NoSuchAlgorithmException impossible) {
             throw new IllegalStateException("each JDK has TLS", impossible);
         }
+    }
+
+    /// Whether the authority of the peers has signed the certificate of the Redis port.
+    public static boolean isSignedForPeers(Path redisCertificate, Path peerCa) throws UnusableTls {
+        return Credentials.isSigned(REDIS_CERTIFICATE, redisCertificate, "peer.tls.ca", peerCa);
+    }
+
+    /// Whether authorities follow the certificate of the Redis port in its file.
+    public static boolean isChain(Path redisCertificate) throws UnusableTls {
+        return Credentials.isChain(REDIS_CERTIFICATE, redisCertificate);
     }
 
     /// Reads the files for the first time. Nothing is connected before.

@@ -1,0 +1,64 @@
+package io.minidote.cli;
+
+import java.io.EOFException;
+import java.net.SocketException;
+import java.net.UnknownHostException;
+import java.security.cert.CertPathBuilderException;
+import java.security.cert.CertPathValidatorException;
+import java.security.cert.CertificateException;
+import java.util.Optional;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLException;
+
+/// The cause of a failed connection to a Redis port, in words for operators.
+record ConnectionFailure(Exception failed) {
+
+    /// Whether no server took part. A load balancer without a server accepts a connection and
+    /// closes it, which also ends a TLS handshake.
+    boolean isUnreachable() {
+        return has(SocketException.class) || has(EOFException.class);
+    }
+
+    /// The reason why TLS failed; empty for other failures.
+    ///
+    /// @param ca the setting or option that names the trusted authority
+    /// @param certificate the one that names the client's certificate
+    Optional<String> ofTls(String ca, String certificate) {
+        if (!(failed instanceof SSLException) || isUnreachable()) {
+            return Optional.empty();
+        }
+        var said = String.valueOf(failed.getMessage());
+        if (has(CertPathBuilderException.class) || said.contains("trust anchors")) {
+            return Optional.of(
+                    "an unknown authority has signed its certificate; %s names that authority"
+                            .formatted(ca));
+        }
+        if (has(CertPathValidatorException.class) || has(CertificateException.class)) {
+            var cause = causes().toList().getLast().getMessage();
+            return Optional.of("its certificate is not accepted: %s; see %s".formatted(cause, ca));
+        }
+        if (said.matches(".*fatal alert: (\\w*certificate\\w*|unknown_ca).*")) {
+            return Optional.of(
+                    "it wants a client certificate that its redis.tls.ca has signed; see "
+                            + certificate);
+        }
+        return Optional.of(
+                said.contains("unrecognized SSL message")
+                        ? "the port speaks no TLS"
+                        : "TLS failed: " + said);
+    }
+
+    String text() {
+        return failed instanceof UnknownHostException
+                ? "there is no host of that name"
+                : String.valueOf(failed.getMessage());
+    }
+
+    private boolean has(Class<? extends Exception> kind) {
+        return causes().anyMatch(kind::isInstance);
+    }
+
+    private Stream<Throwable> causes() {
+        return Stream.<Throwable>iterate(failed, cause -> cause != null, Throwable::getCause);
+    }
+}

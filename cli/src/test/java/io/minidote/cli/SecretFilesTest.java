@@ -1,0 +1,116 @@
+package io.minidote.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.minidote.link.tls.Tls;
+import io.minidote.local.FreePorts;
+import io.minidote.local.NodePlace;
+import io.minidote.local.Reply;
+import io.minidote.local.RespConnection;
+import io.minidote.node.Configuration;
+import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Files with passwords, certificates and keys, as editors and shells save them.
+class SecretFilesTest {
+
+    private static final String PASSWORD = "pässwörd €";
+    private static final String MARK = "\uFEFF";
+
+    private static Secrets secrets;
+
+    @TempDir private Path folder;
+
+    @BeforeAll
+    static void makeCertificates(@TempDir Path shared) throws Exception {
+        secrets = Secrets.make(shared, "a");
+    }
+
+    private Path save(String name, String text, String charset) throws IOException {
+        return Files.writeString(folder.resolve(name), text, Charset.forName(charset));
+    }
+
+    private Optional<Path> savePem(String name, String mark, String lineEnd, String charset)
+            throws IOException {
+        var text = Files.readString(secrets.file("a", name));
+        return Optional.of(save(name, mark + text.replace("\n", lineEnd), charset));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE"})
+    void encodingAndLineEndsChangeNothing(String charset) throws IOException {
+        for (var mark : List.of("", MARK)) {
+            for (var end : List.of("", "\n", "\r\n", "\r")) {
+                var file = save("password", mark + PASSWORD + end, charset);
+                assertThat(DoorSecurity.firstLine(file)).isEqualTo(PASSWORD);
+                var certificate = savePem("node.pem", mark, end, charset);
+                var ca = savePem("ca.pem", mark, end, charset);
+                Tls.toNodes("", ca, certificate, savePem("node.key", mark, end, charset));
+                assertThat(Tls.isSignedForPeers(certificate.get(), ca.get())).isTrue();
+            }
+        }
+    }
+
+    @Test
+    void aNodeAndItsCommandsUseFilesOfWindows() throws IOException {
+        var password = save("password", MARK + PASSWORD + "\r\n", "UTF-16LE").toString();
+        var settings = new TreeMap<>(secrets.settings("a"));
+        for (var name : List.of("node.pem", "node.key", "ca.pem")) {
+            savePem(name, MARK, "\r\n", "UTF-16LE");
+        }
+        settings.replaceAll((_, file) -> folder.resolve(Path.of(file).getFileName()).toString());
+        settings.putAll(Map.of("node.name", "a", "redis.port", "0", "http.port", "off"));
+        settings.put("data.dir", folder.resolve("data").toString());
+        settings.put("peer.port", "" + FreePorts.find(1).getFirst());
+        try (var server =
+                        Server.open(
+                                Configuration.load(folder, Optional.empty(), Map.of(), settings));
+                var client =
+                        RespConnection.open(
+                                NodePlace.HOST,
+                                server.redis().getPort(),
+                                ShardsInTest.PATIENCE,
+                                secrets.tls("a"),
+                                true)) {
+            assertThat(client.call("AUTH", PASSWORD)).isEqualTo(new Reply.Text("OK"));
+            var at = "" + server.redis().getPort();
+            var ca = folder.resolve("ca.pem").toString();
+            var said = Said.by("members", "--at", at, "--tls-ca", ca, "--password-file", password);
+            assertThat(said.exitCode()).as(said.err()).isZero();
+        }
+    }
+
+    @Test
+    void aFileWithoutAUsablePasswordIsNamedWithTheCause() throws IOException {
+        var causes =
+                Map.of(
+                        "pässword".getBytes(StandardCharsets.ISO_8859_1),
+                        "save the file as UTF-8",
+                        "пароль\n".getBytes(StandardCharsets.UTF_16LE),
+                        "save the file as UTF-8",
+                        (MARK + "\r\n").getBytes(StandardCharsets.UTF_8),
+                        "its first line is empty",
+                        "x".repeat(5_000).getBytes(StandardCharsets.UTF_8),
+                        "more than 4096 characters");
+        for (var each : causes.entrySet()) {
+            var file = Files.write(folder.resolve("password"), each.getKey()).toString();
+            var settings = Map.of("redis.password-file", file);
+            var configuration = Configuration.load(folder, Optional.empty(), Map.of(), settings);
+            assertThatThrownBy(() -> DoorSecurity.of(configuration))
+                    .hasMessageContainingAll("redis.password-file", file, each.getValue());
+        }
+    }
+}
