@@ -1,5 +1,6 @@
 package io.minidote.watch;
 
+import io.minidote.base.Bytes;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
@@ -22,6 +23,7 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -147,11 +149,33 @@ public final class KeyChangeFeed {
                                 location.key(),
                                 was,
                                 is,
-                                change.effects(),
+                                withoutCleanUps(change),
                                 isEvicting));
                 return;
             }
         }
+    }
+
+    /// An update of an expired or deleted field first removes its remains. Clients see no removal.
+    private List<Effect<?, ?, ?>> withoutCleanUps(Changing change) {
+        var effects = change.effects();
+        if (effects.size() == 1 || !change.before().get(RecursiveResetMap.TYPE).expires()) {
+            return effects;
+        }
+        var written = new TreeSet<Bytes>();
+        var visible = new ArrayList<Effect<?, ?, ?>>();
+        for (var effect : effects) {
+            var fields =
+                    effect.effect() instanceof RecursiveResetMap.Effect ofMap
+                            ? ofMap.strings()
+                            : List.<Bytes>of();
+            if (!removesHiddenFields(effect, change.before())
+                    || fields.stream().anyMatch(written::contains)) {
+                visible.add(effect);
+                written.addAll(fields);
+            }
+        }
+        return visible;
     }
 
     private <S extends Crdt<S, O, E>, O, E> boolean isVisible(

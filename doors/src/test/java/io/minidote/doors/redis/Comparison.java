@@ -150,7 +150,15 @@ record Comparison(Reference reference, RespClient redis, RespClient minidote) {
 
     /// The differences in a sequence, from an empty server to the data at its end.
     List<Difference> of(Sequence sequence) throws IOException {
-        var requests = whole(sequence);
+        return of(whole(sequence));
+    }
+
+    /// The differences in the data at the keys of a sequence that has ended.
+    List<Difference> ofData(Sequence sequence) throws IOException {
+        return of(looks(sequence));
+    }
+
+    private List<Difference> of(List<List<String>> requests) throws IOException {
         var begun = System.nanoTime();
         redis.say(requests);
         minidote.say(requests);
@@ -186,9 +194,13 @@ record Comparison(Reference reference, RespClient redis, RespClient minidote) {
                 requests.add(allParts(request, cursorAt));
             }
         }
-        requests.add(List.of("DISCARD"));
-        requests.add(List.of("UNWATCH"));
-        requests.add(List.of("SELECT", "0"));
+        requests.addAll(Sequence.ENDING);
+        requests.addAll(looks(sequence));
+        return requests;
+    }
+
+    private static List<List<String>> looks(Sequence sequence) {
+        var requests = new ArrayList<List<String>>();
         for (var key : sequence.keys()) {
             LOOKS.forEach(look -> requests.add(looking(look, key)));
         }

@@ -11,6 +11,7 @@ import io.minidote.programs.RedisServer;
 import io.minidote.store.Layout;
 import java.io.IOException;
 import java.math.BigDecimal;
+import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -40,6 +41,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// `-Dminidote.differential.seed=7` it begins at that seed, and with
 /// `-Dminidote.differential.group=stream` all of them are about commands of that group.
 ///
+/// Half of the sequences run in a cluster of two members, which writes in another way than a lone
+/// node. In half of these no update becomes stable before the sequence ends.
+///
 /// What is known to differ is left out: INCRBYFLOAT of more digits than 17, where Redis rounds and
 /// Minidote does not; scores that it rounds whenever they are increased; the score -0, which
 /// Minidote shows as 0; bounds of scores with a zero byte, at which Redis ends them; bounds on
@@ -64,6 +68,11 @@ class DifferentialTest {
     private final ScheduledExecutorService time = Executors.newSingleThreadScheduledExecutor();
     private final Map<Reference, RedisServer> servers = new EnumMap<>(Reference.class);
     private RedisDoor door;
+    private TwoMembers cluster;
+
+    private interface Judge {
+        List<?> differences(Sequence sequence) throws IOException;
+    }
 
     @BeforeAll
     void open(@TempDir Path folder) throws IOException {
@@ -77,6 +86,7 @@ class DifferentialTest {
         door =
                 RedisDoor.open(
                         RedisDoorOptions.at(0), replicas.node("a"), Admin.none(), NodeInfo.none());
+        cluster = new TwoMembers(time);
     }
 
     @AfterAll
@@ -85,49 +95,94 @@ class DifferentialTest {
         if (door != null) {
             door.close();
         }
+        if (cluster != null) {
+            cluster.close();
+        }
         servers.values().forEach(RedisServer::close);
     }
 
     @ParameterizedTest
     @EnumSource
     void minidoteAnswersAsTheServerDoes(Reference reference) throws IOException {
-        var second = pair(reference, RespWriter.RESP2);
-        var third = pair(reference, RespWriter.RESP3);
+        var judges = new ArrayList<Judge>();
+        for (var isStable : List.of(true, false)) {
+            for (var protocol : List.of(RespWriter.RESP2, RespWriter.RESP3)) {
+                judges.add(pair(reference, protocol, door.address())::of);
+                judges.add(inCluster(reference, protocol, isStable));
+            }
+        }
+        assertNoDifferences(judges, reference);
+    }
+
+    /// Compares the answers of the first member, and then the data of the second one.
+    private Judge inCluster(Reference reference, int protocol, boolean isStable)
+            throws IOException {
+        var first = pair(reference, protocol, cluster.first());
+        var second = pair(reference, protocol, cluster.second());
+        return all -> {
+            var sequence =
+                    all.with(all.requests().stream().filter(each -> !generatesId(each)).toList());
+            var found = new ArrayList<Object>(cluster.run(isStable, () -> first.of(sequence)));
+            second.ofData(sequence).forEach(each -> found.add("at the second member: " + each));
+            found.addAll(cluster.differentDigests());
+            return found;
+        };
+    }
+
+    /// Each member generates sequence numbers of its own.
+    private static boolean generatesId(List<String> request) {
+        return request.contains("XADD") && request.stream().anyMatch(word -> word.endsWith("-*"));
+    }
+
+    /// Requests of a pipeline share transactions, and single requests don't. The events of single
+    /// requests are compared with Redis in [KeyEventsTest].
+    @Test
+    void aPipelineHasTheKeyEventsOfItsSingleRequests() throws IOException {
+        try (var alone = new HeardEvents(door.address());
+                var both = new HeardEvents(cluster.first(), cluster.second())) {
+            assertNoDifferences(
+                    List.of(alone::differences, both::differences, both::differences),
+                    Reference.REDIS);
+        }
+    }
+
+    /// The judges take turns.
+    private static void assertNoDifferences(List<Judge> judges, Reference reference)
+            throws IOException {
         var found = new ArrayList<String>();
-        for (var done = 0; done < SEQUENCES && found.size() < MOST; done++) {
-            var pair = done % 2 == 0 ? second : third;
-            var all = Sequence.of(FIRST_SEED + done, GROUP);
+        for (var seed = FIRST_SEED; seed < FIRST_SEED + SEQUENCES && found.size() < MOST; seed++) {
+            var judge = judges.get(seed % judges.size());
+            var all = Sequence.of(seed, GROUP);
             var sequence = all.with(reference.comparable(all.requests()));
-            var differences = pair.of(sequence);
+            var differences = judge.differences(sequence);
             if (!differences.isEmpty()) {
-                found.add(report(pair, sequence, differences));
+                found.add(report(judge, sequence, differences));
             }
         }
         assertThat(found).isEmpty();
     }
 
     /// The shortest sequence that shows a difference, if it shows by itself.
-    private static String report(
-            Comparison pair, Sequence sequence, List<Comparison.Difference> differences)
+    private static String report(Judge judge, Sequence sequence, List<?> differences)
             throws IOException {
-        var shortest = shortened(pair, sequence);
-        var shown = pair.of(shortest);
+        var shortest = shortened(judge, sequence);
+        var shown = judge.differences(shortest);
         return Stream.of(
                         Stream.of("seed %d".formatted(sequence.seed())),
-                        shortest.requests().stream().map(words -> "> " + String.join(" ", words)),
-                        (shown.isEmpty() ? differences : shown)
-                                .stream().map(Comparison.Difference::toString))
+                        (shown.isEmpty() ? sequence : shortest)
+                                .requests().stream().map(words -> "> " + String.join(" ", words)),
+                        (shown.isEmpty() ? differences : shown).stream().map(Object::toString))
                 .flatMap(lines -> lines)
                 .collect(Collectors.joining("\n"));
     }
 
-    private static Sequence shortened(Comparison pair, Sequence sequence) throws IOException {
+    private static Sequence shortened(Judge judge, Sequence sequence) throws IOException {
         var shortest = sequence;
         for (var i = sequence.requests().size() - 1; i >= 0; i--) {
             var without = new ArrayList<>(shortest.requests());
             without.remove(i);
             var shorter = sequence.with(without);
-            if (!pair.of(shorter).isEmpty()) {
+            if (!judge.differences(shorter).isEmpty()) {
                 shortest = shorter;
             }
         }
@@ -225,16 +280,17 @@ class DifferentialTest {
     }
 
     private Comparison pair(int protocol) throws IOException {
-        return pair(Reference.REDIS, protocol);
+        return pair(Reference.REDIS, protocol, door.address());
     }
 
-    private Comparison pair(Reference reference, int protocol) throws IOException {
+    private Comparison pair(Reference reference, int protocol, InetSocketAddress minidote)
+            throws IOException {
         var pair =
                 new Comparison(
                         reference,
                         new RespClient(
                                 servers.get(reference).address(), StandardCharsets.ISO_8859_1),
-                        new RespClient(door.address(), StandardCharsets.ISO_8859_1));
+                        new RespClient(minidote, StandardCharsets.ISO_8859_1));
         pair.redis().ask("HELLO", Integer.toString(protocol));
         pair.minidote().ask("HELLO", Integer.toString(protocol));
         return pair;

@@ -108,6 +108,14 @@ class KeyEventsTest {
                     "RPOP l",
                     "LMOVE l l2 LEFT RIGHT",
                     "LPOP l2",
+                    "RPUSH ends a",
+                    "EXPIRE ends 100",
+                    "LPOP ends",
+                    "RPUSH ends a",
+                    "HDEL fields f",
+                    "HSETEX fields EX 100 FIELDS 2 f 1 g 2",
+                    "HDEL fields f",
+                    "HSET fields f 1",
                     "LPUSH l a b",
                     "BLPOP l 1",
                     "XADD x 1-1 a b",
@@ -181,8 +189,11 @@ class KeyEventsTest {
     @Test
     void areRedissOwnWhereACommandDidIt(@TempDir Path folder) throws IOException {
         try (var redis = new RedisServer(Program.REDIS_8, folder);
-                var door = open(Replicas.running("a").node("a"))) {
-            assertThat(conversation(door.address())).isEqualTo(conversation(redis.address()));
+                var alone = open(Replicas.running("a").node("a"));
+                var member = open(Replicas.running("a", "b").node("a"))) {
+            var expected = conversation(redis.address());
+            assertThat(conversation(alone.address())).containsExactlyElementsOf(expected);
+            assertThat(conversation(member.address())).containsExactlyElementsOf(expected);
         }
     }
 

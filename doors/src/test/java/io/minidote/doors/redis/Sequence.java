@@ -60,6 +60,10 @@ record Sequence(int seed, List<String> keys, List<List<String>> requests) {
     private static final Set<List<String>> ENDS =
             Set.of(List.of("EXEC"), List.of("DISCARD"), List.of("UNWATCH"));
 
+    /// Returns a connection to its first state.
+    static final List<List<String>> ENDING =
+            List.of(List.of("DISCARD"), List.of("UNWATCH"), List.of("SELECT", "0"));
+
     private static final Set<String> READS =
             Commands.ALL.stream()
                     .filter(command -> command.action() instanceof Command.Action.Read)

@@ -1,6 +1,7 @@
 package io.minidote.doors.redis.pubsub;
 
 import io.minidote.base.Bytes;
+import io.minidote.crdt.Expiry;
 import io.minidote.doors.redis.command.Attempt;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Request;
@@ -154,6 +155,9 @@ public final class KeyEvents {
                 continue;
             }
             var name = EventNames.of(effect);
+            if (name.equals(EventNames.GONE) && effect.key().type() == Expiry.TYPE) {
+                continue; // it would repeat the event of its command
+            }
             var exact =
                     by.map(who -> EventNames.of(who.command(), who.request(), name)).orElse(name);
             if (!exact.equals(EventNames.GONE)) {
