@@ -17,6 +17,7 @@ interface AllSettings
             List.of(
                     NODE_NAME,
                     DATA_DIR,
+                    PATHS_RELATIVE_TO,
                     REDIS_HOST,
                     REDIS_PORT,
                     REDIS_PASSWORD,

@@ -22,11 +22,9 @@ import io.minidote.storage.LogOptions;
 import io.minidote.storage.Retention;
 import io.minidote.storage.SyncMode;
 import java.io.IOException;
-import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -35,9 +33,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.tomlj.Toml;
-import org.tomlj.TomlArray;
-import org.tomlj.TomlParseResult;
 
 /// The values of all [Setting]s, and their sources.
 ///
@@ -63,7 +58,7 @@ public final class Configuration {
     private static final String KUBERNETES =
             "MINIDOTE_(PORT=|(\\w+_)?(SERVICE_|PORT_[0-9]+_|PORT=(tcp|udp|sctp)://)).*";
 
-    private record Chosen(Object value, String source) {}
+    record Chosen(Object value, String source) {}
 
     /// Settings that are not at their default, by key.
     private final SortedMap<String, Chosen> chosen;
@@ -78,6 +73,13 @@ public final class Configuration {
         return new Configuration(new TreeMap<>());
     }
 
+    /// The settings in a file such as `minidote.toml`. The environment has no influence.
+    ///
+    /// @throws WrongConfiguration if the file is missing, or a setting is unknown or invalid
+    public static Configuration load(Path file) throws IOException {
+        return load(file, ConfigurationFile.read(file, ""), Map.of(), Map.of());
+    }
+
     /// What is in force when `minidote` is started.
     ///
     /// @param folder where [#FILE] is looked for
@@ -90,18 +92,22 @@ public final class Configuration {
             Map<String, String> environment,
             Map<String, String> flags)
             throws IOException {
-        var chosen = new TreeMap<String, Chosen>();
         var path = file.orElse(folder.resolve(FILE));
-        if (Files.isDirectory(path)) {
-            throw new WrongConfiguration(
-                    "%s%s is a folder, but must be a file of settings"
-                            .formatted(file.isPresent() ? "--config " : "", path));
-        }
-        if (Files.exists(path)) {
-            readFile(path, chosen);
-        } else if (file.isPresent()) {
-            throw new WrongConfiguration("--config %s: there is no such file".formatted(path));
-        }
+        return load(
+                path,
+                file.isPresent() || Files.exists(path)
+                        ? ConfigurationFile.read(path, file.isPresent() ? "--config " : "")
+                        : Map.of(),
+                environment,
+                flags);
+    }
+
+    private static Configuration load(
+            Path file,
+            Map<String, Chosen> inFile,
+            Map<String, String> environment,
+            Map<String, String> flags) {
+        var chosen = new TreeMap<>(inFile);
         readEnvironment(environment, chosen);
         flags.forEach((key, text) -> {
             var setting = named(key, "flag --" + key.replace('.', '-'));
@@ -111,62 +117,11 @@ public final class Configuration {
                             setting.parse(text, "flag " + setting.flag()),
                             "flag " + setting.flag()));
         });
+        ConfigurationFile.resolvePaths(file, inFile, chosen);
         var configuration = new Configuration(chosen);
         configuration.demandPlace();
         var _ = configuration.shards();
         return configuration;
-    }
-
-    private static void readFile(Path path, Map<String, Chosen> chosen) throws IOException {
-        var text = read(path);
-        var toml = Toml.parse(text);
-        if (toml.hasErrors()) {
-            var first = toml.errors().getFirst();
-            var line = first.position().line();
-            throw new WrongConfiguration(
-                    "%s:%d is not TOML: %s"
-                            .formatted(
-                                    path,
-                                    line,
-                                    text.lines()
-                                            .skip(line - 1)
-                                            .findFirst()
-                                            .flatMap(SettingsText::lookalike)
-                                            .orElseGet(() ->
-                                                    Excerpt.of(
-                                                            String.valueOf(first.getMessage())))));
-        }
-        for (var key : toml.dottedKeySet()) {
-            var position = toml.inputPositionOf(key);
-            var source = path + ":" + (position == null ? "?" : position.line());
-            var setting = named(key, source);
-            if (setting.once()) {
-                throw new WrongConfiguration(
-                        "%s (%s) is said at one start only: use the flag %s"
-                                .formatted(key, source, setting.flag()));
-            }
-            chosen.put(key, new Chosen(setting.parse(text(toml, key), source), source));
-        }
-    }
-
-    private static String read(Path path) throws IOException {
-        try {
-            return SettingsText.read(path);
-        } catch (AccessDeniedException denied) {
-            throw new WrongConfiguration(
-                    "%s cannot be read by user %s"
-                            .formatted(path, System.getProperty("user.name")));
-        }
-    }
-
-    private static String text(TomlParseResult toml, String key) {
-        var value = toml.get(key);
-        if (value instanceof TomlArray array) {
-            var parts = new ArrayList<String>();
-            array.toList().forEach(part -> parts.add(String.valueOf(part)));
-            return String.join(",", parts);
-        }
-        return String.valueOf(value);
     }
 
     private static void readEnvironment(
@@ -196,7 +151,7 @@ public final class Configuration {
         }
     }
 
-    private static Setting<?> named(String key, String source) {
+    static Setting<?> named(String key, String source) {
         var setting = Setting.named(key);
         if (setting.isEmpty()) {
             var keys = Setting.ALL.stream().map(Setting::key).toList();

@@ -12,6 +12,13 @@ interface NodeSettings {
             new Setting<>(
                     "node.name", SettingType.NAME, "minidote", "name of this node in the cluster");
 
+    Setting<String> PATHS_RELATIVE_TO =
+            new Setting<>(
+                    "paths.relative-to",
+                    SettingType.word("current-folder", "config"),
+                    "current-folder",
+                    "start of relative paths in the file of settings; config: the folder of that file");
+
     Setting<Duration> TRANSACTION_TIMEOUT =
             new Setting<>(
                     "transaction.timeout",

@@ -49,6 +49,38 @@ class ConfigurationTest {
     }
 
     @Test
+    void aFileIsLoadedByItsPath() throws IOException {
+        var file = Files.writeString(folder.resolve("shop.toml"), "data.dir = 'data'");
+        assertThat(Configuration.load(file).get(Setting.DATA_DIR)).isEqualTo(Path.of("data"));
+        assertThatThrownBy(() -> Configuration.load(folder.resolve("none")))
+                .hasMessage(folder.resolve("none") + ": there is no such file");
+        assertThatThrownBy(() -> Configuration.load(folder)).hasMessageContaining("is a folder");
+    }
+
+    @Test
+    void pathsInAFileCanBeginAtItsFolder() throws IOException {
+        var configuration =
+                load(
+                        """
+                        paths.relative-to = "config"
+                        data.dir = "data"
+                        redis.password-file = "../password"
+                        redis.tls.certificate = "/etc/node.pem"
+                        redis.tls.key = "node.key"
+                        redis.tls.ca = ""
+                        """,
+                        Map.of(),
+                        Map.of("redis.tls.key", "node.key"));
+        assertThat(configuration.get(Setting.DATA_DIR)).isEqualTo(folder.resolve("data"));
+        assertThat(configuration.get(Setting.REDIS_PASSWORD_FILE))
+                .contains(folder.resolve("../password"));
+        assertThat(configuration.get(Setting.REDIS_TLS_CERTIFICATE))
+                .contains(Path.of("/etc/node.pem"));
+        assertThat(configuration.get(Setting.REDIS_TLS_KEY)).contains(Path.of("node.key"));
+        assertThat(configuration.get(Setting.REDIS_TLS_CA)).isEmpty();
+    }
+
+    @Test
     void theFileGivesWayToTheEnvironmentAndThatToFlags() throws IOException {
         var configuration =
                 load(
