@@ -30,7 +30,7 @@ import picocli.CommandLine.Spec;
                     + " work. Of a database with shards it saves all, each at a moment of its own.",
             "",
             "`minidote restore` brings it back, into this or another cluster. Users and their passwords"
-                    + " are in the file only with --users.",
+                    + " are in the file only with --users. The patterns of strong keys are always in it.",
             "",
             "Examples:",
             "  minidote backup monday.backup",
@@ -94,6 +94,7 @@ final class BackupCommand implements Callable<Integer> {
             for (var shard : shards.all()) {
                 exports.add(begin(shard, moment, users));
             }
+            var patterns = BackupPatterns.of(shards, err);
             var progress =
                     new ProgressLine(err, "saved", exports.stream().mapToLong(Export::keys).sum());
             try (var backup =
@@ -127,6 +128,7 @@ final class BackupCommand implements Callable<Integer> {
                         }
                     }
                 }
+                patterns.write(backup);
                 backup.complete();
                 return keys;
             }

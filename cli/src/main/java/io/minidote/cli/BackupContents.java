@@ -19,6 +19,7 @@ final class BackupContents {
 
     final Path file;
     final BackupUsers users = new BackupUsers();
+    final BackupPatterns patterns = new BackupPatterns();
 
     /// The keys whose data is damaged, or of a later release.
     final Set<BackupFile.Name> damaged = new LinkedHashSet<>();
@@ -43,6 +44,8 @@ final class BackupContents {
                 entry -> {
                     if (entry.isUser()) {
                         users.add(entry);
+                    } else if (entry.isPattern()) {
+                        patterns.add(entry);
                     } else if (!add(entry, thoroughly)) {
                         damaged.add(entry.name());
                     }
@@ -81,7 +84,7 @@ final class BackupContents {
                     var slot = entry.name().slot();
                     for (var i = 0; i < shards.size(); i++) {
                         if (shards.get(i).owns(slot)
-                                && !entry.isUser()
+                                && entry.isKey()
                                 && !damaged.contains(entry.name())) {
                             sizes.get(i).add(entry, entry.part().orElseThrow());
                         }

@@ -57,7 +57,7 @@ final class BackupFile {
         }
     }
 
-    /// A key, a part of a large key, or a user.
+    /// A key, a part of a large key, a user, or a pattern of strong keys.
     ///
     /// @param expires in milliseconds since 1970; 0 without an expiry
     record Entry(String bucket, String key, long expires, String data) {
@@ -68,6 +68,14 @@ final class BackupFile {
 
         boolean isUser() {
             return bucket.equals(USERS);
+        }
+
+        boolean isPattern() {
+            return bucket.equals(BackupPatterns.BUCKET);
+        }
+
+        boolean isKey() {
+            return !isUser() && !isPattern();
         }
 
         boolean isPart() {

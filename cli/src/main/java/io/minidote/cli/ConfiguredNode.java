@@ -27,17 +27,53 @@ record ConfiguredNode(Configuration configuration) {
     /// Returns nothing if the settings cannot be read, because they belong to another program or
     /// user.
     static Optional<ConfiguredNode> find(Map<String, String> environment) {
+        try {
+            return Optional.of(load(environment, Files::isReadable));
+        } catch (IOException | WrongConfiguration unreadable) {
+            return Optional.empty();
+        }
+    }
+
+    /// Whether a file or the environment describes a node, even with errors. A password alone is a
+    /// login.
+    static boolean hasSettings(Map<String, String> environment) {
+        return Files.exists(Path.of(Configuration.FILE))
+                || !Files.notExists(SERVICE)
+                || find(environment).isEmpty()
+                || Setting.ALL.stream()
+                        .filter(each -> each != Setting.REDIS_PASSWORD)
+                        .filter(each -> each != Setting.REDIS_PASSWORD_FILE)
+                        .anyMatch(each -> environment.containsKey(each.variable()));
+    }
+
+    /// @throws CommandFailed if the settings cannot be read
+    static ConfiguredNode demand(Map<String, String> environment) {
+        try {
+            return load(environment, file -> !Files.notExists(file));
+        } catch (IOException | WrongConfiguration unreadable) {
+            throw new CommandFailed(
+                    ExitCode.USAGE,
+                    "the configured node is unknown, so name a node with --at: "
+                            + unreadable.getMessage(),
+                    unreadable);
+        }
+    }
+
+    /// @param counts whether to use the file of the installed service
+    private static ConfiguredNode load(Map<String, String> environment, Predicate<Path> counts)
+            throws IOException {
         var folder = Path.of("");
         var file =
                 Optional.of(SERVICE)
                         .filter(each -> !Files.exists(folder.resolve(Configuration.FILE)))
-                        .filter(Files::isReadable);
-        try {
-            return Optional.of(
-                    new ConfiguredNode(Configuration.load(folder, file, environment, Map.of())));
-        } catch (IOException | WrongConfiguration unreadable) {
-            return Optional.empty();
-        }
+                        .filter(counts);
+        // The node may have a larger heap than this command.
+        var usual = Configuration.defaults();
+        var memory =
+                Map.of(
+                        Setting.MEMORY_MAX.key(), usual.text(Setting.MEMORY_MAX),
+                        Setting.MEMORY_RESERVE.key(), usual.text(Setting.MEMORY_RESERVE));
+        return new ConfiguredNode(Configuration.load(folder, file, environment, memory));
     }
 
     /// Loopback if the node listens there; otherwise its first address.

@@ -173,6 +173,7 @@ final class RestoreCommand implements Callable<Integer> {
         restoreKeys(backup, shares);
         var unrestored = takeProblems(shares);
         say("restored %,d keys", sent - unrestored.size());
+        var hasPatterns = restorePatterns(backup.patterns, shares);
         for (var share : shares) {
             for (var request : share.userRequests()) {
                 BackupCommand.answered(share.shard().connection().call(request));
@@ -188,7 +189,31 @@ final class RestoreCommand implements Callable<Integer> {
                 shares.stream().flatMap(share -> share.pipeline().kept.stream()).toList());
         list("not deleted", undeleted);
         list("not restored", unrestored);
-        return undeleted.isEmpty() && unrestored.isEmpty() ? ExitCode.OK : ExitCode.FAILED;
+        return undeleted.isEmpty() && unrestored.isEmpty() && hasPatterns
+                ? ExitCode.OK
+                : ExitCode.FAILED;
+    }
+
+    /// They follow the keys, because a strong write is smaller and slower than an import. They
+    /// precede the users, which may take away the right to add them.
+    ///
+    /// @return whether there was no problem
+    private boolean restorePatterns(BackupPatterns patterns, List<Share> shares)
+            throws IOException {
+        var problems = new ArrayList<String>();
+        for (var share : shares) {
+            problems.addAll(patterns.restore(share.shard()));
+        }
+        if (!problems.isEmpty()) {
+            var err = spec.commandLine().getErr();
+            err.println("not in force: " + problems.size() + " patterns of strong keys");
+            problems.stream().limit(SHOWN).forEach(each -> err.println("  " + each));
+        } else if (patterns.count() > 0) {
+            say(
+                    "restored %,d patterns of strong keys; fencing numbers since the backup will repeat",
+                    patterns.count());
+        }
+        return problems.isEmpty();
     }
 
     private void restoreKeys(BackupContents backup, List<Share> shares) throws IOException {
@@ -202,7 +227,7 @@ final class RestoreCommand implements Callable<Integer> {
             BackupFile.read(
                     backup.file,
                     entry -> {
-                        if (!entry.isUser()) {
+                        if (entry.isKey()) {
                             route(entry, shares);
                             progress.at(sent);
                         }

@@ -31,6 +31,7 @@ record RestoreFlush(
                 checkRight("MINIDOTE.CLEAR", entry.bucket(), entry.key(), "0");
             }
         });
+        backup.patterns.check(connection);
         if (backup.hasConcurrentValues()) {
             checkRight("MINIDOTE.BEGIN");
             checkRight("MINIDOTE.COMMIT");
@@ -39,7 +40,7 @@ record RestoreFlush(
             BackupFile.read(
                     backup.file,
                     entry -> {
-                        if (!entry.isUser() && shard.owns(entry.name().slot())) {
+                        if (entry.isKey() && shard.owns(entry.name().slot())) {
                             checkRight("MINIDOTE.IMPORT", entry.bucket(), entry.key(), "0", "");
                         }
                     });

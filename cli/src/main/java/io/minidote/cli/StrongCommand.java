@@ -25,7 +25,7 @@ import picocli.CommandLine.Spec;
                     + " and job queues.",
             "",
             "  add PATTERN      makes keys strong, and waits until that is in force",
-            "  remove PATTERN   makes them causal again",
+            "  remove PATTERN   makes them causal again; needs a quorum",
             "  list             the patterns, the leader and the voters",
             "  restart          continues with the reachable nodes after the loss of",
             "                   the majority; see docs/strong.md first",
@@ -33,6 +33,7 @@ import picocli.CommandLine.Spec;
             "Examples:",
             "  minidote strong add 'lock:*'",
             "  minidote strong add 'bull:mail:*' --database 2 --at 6382",
+            "  minidote strong remove '2/bull:mail:*'",
             "  minidote strong list --json"
         })
 final class StrongCommand implements Callable<Integer> {
@@ -47,7 +48,9 @@ final class StrongCommand implements Callable<Integer> {
             index = "1",
             arity = "0..1",
             paramLabel = "PATTERN",
-            description = "A key, or the beginning of keys and *. It also matches a hash tag.")
+            description =
+                    "A key, or the beginning of keys and *. It also matches a hash tag. It may begin with the"
+                            + " database, as in 0/lock:*.")
     private Optional<String> pattern = Optional.empty();
 
     @Option(
@@ -55,6 +58,12 @@ final class StrongCommand implements Callable<Integer> {
             paramLabel = "N",
             description = "The database of the keys, or the name of a bucket (default: 0).")
     private Optional<String> database = Optional.empty();
+
+    @Option(
+            names = "--literal",
+            description =
+                    "The keys contain characters such as ? or [. With --database, PATTERN has no database.")
+    private boolean literal;
 
     @Option(
             names = "--timeout",
@@ -68,7 +77,8 @@ final class StrongCommand implements Callable<Integer> {
 
     @Option(
             names = "--force",
-            description = "Confirm a restart: the unreachable voters have stopped.")
+            description =
+                    "Confirm a restart, or remove without a quorum: the unreachable voters have stopped.")
     private boolean force;
 
     @Option(
@@ -90,6 +100,9 @@ final class StrongCommand implements Callable<Integer> {
         words.addFirst("strong");
         database.ifPresent(it -> words.addAll(List.of("--database", it)));
         timeout.ifPresent(it -> words.addAll(List.of("--timeout", it.toMillis() + "ms")));
+        if (literal) {
+            words.add("--literal");
+        }
         if (json) {
             words.add("--json");
         }

@@ -29,6 +29,10 @@ final class Target {
     private static final Set<String> LASTING =
             Set.of("digest", "heal", "leave", "rebuild", "strong", "verify");
 
+    /// Requests of `MINIDOTE.ADMIN` that change nothing.
+    private static final Set<String> REPORTS =
+            Set.of("digest", "lost", "members", "status", "strong list", "verify");
+
     private static final String LOOPBACK = "127.0.0.1";
 
     /// The default addresses of `serve` and of the first node of `cluster`.
@@ -37,7 +41,7 @@ final class Target {
 
     /// @param user from the address, if it has one; the use of TLS likewise
     /// @param configured the node at this address, if its settings are known
-    private record Address(
+    record Address(
             String host,
             int port,
             Optional<String> user,
@@ -107,7 +111,7 @@ final class Target {
             paramLabel = "[HOST:]PORT",
             description =
                     "Where the node answers Redis clients (default: the node that the environment and"
-                            + " ./minidote.toml or /etc/minidote/minidote.toml configure, else"
+                            + " ./minidote.toml or /etc/minidote/minidote.toml configure; without such settings"
                             + " 127.0.0.1:6379 and 6381, where serve and cluster are).")
     private String at = "";
 
@@ -118,7 +122,7 @@ final class Target {
     private Optional<String> typed = Optional.empty();
 
     /// The address of the latest login.
-    private @Nullable Address reached;
+    private volatile @Nullable Address reached;
 
     /// The address of a shard, in place of [#at].
     private @Nullable Address shard;
@@ -170,12 +174,17 @@ final class Target {
         request.add("MINIDOTE.ADMIN");
         request.addAll(words);
         var lasts = LASTING.contains(words.getFirst().toLowerCase(Locale.ROOT));
-        return ask(request, lasts ? RespConnection.FOR_EVER : patience);
+        return ask(request, lasts ? RespConnection.FOR_EVER : patience, isReport(words));
+    }
+
+    static boolean isReport(List<String> words) {
+        var request = String.join(" ", words).toLowerCase(Locale.ROOT) + " ";
+        return REPORTS.stream().anyMatch(report -> request.startsWith(report + " "));
     }
 
     /// The lines in a section of INFO.
     List<String> info(String section) {
-        return ask(List.of("INFO", section), patience).lines().toList();
+        return ask(List.of("INFO", section), patience, false).lines().toList();
     }
 
     /// One value in a section of INFO.
@@ -187,17 +196,19 @@ final class Target {
     }
 
     /// Sends a request to the first reachable node, and to no other, even if the reply is an error.
-    private String ask(List<String> request, Duration patience) {
-        return first((address, connection) -> {
-            try (connection) {
-                return ask(address, connection.waiting(patience), request);
-            }
-        });
+    private String ask(List<String> request, Duration patience, boolean isReport) {
+        return first(
+                isReport,
+                (address, connection) -> {
+                    try (connection) {
+                        return ask(address, connection.waiting(patience), request);
+                    }
+                });
     }
 
     /// Connects to the first reachable node, for several requests.
     RespConnection connect() {
-        return first((_, connection) -> connection);
+        return first(false, (_, connection) -> connection);
     }
 
     @FunctionalInterface
@@ -205,13 +216,13 @@ final class Target {
         T apply(Address address, RespConnection connection) throws IOException;
     }
 
-    private <T> T first(Use<T> use) {
+    private <T> T first(boolean isReport, Use<T> use) {
         var failures = new ArrayList<String>();
         var hint =
                 shard == null
                         ? "--at has another address"
                         : "the command needs every shard at its address in shard.map";
-        for (var address : addresses()) {
+        for (var address : addresses(environment(), isReport)) {
             try {
                 var connection = open(address);
                 try {
@@ -234,11 +245,16 @@ final class Target {
                 "no answer from %s; %s".formatted(String.join(", nor from ", failures), hint));
     }
 
-    private List<Address> addresses() {
+    /// The addresses to try, in their order. Only a report may come from another node than the
+    /// configured one, and all requests of a command go to one node.
+    List<Address> addresses(Map<String, String> environment, boolean isReport) {
         if (shard != null) {
             return List.of(shard);
         }
-        var configured = ConfiguredNode.find(environment()).map(Address::of);
+        if (reached != null) {
+            return List.of(reached);
+        }
+        var configured = ConfiguredNode.find(environment).map(Address::of);
         if (!at.isEmpty()) {
             var named = Address.parse(at);
             return List.of(
@@ -246,6 +262,9 @@ final class Target {
                             .filter(_ -> named.user().isEmpty())
                             .filter(own -> own.toString().equals(named.toString()))
                             .orElse(named));
+        }
+        if (!isReport && ConfiguredNode.hasSettings(environment)) {
+            return List.of(Address.of(ConfiguredNode.demand(environment)));
         }
         var addresses = new ArrayList<Address>();
         configured.ifPresent(addresses::add);

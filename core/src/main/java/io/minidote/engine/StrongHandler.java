@@ -12,10 +12,8 @@ import io.minidote.replica.Response;
 import io.minidote.replica.StrongStatus;
 import io.minidote.state.StrongFact;
 import io.minidote.state.StrongKeys;
-import io.minidote.state.StrongRule;
 import io.minidote.strong.Participant;
 import io.minidote.strong.Rules;
-import io.minidote.transaction.Effect;
 import io.minidote.transaction.Transaction;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -27,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Handles the inputs about strong keys: changes their rules, follows the group that runs, and
@@ -35,6 +34,7 @@ final class StrongHandler {
     private final ReplicaContext context;
     private final Writer writer;
     private final StrongHost host;
+    final RuleChanges rules;
 
     /// Null while no group runs, or this replica serves no clients.
     private @Nullable Participant participant;
@@ -58,6 +58,7 @@ final class StrongHandler {
         this.context = context;
         this.writer = writer;
         host = new StrongHost(context, writer, remoteApplier);
+        rules = new RuleChanges(context, writer);
     }
 
     /// The participant in the group that the working state names.
@@ -90,13 +91,17 @@ final class StrongHandler {
             case Input.GroupChanged(var status) ->
                     of(status.group()).ifPresent(it -> it.changed(status));
             case Input.ChangeRule(var id, var rule, var adds) ->
-                    context.reply(id, change(rule, adds));
+                    context.reply(id, rules.change(rule, adds));
+            case Input.RemoveRule(var id, var rule) when context.state.strong().has(rule) ->
+                    run(id, new Rules.Removal(rule));
+            case Input.RemoveRule(var id, var rule) -> context.reply(id, rules.change(rule, false));
+            case Input.WantRules(var wanted) -> rules.want(wanted);
             case Input.RestartGroup(var id) ->
                     context.reply(
                             id,
                             context.serves() && context.state.strong().isEmpty()
                                     ? new Response.Refused("no key is strong, so there is no group")
-                                    : issue(StrongFact.Kind.RESTARTED, StrongFact.NO_RULE));
+                                    : rules.issue(StrongFact.Kind.RESTARTED, StrongFact.NO_RULE));
         }
     }
 
@@ -113,49 +118,6 @@ final class StrongHandler {
                 && StrongKeys.hasAnswers(tagged.payload())) {
             participant.delivered(tagged.payload().announced());
         }
-    }
-
-    // --- rules
-
-    private Response change(StrongRule rule, boolean adds) {
-        var keys = context.state.strong();
-        var problem = rule.problem();
-        if (problem.isPresent()) {
-            return new Response.Refused(problem.get());
-        }
-        if (context.serves() && keys.has(rule) == adds) {
-            return new Response.Updated(clock(), false);
-        }
-        if (adds && keys.rules().size() >= Rules.MOST) {
-            return new Response.Refused(
-                    "there are %d patterns of strong keys already: replace some by a common beginning"
-                            .formatted(Rules.MOST));
-        }
-        return issue(adds ? StrongFact.Kind.ADDED : StrongFact.Kind.REMOVED, rule);
-    }
-
-    private Response issue(StrongFact.Kind kind, StrongRule rule) {
-        if (!context.serves() || context.leave.isPresent()) {
-            return new Response.Loading(context.progress());
-        }
-        if (context.state.level() < StrongKeys.LEVEL) {
-            return new Response.Refused(writer.notYet());
-        }
-        var keys = context.state.strong();
-        var first = writer.nextDot();
-        var facts = new ArrayList<Effect<?, ?, ?>>();
-        facts.add(new StrongFact(keys.version() + 1, kind, first, rule).effect(0));
-        if (kind == StrongFact.Kind.ADDED && keys.group().isEmpty()) {
-            facts.add(
-                    new StrongFact(
-                                    keys.version() + 1,
-                                    StrongFact.Kind.FOUNDED,
-                                    first.plus(1),
-                                    StrongFact.NO_RULE)
-                            .effect(1));
-        }
-        return writer.issue(new Transaction.Changes(facts), facts.size())
-                .orElseGet(() -> new Response.Updated(clock(), true));
     }
 
     private VectorClock clock() {
@@ -274,11 +236,12 @@ final class StrongHandler {
     }
 
     void step() {
+        rules.addWanted();
         var epoch = context.state.strong().epoch();
         if (epoch.isEmpty()) {
             return;
         }
-        Rules.owed(host).ifPresent(kind -> issue(kind, StrongFact.NO_RULE));
+        Rules.owed(host).ifPresent(kind -> rules.issue(kind, StrongFact.NO_RULE));
         var it = current();
         if (it != null) {
             it.step();
@@ -358,7 +321,7 @@ final class StrongHandler {
 
     StrongStatus status() {
         return new StrongStatus(
-                Rules.status(host),
+                Stream.concat(Rules.status(host).stream(), rules.waiting().stream()).toList(),
                 Optional.ofNullable(participant).map(Participant::status),
                 participant == null ? 0 : participant.reachable(),
                 open.size(),

@@ -35,6 +35,8 @@ final class StrongHost implements Host {
     private final RemoteApplier remoteApplier;
     @Nullable Function<Bytes, Intent> intents;
     Duration timeout = Duration.ofSeconds(5);
+    private long version;
+    private Instant rulesChanged = Instant.MIN;
 
     StrongHost(ReplicaContext context, Writer writer, RemoteApplier remoteApplier) {
         this.context = context;
@@ -85,6 +87,15 @@ final class StrongHost implements Host {
     @Override
     public Duration timeout() {
         return timeout;
+    }
+
+    @Override
+    public Instant rulesChanged() {
+        if (version != context.state.strong().version()) {
+            version = context.state.strong().version();
+            rulesChanged = now();
+        }
+        return rulesChanged;
     }
 
     @Override

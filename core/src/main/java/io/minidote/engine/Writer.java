@@ -352,7 +352,8 @@ final class Writer {
                 request.isEmpty()
                         ? Optional.<RequestRecord>empty()
                         : Optional.of(request.get().record(remembered((Bytes) result, builder)));
-        var refusal = install(builder, once);
+        var early = context.strong().rules.refusal(builder.effects());
+        var refusal = early == null ? install(builder, once) : early;
         if (refusal == NEEDS_PARTS) {
             return false;
         }

@@ -261,8 +261,15 @@ public sealed interface Input {
     /// Sets `strong.timeout`. It begins with 5 s.
     record StrongTimeout(Duration timeout) implements OfGroup {}
 
-    /// Adds or removes a rule of strong keys. Answered with [Response.Updated]; its result is
-    /// whether the rules have changed.
+    /// Sets `strong.keys`. Each rule is added once, as soon as the cluster accepts it. Writes of
+    /// its keys are refused until then.
+    record WantRules(List<StrongRule> rules) implements OfGroup {}
+
+    /// Removes a rule of strong keys by an entry of the group. Answered like a strong update.
+    record RemoveRule(CallId id, StrongRule rule) implements Request, OfGroup {}
+
+    /// Adds or removes a rule of strong keys without the group. Answered with [Response.Updated];
+    /// its result is whether the rules have changed.
     record ChangeRule(CallId id, StrongRule rule, boolean adds) implements Request, OfGroup {}
 
     /// Replaces the group by a new one that this replica founds. Answered with [Response.Updated].

@@ -28,7 +28,32 @@ public record StrongStatus(
 
     /// @param isInForce whether writes of its keys are linearizable
     /// @param missing the members that have not confirmed it
-    public record Rule(StrongRule rule, boolean isInForce, List<ReplicaId> missing) {}
+    /// @param obstacle for a rule of `strong.keys` that is not added yet: the event that it awaits
+    public record Rule(
+            StrongRule rule,
+            boolean isInForce,
+            List<ReplicaId> missing,
+            Optional<String> obstacle) {
+        public Rule(StrongRule rule, boolean isInForce, List<ReplicaId> missing) {
+            this(rule, isInForce, missing, Optional.empty());
+        }
+
+        /// `in force`, or a clause that begins with `waits for`.
+        public String state() {
+            if (isInForce) {
+                return "in force";
+            }
+            var names = String.join(", ", missing.stream().map(ReplicaId::toString).toList());
+            return "waits for "
+                    + obstacle.map(it -> names.isEmpty() ? it : it + ": " + names)
+                            .orElse(names.isEmpty() ? "the voters" : names);
+        }
+
+        /// The reason to refuse a write of its keys.
+        public String notInForce() {
+            return "the pattern %s is not in force yet: it %s".formatted(rule, state());
+        }
+    }
 
     /// Whether a leader is known, and a majority of the voters is reachable.
     public boolean hasQuorum() {

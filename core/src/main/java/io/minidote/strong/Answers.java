@@ -25,12 +25,17 @@ record Answers(long process, long first, List<Object> results) {
     private static final int OUT_OF_MEMORY = 3;
     private static final int NO_ROOM = 4;
 
+    /// Begins the text of a [#REFUSED] that is a [Response.NoQuorum]. The earlier release reads no
+    /// further kind.
+    private static final String NO_QUORUM = "no quorum: ";
+
     /// The maximum length of a result.
     static int length(Object result) {
         return 20
                 + switch (result) {
                     case Bytes bytes -> bytes.length();
                     case Response.Refused(var why) -> Bytes.of(why).length();
+                    case Response.NoQuorum(var why) -> Bytes.of(NO_QUORUM + why).length();
                     default -> 0;
                 };
     }
@@ -52,6 +57,10 @@ record Answers(long process, long first, List<Object> results) {
                 case Response.Refused(var why) -> {
                     out.writeByte(REFUSED);
                     out.writeBytes(Bytes.of(why));
+                }
+                case Response.NoQuorum(var why) -> {
+                    out.writeByte(REFUSED);
+                    out.writeBytes(Bytes.of(NO_QUORUM + why));
                 }
                 case Response.OutOfMemory(var used, var max) -> {
                     out.writeByte(OUT_OF_MEMORY);
@@ -78,6 +87,12 @@ record Answers(long process, long first, List<Object> results) {
                 : Optional.empty();
     }
 
+    private static Response refusal(String text) {
+        return text.startsWith(NO_QUORUM)
+                ? new Response.NoQuorum(text.substring(NO_QUORUM.length()))
+                : new Response.Refused(text);
+    }
+
     private static Answers readAll(ByteReader in) {
         var answers = new Answers(in.readLong(), in.readVarint(), new ArrayList<>());
         while (in.remaining() > 0) {
@@ -85,7 +100,7 @@ record Answers(long process, long first, List<Object> results) {
                     switch ((int) in.readVarint(NO_ROOM, "a kind of result")) {
                         case BYTES -> in.readBytes();
                         case KEPT -> new Kept((int) in.readVarint(Integer.MAX_VALUE, "a run"));
-                        case REFUSED -> new Response.Refused(in.readBytes().text());
+                        case REFUSED -> refusal(in.readBytes().text());
                         case OUT_OF_MEMORY ->
                                 new Response.OutOfMemory(in.readVarint(), in.readVarint());
                         default -> new Response.NoRoom();

@@ -19,7 +19,9 @@ import io.minidote.replica.Intent;
 import io.minidote.replica.NamedRequest;
 import io.minidote.replica.RequestId;
 import io.minidote.replica.Response;
+import io.minidote.replica.StrongStatus;
 import io.minidote.state.StrongFact;
+import io.minidote.state.StrongRule;
 import io.minidote.transaction.Announcement;
 import io.minidote.transaction.Effect;
 import io.minidote.transaction.Transaction;
@@ -52,6 +54,7 @@ final class EntryDraft {
     private final List<Effect<?, ?, ?>> notes = new ArrayList<>();
     private final List<Announcement> answers = new ArrayList<>();
     private final Set<RequestId> ids = new TreeSet<>();
+    private final List<StrongStatus.Rule> unconfirmed;
     private Head head;
     private int bytes;
     private long growth;
@@ -63,6 +66,7 @@ final class EntryDraft {
         state = new DraftedState(host.state());
         after = host.delivered();
         head = host.head(group);
+        unconfirmed = Rules.unconfirmed(host);
         now = host.expiryTime();
     }
 
@@ -90,6 +94,9 @@ final class EntryDraft {
         var request = intent.request();
         if (isFull || request.isPresent() && !ids.add(request.get().id())) {
             return null;
+        }
+        if (intent instanceof Rules.Removal(var rule)) {
+            return remove(rule);
         }
         var builder =
                 new TransactionBuilder(
@@ -127,6 +134,14 @@ final class EntryDraft {
         var effects = builder.end();
         if (effects.isEmpty() && request.isEmpty() && builder.announced().isEmpty()) {
             return fits(Answers.length(result)) ? result : exceeds();
+        }
+        for (var i = 0; !unconfirmed.isEmpty() && i < effects.size(); i++) {
+            var rule = Rules.hindering(host, unconfirmed, effects.get(i).key()).orElse(null);
+            if (rule != null) {
+                return Rules.isImminent(host, rule)
+                        ? null
+                        : new Response.NoQuorum(rule.notInForce());
+            }
         }
         var once = request.map(named -> named.record(remembered((Bytes) result, builder)));
         var out = new CausalWriter(128);
@@ -194,6 +209,22 @@ final class EntryDraft {
                             .effect(notes.size()));
             bytes += ASKER_BYTES + added.rule().pattern().length();
         }
+    }
+
+    /// @return whether the rule existed
+    private boolean remove(StrongRule rule) {
+        var keys = host.state().strong();
+        if (keys.has(rule)) {
+            notes.add(
+                    new StrongFact(
+                                    keys.version() + 1,
+                                    StrongFact.Kind.REMOVED,
+                                    stamp().first(),
+                                    rule)
+                            .effect(notes.size()));
+            isFull = true;
+        }
+        return keys.has(rule);
     }
 
     GroupEntry end() {

@@ -43,6 +43,9 @@ public interface Host {
     /// `strong.timeout`
     Duration timeout();
 
+    /// The time of the first call of this method after the latest change of the rules.
+    Instant rulesChanged();
+
     /// The time of the next transaction.
     HybridTime nextTime();
 

@@ -2,12 +2,17 @@ package io.minidote.strong;
 
 import io.minidote.broadcast.Stability;
 import io.minidote.clock.ReplicaId;
+import io.minidote.crdt.Key;
+import io.minidote.replica.Intent;
 import io.minidote.replica.StrongStatus;
+import io.minidote.replica.Writing;
 import io.minidote.state.StrongFact;
+import io.minidote.state.StrongRule;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /// Decides which [StrongFact]s a replica issues, and when facts count.
 ///
@@ -17,7 +22,51 @@ public final class Rules {
     /// Each write of a bucket is compared with all its rules.
     public static final int MOST = 256;
 
+    /// The call that removes a rule. [EntryDraft] carries it out, because no intent can change the
+    /// hidden set.
+    public record Removal(StrongRule rule) implements Intent {
+        @Override
+        public Outcome on(Writing writing) {
+            return new Outcome.Refused("only an entry of the group removes " + rule);
+        }
+    }
+
     private Rules() {}
+
+    /// The rules that some member may not know yet. That member could still write their keys
+    /// without the group.
+    static List<StrongStatus.Rule> unconfirmed(Host host) {
+        var unconfirmed = new ArrayList<StrongStatus.Rule>(0);
+        for (var fact : host.state().strong().rules()) {
+            var missing =
+                    fact.kind() == StrongFact.Kind.ADDED
+                            ? missing(host, fact)
+                            : List.<ReplicaId>of();
+            if (!missing.isEmpty()) {
+                unconfirmed.add(new StrongStatus.Rule(fact.rule(), false, missing));
+            }
+        }
+        return unconfirmed;
+    }
+
+    /// The unconfirmed rule that keeps the group from changing a key, unless a confirmed one covers
+    /// the key, too.
+    static Optional<StrongStatus.Rule> hindering(
+            Host host, List<StrongStatus.Rule> unconfirmed, Key<?, ?, ?> key) {
+        Predicate<StrongRule> covers = rule -> rule.covers(key.bucket(), key.key());
+        var open = unconfirmed.stream().filter(it -> covers.test(it.rule())).toList();
+        var all = host.state().strong().rules().stream().map(StrongFact::rule);
+        return open.isEmpty() || all.filter(covers).count() > open.size()
+                ? Optional.empty()
+                : Optional.of(open.getFirst());
+    }
+
+    /// Whether a call should wait for the confirmation of a rule. It holds up the later calls of
+    /// its node meanwhile.
+    static boolean isImminent(Host host, StrongStatus.Rule rule) {
+        return rule.missing().stream().allMatch(host::reaches)
+                && host.now().isBefore(host.rulesChanged().plus(host.timeout().dividedBy(2)));
+    }
 
     /// The members that have not confirmed a fact.
     static List<ReplicaId> missing(Host host, StrongFact fact) {

@@ -18,6 +18,7 @@ import io.minidote.replica.Change;
 import io.minidote.replica.GroupPlan;
 import io.minidote.replica.Input;
 import io.minidote.replica.Intent;
+import io.minidote.replica.Response;
 import io.minidote.replica.StrongStatus;
 import io.minidote.state.Location;
 import io.minidote.state.StrongRule;
@@ -27,6 +28,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class StrongRulesTest extends StrongScenario {
@@ -62,6 +65,84 @@ class StrongRulesTest extends StrongScenario {
         cluster.heal("c");
         pass(3_000);
         assertTrue(status(b).strong().rules().getLast().isInForce());
+    }
+
+    @Test
+    void writesWaitForANewRuleAndAreRefusedWhileAMemberLacksIt() {
+        a.ask(id -> new Input.ChangeRule(id, new StrongRule(BUCKET, Bytes.of("t")), true));
+        var early = send(a, "t");
+        pass(1_000);
+        assertEquals("1", early.get());
+
+        cluster.isolate("c");
+        a.ask(id -> new Input.ChangeRule(id, new StrongRule(BUCKET, Bytes.of("*")), true));
+        pass(4_000);
+        var answers = List.of(send(a, "u", "s:n"), send(b, "u", "s:n"), update(b, count("u")));
+        pass(500);
+        assertEquals(
+                List.of("NoQuorum 1", "NoQuorum 2", "NoQuorum"),
+                answers.stream().map(Supplier::get).toList());
+        cluster.heal("c");
+        pass(3_000);
+        var late = send(b, "u");
+        commitAll();
+        assertEquals("1", late.get());
+    }
+
+    @Test
+    void configuredRuleAllowsNoCausalWrite() {
+        cluster.isolate("c");
+        pass(4_000);
+        var rule = new StrongRule(BUCKET, Bytes.of("t"));
+        c.step(
+                new Input.WantRules(List.of(rule)),
+                new Input.Update(
+                        new Cluster.Asked("at once"), VectorClock.EMPTY, cluster.now, count("t")));
+        assertEquals(
+                new Response.NoQuorum(
+                        "the pattern 0/t is not in force yet: it waits for this node to serve writes"),
+                c.answer("at once"));
+        assertEquals("NoQuorum", update(c, count("t")).get());
+        assertEquals("1", update(c, count("other")).get());
+        cluster.heal("c");
+        pass(3_000);
+        var late = update(c, count("t"));
+        pass(500);
+        assertEquals("1", late.get());
+    }
+
+    @Test
+    void configuredRuleWaitsForRoom() {
+        var rules =
+                IntStream.range(0, 256)
+                        .mapToObj(i -> new StrongRule(BUCKET, Bytes.of("t%03d".formatted(i))))
+                        .toList();
+        a.step(new Input.WantRules(rules));
+        assertEquals(
+                "waits for room among the 256 patterns of the cluster",
+                status(a).strong().rules().getLast().state());
+        assertEquals("NoQuorum", update(a, count("t255")).get());
+        a.ask(id -> new Input.ChangeRule(id, RULE, false));
+        assertTrue(a.view.strong().has(rules.getLast()));
+    }
+
+    @Test
+    void removalNeedsAQuorum() {
+        cluster.isolate("c");
+        elect(a, a, b);
+        pass(4_000);
+        assertEquals("NoQuorum", ask(c, id -> new Input.RemoveRule(id, RULE)).get());
+        var removed = ask(b, id -> new Input.RemoveRule(id, RULE));
+        assertTrue(b.view.strong().has(RULE));
+        pass(500);
+        assertEquals("true", removed.get());
+        assertTrue(a.view.strong().isEmpty());
+        assertEquals("NoQuorum", update(c, count("s:n")).get());
+        cluster.heal("c");
+        cluster.settle();
+        assertEquals("1", update(c, count("s:n")).get());
+        cluster.settle();
+        assertEquals(a.view.clock(), status(a).stable());
     }
 
     @Test

@@ -301,6 +301,7 @@ public final class Configuration {
         try {
             limits();
             logOptions(0);
+            PatternText.check(this);
         } catch (IllegalArgumentException wrong) {
             throw new WrongConfiguration(String.valueOf(wrong.getMessage()));
         }
@@ -513,6 +514,7 @@ public final class Configuration {
                 bans(),
                 get(Setting.SHUTDOWN_TIMEOUT),
                 get(Setting.STRONG_TIMEOUT),
+                get(Setting.STRONG_KEYS),
                 GroupOptions.of(get(Setting.STRONG_VOTERS)),
                 fresh -> replica(fresh, eviction),
                 this::logOptions);

@@ -152,9 +152,6 @@ public final class Node implements ReplicaAccess, AutoCloseable {
         listeners.start(started);
         runtime = started;
         started.beginReissuing();
-        if (!configuration.get(Setting.STRONG_KEYS).isEmpty()) {
-            Thread.ofVirtual().start(new StrongAdministration(this)::addConfigured);
-        }
         var _ = started.loop().ended().whenComplete((_, _) -> subscribers.close());
         LOG.info("{} runs on {}", storage.replica(), storage.log().path(""));
     }

@@ -1,6 +1,5 @@
 package io.minidote.node;
 
-import io.minidote.base.Bytes;
 import io.minidote.clock.ReplicaId;
 import io.minidote.link.PeerAddress;
 import io.minidote.link.Place;
@@ -131,7 +130,7 @@ record SettingType<T>(String right, Function<String, T> parse, Function<T, Strin
     static final SettingType<List<StrongRule>> STRONG_RULES =
             new SettingType<>(
                     "a list of databases and patterns, such as 0/lock:*,2/jobs",
-                    text -> WORDS.parse().apply(text).stream().map(SettingType::parseRule).toList(),
+                    text -> WORDS.parse().apply(text).stream().map(PatternText::ofSetting).toList(),
                     rules ->
                             rules.stream()
                                     .map(StrongRule::toString)
@@ -157,20 +156,6 @@ record SettingType<T>(String right, Function<String, T> parse, Function<T, Strin
             }
         }
         return nodes;
-    }
-
-    /// A pattern without a slash is of database 0.
-    private static StrongRule parseRule(String text) {
-        var slash = text.indexOf('/');
-        require(slash != 0);
-        var rule =
-                new StrongRule(
-                        Bytes.of(slash < 0 ? "0" : text.substring(0, slash)),
-                        Bytes.of(text.substring(slash + 1)));
-        if (rule.problem().isPresent()) {
-            throw new IllegalArgumentException(rule.problem().get());
-        }
-        return rule;
     }
 
     static SettingType<Integer> count(int least) {

@@ -11,7 +11,6 @@ import io.minidote.replica.StrongStatus;
 import io.minidote.state.StrongRule;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -20,17 +19,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/// Carries out `strong add`, `remove`, `list` and `restart`, and the setting `strong.keys`. Its
-/// methods block.
+/// Carries out `strong add`, `remove`, `list` and `restart`. Its methods block.
 final class StrongAdministration {
-    private static final Logger LOG = LoggerFactory.getLogger(Node.class);
-
     private static final String USAGE =
-            "add PATTERN [--database N] [--timeout DURATION], remove PATTERN [--database N],"
-                    + " list [--json] or restart [--force]";
+            "add PATTERN [--database N] [--literal] [--timeout DURATION],"
+                    + " remove PATTERN [--database N] [--force], list [--json] or restart [--force]";
+    private static final String LITERAL = "--literal";
+    private static final String FORCE = "--force";
     private static final String DATABASE = "--database";
     private static final String TIMEOUT = "--timeout";
     private static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -53,10 +49,12 @@ final class StrongAdministration {
         try {
             return new Answer.Told(
                     switch (words.isEmpty() ? "" : words.getFirst().toLowerCase(Locale.ROOT)) {
-                        case "add" -> add(words, options(words, DATABASE, TIMEOUT));
-                        case "remove" -> remove(rule(words, options(words, DATABASE)));
+                        case "add" ->
+                                add(pattern(words), options(words, DATABASE, LITERAL, TIMEOUT));
+                        case "remove" ->
+                                remove(pattern(words), options(words, DATABASE, LITERAL, FORCE));
                         case "list" -> list(hasFlag(words, "--json"));
-                        case "restart" -> restart(hasFlag(words, "--force"));
+                        case "restart" -> restart(hasFlag(words, FORCE));
                         default -> throw usage(words);
                     });
         } catch (Refusal refusal) {
@@ -64,23 +62,22 @@ final class StrongAdministration {
         }
     }
 
-    /// Adds the rules of `strong.keys` as soon as the cluster accepts them.
-    void addConfigured() {
-        var logged = new HashSet<String>();
-        for (var rule : node.configuration().get(Setting.STRONG_KEYS)) {
-            while (!node.loop().ended().isDone() && !node.view().strong().has(rule)) {
-                if (ask(id -> new Input.ChangeRule(id, rule, true))
-                                instanceof Response.Refused(var why)
-                        && logged.add(why)) {
-                    LOG.info("strong.keys waits: {}", why);
-                }
-                LockSupport.parkNanos(PAUSE.toNanos());
-            }
+    private String add(String text, Map<String, String> options) throws Refusal {
+        var rule = rule(text, options);
+        var doubt = PatternText.doubt(rule.pattern().text());
+        if (doubt.isPresent() && !options.containsKey(LITERAL) && rule.problem().isEmpty()) {
+            throw new Refusal(doubt.get() + ". If the keys have this character, add --literal");
         }
-    }
-
-    private String add(List<String> words, Map<String, String> options) throws Refusal {
-        var rule = rule(words, options);
+        var ofBucket = ofBucket(text, rule, options);
+        if (ofBucket.filter(it -> isInUse(it.bucket())).isPresent()) {
+            throw new Refusal(
+                    "'%s' may begin with the name of a bucket. Write '%s' --database %s for that bucket, or %s for database 0"
+                            .formatted(
+                                    text,
+                                    ofBucket.get().pattern().text(),
+                                    ofBucket.get().bucket().text(),
+                                    rule));
+        }
         var timeout = options.containsKey(TIMEOUT) ? duration(options.get(TIMEOUT)) : PATIENCE;
         var deadline = deadline(timeout);
         // A new cluster needs a moment to agree on its format level.
@@ -97,21 +94,81 @@ final class StrongAdministration {
                         .orElseThrow(() -> new Refusal(rule + " has been removed meanwhile"));
         if (!added.isInForce()) {
             throw new Refusal(
-                    "%s is added, but not in force yet: it %s; see minidote strong list"
-                            .formatted(rule, StrongReport.state(added)));
+                    "%s is added, but not in force yet: it %s. Writes of its keys are refused until then; see minidote strong list"
+                            .formatted(rule, added.state()));
         }
-        return rule + " is strong; " + new StrongReport(status.strong()).group();
+        return rule
+                + " is strong; "
+                + group(status)
+                + ofBucket.map(it -> "; for a bucket, use --database " + it.bucket().text())
+                        .orElse("");
     }
 
-    private String remove(StrongRule rule) throws Refusal {
-        if (find(status(), rule).isEmpty()) {
-            throw new Refusal(rule + " is no pattern of strong keys; see minidote strong list");
+    /// The other reading of a text such as `jobs/lock:*`: `status` prints a bucket's pattern so.
+    private static Optional<StrongRule> ofBucket(
+            String text, StrongRule rule, Map<String, String> options) {
+        return PatternText.qualified(text)
+                .filter(it -> !options.containsKey(DATABASE) && !it.equals(rule));
+    }
+
+    private boolean isInUse(Bytes bucket) {
+        return node.view().objects().size(bucket) > 0 || node.view().strong().coversAny(bucket);
+    }
+
+    private String remove(String text, Map<String, String> options) throws Refusal {
+        var status = status();
+        var rule = listed(text, options, status);
+        if (options.containsKey(FORCE)) {
+            change(id -> new Input.ChangeRule(id, rule, false));
+        } else {
+            removeByGroup(rule);
         }
-        change(id -> new Input.ChangeRule(id, rule, false));
         var isConfigured = node.configuration().get(Setting.STRONG_KEYS).contains(rule);
         return rule
                 + " is removed"
                 + (isConfigured ? "; strong.keys adds it again at the next start" : "");
+    }
+
+    /// The existing rule that a text means. Every form that `list` and `status` print is accepted.
+    private StrongRule listed(String text, Map<String, String> options, Status status)
+            throws Refusal {
+        var printed =
+                options.containsKey(DATABASE)
+                        ? Optional.of(
+                                new StrongRule(Bytes.of(options.get(DATABASE)), Bytes.of(text)))
+                        : PatternText.qualified(text);
+        if (printed.flatMap(it -> find(status, it)).isPresent()) {
+            return printed.get();
+        }
+        var rule = rule(text, options);
+        if (find(status, rule).isEmpty()) {
+            throw new Refusal(rule + " is no pattern of strong keys; see minidote strong list");
+        }
+        return rule;
+    }
+
+    private void removeByGroup(StrongRule rule) throws Refusal {
+        switch (ask(id -> new Input.RemoveRule(id, rule))) {
+            case Response.Updated _ -> {}
+            case Response.NoQuorum(var why) ->
+                    throw new Refusal(
+                            ("%s is not removed: no quorum (%s). Ask a node with a quorum. --force"
+                                            + " removes it here, and then both sides of a cut can give out one lock")
+                                    .formatted(rule, why));
+            case Response.Unknown(var why) -> {
+                if (find(status(), rule).isPresent()) {
+                    throw new Refusal(
+                            "%s is not removed yet, but may be later: no quorum has confirmed it (%s); see minidote strong list"
+                                    .formatted(rule, why));
+                }
+            }
+            case Response other ->
+                    throw new Refusal(Administration.failed("change of strong keys", other).why());
+        }
+    }
+
+    private String group(Status status) {
+        return new StrongReport(status.strong()).group();
     }
 
     private String list(boolean json) throws Refusal {
@@ -141,37 +198,45 @@ final class StrongAdministration {
                                                 .group()
                                                 .map(GroupStatus::group)
                                                 .equals(group));
-        return "the group is restarted; " + new StrongReport(status.strong()).group();
+        return "the group is restarted; " + group(status);
     }
 
     private static Optional<StrongStatus.Rule> find(Status status, StrongRule rule) {
         return status.strong().rules().stream().filter(it -> it.rule().equals(rule)).findFirst();
     }
 
-    /// A database that is no number is a bucket of HTTP or Java.
-    private StrongRule rule(List<String> words, Map<String, String> options) throws Refusal {
-        var database = options.getOrDefault(DATABASE, "0");
-        int databases = node.configuration().get(Setting.DATABASES);
-        if (database.matches("-?[0-9]*")
-                && !(database.matches("0|[1-9][0-9]{0,8}")
-                        && Integer.parseInt(database) < databases)) {
-            throw new Refusal(
-                    "a database is a number from 0 to %d or the name of a bucket, not '%s'"
-                            .formatted(databases - 1, database));
+    private StrongRule rule(String text, Map<String, String> options) throws Refusal {
+        try {
+            return PatternText.read(
+                    text,
+                    Optional.ofNullable(options.get(DATABASE)),
+                    options.containsKey(LITERAL),
+                    node.configuration().get(Setting.DATABASES));
+        } catch (IllegalArgumentException wrong) {
+            throw new Refusal(String.valueOf(wrong.getMessage()));
         }
-        return new StrongRule(Bytes.of(database), Bytes.of(words.get(1)));
     }
 
-    /// The options behind the verb and the pattern.
+    private static String pattern(List<String> words) throws Refusal {
+        if (words.size() < 2) {
+            throw usage(words);
+        }
+        return words.get(1);
+    }
+
+    /// The options behind the verb and the pattern. A flag has the empty text as its value.
     private static Map<String, String> options(List<String> words, String... allowed)
             throws Refusal {
         var options = new HashMap<String, String>();
-        for (var i = 2; i + 1 < words.size(); i += 2) {
-            options.put(words.get(i), words.get(i + 1));
-        }
-        if (words.size() != 2 + 2 * options.size()
-                || !List.of(allowed).containsAll(options.keySet())) {
-            throw usage(words);
+        var rest = words.listIterator(2);
+        while (rest.hasNext()) {
+            var name = rest.next();
+            var isFlag = name.equals(LITERAL) || name.equals(FORCE);
+            if (!List.of(allowed).contains(name)
+                    || !isFlag && !rest.hasNext()
+                    || options.put(name, isFlag ? "" : rest.next()) != null) {
+                throw usage(words);
+            }
         }
         return options;
     }

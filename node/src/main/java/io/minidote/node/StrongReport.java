@@ -34,6 +34,7 @@ record StrongReport(StrongStatus strong) {
         values.put("pattern", rule.rule().pattern().text());
         values.put("in_force", rule.isInForce());
         values.put("waits_for", rule.missing());
+        values.put("state", rule.state());
         return values;
     }
 
@@ -44,7 +45,7 @@ record StrongReport(StrongStatus strong) {
         }
         var table = new Table("database", "pattern", "state");
         for (var each : strong.rules()) {
-            table.row(each.rule().bucket().text(), each.rule().pattern().text(), state(each));
+            table.row(each.rule().bucket().text(), each.rule().pattern().text(), each.state());
         }
         return table + "\n\n" + group();
     }
@@ -52,16 +53,8 @@ record StrongReport(StrongStatus strong) {
     /// The line of `status`.
     String line() {
         return strong.rules().stream()
-                .map(each -> each.rule() + (each.isInForce() ? "" : " (" + state(each) + ")"))
+                .map(each -> each.rule() + (each.isInForce() ? "" : " (" + each.state() + ")"))
                 .collect(Collectors.joining(", ", "", "; " + group()));
-    }
-
-    static String state(StrongStatus.Rule rule) {
-        if (rule.isInForce()) {
-            return "in force";
-        }
-        return "waits for "
-                + (rule.missing().isEmpty() ? "the voters" : StatusReport.names(rule.missing()));
     }
 
     String group() {

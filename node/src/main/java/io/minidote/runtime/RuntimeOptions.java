@@ -3,10 +3,12 @@ package io.minidote.runtime;
 import io.minidote.consensus.GroupOptions;
 import io.minidote.membership.Bans;
 import io.minidote.replica.Settings;
+import io.minidote.state.StrongRule;
 import io.minidote.storage.LogOptions;
 import io.minidote.storage.Retention;
 import io.minidote.storage.SyncMode;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.LongFunction;
 
 /// The settings of the loop and of the files it writes.
@@ -25,6 +27,7 @@ import java.util.function.LongFunction;
 /// @param bans `peer.banned` and `peer.admitted`
 /// @param shutdownTimeout `shutdown.timeout`
 /// @param strongTimeout `strong.timeout`
+/// @param strongKeys `strong.keys`
 /// @param replica the settings of a replica, by a random number that names a cluster it founds
 /// @param log the options of an operation log, by the salt of its checksums
 public record RuntimeOptions(
@@ -44,6 +47,7 @@ public record RuntimeOptions(
         Bans bans,
         Duration shutdownTimeout,
         Duration strongTimeout,
+        List<StrongRule> strongKeys,
         GroupOptions group,
         LongFunction<Settings> replica,
         LongFunction<LogOptions> log) {

@@ -103,6 +103,7 @@ final class Turns {
         inputs.add(new Input.Tick(node.clock.now(), Instant.now()));
         inputs.add(new Input.Notify(node.gateway.isNoticing()));
         inputs.add(new Input.StrongTimeout(node.options.strongTimeout()));
+        inputs.add(new Input.WantRules(node.options.strongKeys()));
         inputs.add(new Input.Ban(node.options.bans()));
         inputs.add(new Input.Expelled(toldExpelled));
         inputs.addAll(holds.values());

@@ -77,11 +77,21 @@ public final class Exports {
         }
         return switch (request.keyword(1)) {
             case "LIMITS" -> limits();
+            case "PATTERNS" -> patterns(open == null ? client.replica().view() : open.view);
             case "BEGIN" -> begin(request, client.replica().view());
             case "NEXT" -> open == null ? NONE_OPEN : open.next();
             case "END" -> end() ? Answer.OK : NONE_OPEN;
             default -> Errors.SYNTAX;
         };
+    }
+
+    private static Answer patterns(View view) {
+        var words = new ArrayList<Answer>();
+        for (var fact : view.strong().rules()) {
+            words.add(new Answer.Bulk(fact.rule().bucket()));
+            words.add(new Answer.Bulk(fact.rule().pattern()));
+        }
+        return new Answer.Many(words);
     }
 
     private Answer limits() {

@@ -209,7 +209,7 @@ public final class ControlCommands {
 
     public static final Command EXPORT =
             MINIDOTE.talk(
-                    "minidote.export BEGIN|NEXT|END|LIMITS [PARTS|KEYS]",
+                    "minidote.export BEGIN|NEXT|END|LIMITS|PATTERNS [PARTS|KEYS]",
                     Command.Manner.SAVES,
                     "Returns all data of one moment, for `minidote backup`. BEGIN answers the clock of"
                             + " that moment and the number of keys. Each NEXT answers entries:"
@@ -217,7 +217,8 @@ public final class ControlCommands {
                             + " data, for MINIDOTE.IMPORT; nothing at the end. After BEGIN PARTS a large"
                             + " key has several entries. After BEGIN KEYS the data only lists the rights of a counter_b."
                             + " LIMITS answers the largest argument and part of an import, whether all members are"
-                            + " upgraded, and whether the user has every right.",
+                            + " upgraded, and whether the user has every right."
+                            + " PATTERNS answers the bucket and text of each pattern of strong keys.",
                     (connection, request) -> connection.exports().answer(request));
 
     private ControlCommands() {}

@@ -1,0 +1,148 @@
+package io.minidote.engine;
+
+import io.minidote.crdt.Key;
+import io.minidote.replica.Response;
+import io.minidote.replica.StrongStatus;
+import io.minidote.state.StrongFact;
+import io.minidote.state.StrongKeys;
+import io.minidote.state.StrongRule;
+import io.minidote.strong.Rules;
+import io.minidote.transaction.Effect;
+import io.minidote.transaction.Transaction;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// Issues this replica's [StrongFact]s: for an operator, and for the setting `strong.keys`.
+final class RuleChanges {
+    private final ReplicaContext context;
+    private final Writer writer;
+
+    /// The rules of `strong.keys` that are not added yet.
+    private final Set<StrongRule> wanted = new TreeSet<>();
+
+    private String noted = "";
+
+    RuleChanges(ReplicaContext context, Writer writer) {
+        this.context = context;
+        this.writer = writer;
+    }
+
+    void want(List<StrongRule> rules) {
+        wanted.addAll(rules);
+    }
+
+    /// Adds the rules of `strong.keys`, as far as the cluster accepts them.
+    void addWanted() {
+        if (wanted.isEmpty() || !context.serves()) {
+            return;
+        }
+        wanted.removeIf(context.state.strong()::has);
+        for (var rule : List.copyOf(wanted)) {
+            var response = change(rule, true);
+            if (!(response instanceof Response.Updated)) {
+                if (response instanceof Response.Refused(var why) && !why.equals(noted)) {
+                    noted = why;
+                    context.note("strong.keys waits, and writes of its keys are refused: " + why);
+                }
+                return;
+            }
+            wanted.remove(rule);
+        }
+    }
+
+    /// The refusal of a causal write of a key that `strong.keys` is about to make strong.
+    @Nullable Response refusal(List<Effect<?, ?, ?>> effects) {
+        if (wanted.isEmpty()) {
+            return null;
+        }
+        for (var effect : effects) {
+            Key<?, ?, ?> key = effect.key();
+            for (var rule : wanted) {
+                if (rule.covers(key.bucket(), key.key())
+                        && !context.state.strong().covers(key.bucket(), key.key())) {
+                    return new Response.NoQuorum(waiting(rule).notInForce());
+                }
+            }
+        }
+        return null;
+    }
+
+    /// The rules of `strong.keys` that are not added yet.
+    List<StrongStatus.Rule> waiting() {
+        return wanted.stream()
+                .filter(rule -> !context.state.strong().has(rule))
+                .map(this::waiting)
+                .toList();
+    }
+
+    private StrongStatus.Rule waiting(StrongRule rule) {
+        var upgrade = context.state.upgrade();
+        var earlier =
+                upgrade.members().stream()
+                        .filter(_ -> context.state.level() < StrongKeys.LEVEL)
+                        .filter(member -> upgrade.requiredBy(member) < StrongKeys.LEVEL)
+                        .toList();
+        var obstacle = "this node to serve writes";
+        if (!earlier.isEmpty()) {
+            obstacle = "all members to announce a release with strong keys";
+        } else if (isFull()) {
+            obstacle = "room among the %d patterns of the cluster".formatted(Rules.MOST);
+        }
+        return new StrongStatus.Rule(rule, false, earlier, Optional.of(obstacle));
+    }
+
+    private boolean isFull() {
+        return context.state.strong().rules().size() >= Rules.MOST;
+    }
+
+    Response change(StrongRule rule, boolean adds) {
+        var problem = rule.problem();
+        if (problem.isPresent()) {
+            return new Response.Refused(problem.get());
+        }
+        if (!adds) {
+            wanted.remove(rule);
+        }
+        if (context.serves() && context.state.strong().has(rule) == adds) {
+            return updated(false);
+        }
+        if (adds && isFull()) {
+            return new Response.Refused(
+                    "there are %d patterns of strong keys already: replace some by a common beginning"
+                            .formatted(Rules.MOST));
+        }
+        return issue(adds ? StrongFact.Kind.ADDED : StrongFact.Kind.REMOVED, rule);
+    }
+
+    Response issue(StrongFact.Kind kind, StrongRule rule) {
+        if (!context.serves() || context.leave.isPresent()) {
+            return new Response.Loading(context.progress());
+        }
+        if (context.state.level() < StrongKeys.LEVEL) {
+            return new Response.Refused(writer.notYet());
+        }
+        var keys = context.state.strong();
+        var first = writer.nextDot();
+        var facts = new ArrayList<Effect<?, ?, ?>>();
+        facts.add(new StrongFact(keys.version() + 1, kind, first, rule).effect(0));
+        if (kind == StrongFact.Kind.ADDED && keys.group().isEmpty()) {
+            facts.add(
+                    new StrongFact(
+                                    keys.version() + 1,
+                                    StrongFact.Kind.FOUNDED,
+                                    first.plus(1),
+                                    StrongFact.NO_RULE)
+                            .effect(1));
+        }
+        return writer.issue(new Transaction.Changes(facts), facts.size())
+                .orElseGet(() -> updated(true));
+    }
+
+    private Response updated(boolean hasChanged) {
+        return new Response.Updated(context.membership().abridged(context.delivered()), hasChanged);
+    }
+}
