@@ -53,14 +53,32 @@ final class Gate {
             return Optional.empty();
         }
         var data = UserData.of(replica.view());
-        var credentials = call.headers().get("Authorization");
-        if (credentials == null) {
+        var credentials = credentials(call);
+        if (credentials.isEmpty()) {
             if (users.get().areOpen(data)) {
                 return Optional.of(users.get().identity(Users.DEFAULT));
             }
             throw new Problem(ProblemType.UNKNOWN_USER, "this node asks for a user and a password");
         }
-        var words = decode(credentials);
+        var name = credentials.get().user();
+        var isRight = new CompletableFuture<Boolean>();
+        users.get()
+                .login(data, name, credentials.get().password(), call.address(), isRight::complete);
+        if (!isRight.join()) {
+            throw new Problem(ProblemType.UNKNOWN_USER, "the user or the password is wrong");
+        }
+        return Optional.of(users.get().identity(name));
+    }
+
+    record Credentials(Bytes user, Bytes password) {}
+
+    /// The content of the header `Authorization`, not yet checked.
+    static Optional<Credentials> credentials(Call call) {
+        var header = call.headers().get("Authorization");
+        if (header == null) {
+            return Optional.empty();
+        }
+        var words = decode(header);
         var colon = words.indexOf(':');
         if (colon < 0) {
             throw new Problem(
@@ -68,18 +86,7 @@ final class Gate {
                     "the header Authorization must be `Basic` and user:password in base64");
         }
         var name = colon == 0 ? Users.DEFAULT : Bytes.of(words.substring(0, colon));
-        var isRight = new CompletableFuture<Boolean>();
-        users.get()
-                .login(
-                        data,
-                        name,
-                        Bytes.of(words.substring(colon + 1)),
-                        call.address(),
-                        isRight::complete);
-        if (!isRight.join()) {
-            throw new Problem(ProblemType.UNKNOWN_USER, "the user or the password is wrong");
-        }
-        return Optional.of(users.get().identity(name));
+        return Optional.of(new Credentials(name, Bytes.of(words.substring(colon + 1))));
     }
 
     /// Waits for the newest writes of strong keys if the request's clock is `now`. All later views

@@ -3,6 +3,7 @@ package io.minidote.http;
 import io.minidote.base.Bytes;
 import io.minidote.crdt.Beaten;
 import io.minidote.crdt.Crdt;
+import io.minidote.crdt.DataType;
 import io.minidote.crdt.DataTypes;
 import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Key;
@@ -14,6 +15,7 @@ import io.minidote.http.Route.Right;
 import io.minidote.state.View;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.function.Predicate;
 import tools.jackson.databind.node.ObjectNode;
@@ -23,6 +25,7 @@ final class KeyRoutes {
 
     private static final String BUCKET = "bucket";
     private static final String KEY = "key";
+    private static final String STRONG = "strong";
 
     /// Maximum number of keys that one request reads. A search continues by its cursor.
     private static final int LOOKED_AT = 100_000;
@@ -58,7 +61,12 @@ final class KeyRoutes {
                         .with("count", "integer", "Number of keys, about; up to 1000.")
                         .with("prefix", "string", "Only keys that begin like this.")
                         .with("contains", "string", "Only keys that contain this.")
-                        .with("match", "string", "Only keys that match this pattern, as in SCAN."),
+                        .with("match", "string", "Only keys that match this pattern, as in SCAN.")
+                        .with(
+                                "delimiter",
+                                "string",
+                                "Keys with this after `prefix` are counted in `groups`, by their"
+                                        + " beginning."),
                 Route.get(
                                 "/v1/keys/{bucket}/{key}",
                                 "showKey",
@@ -103,7 +111,11 @@ final class KeyRoutes {
         var wanted = filter(call);
         var body = Json.object();
         var keys = body.putArray("keys");
-        var bucket = view.bucket(call.variable(BUCKET));
+        var name = call.variable(BUCKET);
+        var bucket = view.bucket(name);
+        var from = first(call, "prefix").length();
+        var delimiter = letters(first(call, "delimiter"));
+        var groups = new LinkedHashMap<Bytes, ObjectNode>();
         var place = place(call);
         var lookedAt = 0;
         do {
@@ -112,19 +124,50 @@ final class KeyRoutes {
                             place,
                             count,
                             (key, types) -> {
-                                if (wanted.test(key)) {
-                                    var each = keys.addObject();
-                                    each.set(KEY, Json.of(key));
-                                    var names = each.putArray("types");
-                                    types.forEach(type -> names.add(type.name()));
+                                if (!wanted.test(key)) {
+                                    return;
+                                }
+                                var end =
+                                        delimiter.isEmpty()
+                                                ? -1
+                                                : letters(key).indexOf(delimiter, from);
+                                if (end < 0) {
+                                    keys.add(listed(view, name, key, types));
+                                } else {
+                                    var group =
+                                            groups.computeIfAbsent(
+                                                    key.slice(0, end + delimiter.length()),
+                                                    prefix ->
+                                                            group(
+                                                                    prefix,
+                                                                    listed(
+                                                                            view, name, key,
+                                                                            types)));
+                                    group.put("keys", group.path("keys").intValue() + 1);
                                 }
                             });
             lookedAt += count;
-        } while (place != 0 && keys.size() < count && lookedAt < LOOKED_AT);
+        } while (place != 0 && keys.size() + groups.size() < count && lookedAt < LOOKED_AT);
+        if (!delimiter.isEmpty()) {
+            body.putArray("groups").addAll(groups.values());
+        }
         if (place != 0) {
             body.put("cursor", Long.toUnsignedString(place));
         }
         return Reply.json(body).at(view);
+    }
+
+    private static ObjectNode listed(
+            View view, Bytes bucket, Bytes key, List<DataType<?, ?, ?>> types) {
+        var listed = Json.object().set(KEY, Json.of(key));
+        var names = listed.putArray("types");
+        types.forEach(type -> names.add(type.name()));
+        return view.strong().covers(bucket, key) ? listed.put(STRONG, true) : listed;
+    }
+
+    /// @param example one key of the group
+    private static ObjectNode group(Bytes prefix, ObjectNode example) {
+        return Json.object().set("prefix", Json.of(prefix)).put("keys", 0).set("example", example);
     }
 
     private static long place(Call call) {
@@ -177,6 +220,9 @@ final class KeyRoutes {
         var body = Json.object();
         body.set(BUCKET, Json.of(bucket));
         body.set(KEY, Json.of(key));
+        if (view.strong().covers(bucket, key)) {
+            body.put(STRONG, true);
+        }
         view.read(new Key<>(bucket, key, Expiry.TYPE))
                 .beside(view.read(new Key<>(bucket, key, StringValue.TYPE)))
                 .due()

@@ -183,6 +183,22 @@ final class OpenApi {
                 .putObject("said")
                 .put(TYPE, STRING);
 
+        var commands = object(schemas, "Commands", "Redis commands.", "commands");
+        commands.putObject("database").put(TYPE, "integer");
+        commands.putObject("commands")
+                .put(TYPE, "array")
+                .put(DESCRIPTION, "Each is a line as redis-cli takes it, or a list of words.")
+                .putObject("items");
+        var replies = object(schemas, "Replies", "Replies to commands.", "replies", "database");
+        replies.putObject("database").put(TYPE, "integer");
+        replies.putObject("replies")
+                .put(TYPE, "array")
+                .put(
+                        DESCRIPTION,
+                        "Each is bytes, null, a list, or an object with `status`, `integer` or"
+                                + " `error`. Commands without a reply have not run.")
+                .putObject("items");
+
         object(schemas, "TimeToLive", "The time from now until a key expires.", "seconds")
                 .putObject("seconds")
                 .put(TYPE, "integer")

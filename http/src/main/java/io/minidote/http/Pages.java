@@ -35,6 +35,8 @@ final class Pages {
                     script("key"),
                     script("newkey"),
                     script("clients"),
+                    script("commands"),
+                    script("types"),
                     script("cluster"),
                     script("advice"),
                     script("replicas"),

@@ -25,6 +25,7 @@ final class Routes {
         var consoles = Origins.canonical(options.consoles());
         routes.addAll(new NodeRoutes(backend, gate, pulse, consoles).routes());
         routes.addAll(new ClientRoutes(backend, gate).routes());
+        routes.addAll(new CommandRoutes(backend).routes());
         routes.add(new Metrics(backend, gate, http, options.version()).route());
         var pages = new Pages(consoles).routes();
         routes.add(OpenApi.route(List.copyOf(routes), options.version()));

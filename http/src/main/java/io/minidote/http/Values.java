@@ -56,7 +56,7 @@ final class Values {
         };
     }
 
-    private static JsonNode of(BigInteger number) {
+    static JsonNode of(BigInteger number) {
         return number.abs().compareTo(EXACT) < 0
                 ? Json.MAPPER.getNodeFactory().numberNode(number.longValueExact())
                 : Json.MAPPER.getNodeFactory().stringNode(number.toString());

@@ -175,7 +175,7 @@ class ConsoleDataTest {
 
         browser.click(".new .main");
         browser.click("dialog .danger");
-        browser.awaitTexts(".object .type", "set_aw · 1 element");
+        browser.awaitTexts(".object .type", "set · 1 element");
         browser.awaitTexts(".lifetime span", "Does not expire");
     }
 

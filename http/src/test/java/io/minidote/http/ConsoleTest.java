@@ -218,6 +218,107 @@ class ConsoleTest {
     }
 
     @Test
+    void keysAreGroupedAndMarked() throws IOException {
+        var rules = List.of(new StrongRule(Bytes.of("0"), Bytes.of("lock:*")));
+        var configuration = Configuration.defaults().with(Setting.STRONG_KEYS, rules);
+        try (var node = Node.inMemory(configuration, new MemoryNetwork());
+                var door = HttpDoor.open(HttpDoorOptions.at(0), node)) {
+            var server = ProtectedNode.of(node);
+            try (var _ = server.door()) {
+                browser.open(URI.create("http://localhost:" + door.address().getPort()));
+                browser.awaitPart("[data-key=strong]", "yes, 1 of 1");
+                server.client(
+                                "HMSET user:1:profile name Ann",
+                                "MSET user:1:visits 3 user:2 x <b>:1 a <b>:2 b \"\\xff:1\" c \"\\xff:2\" d",
+                                "SET lock:report ann",
+                                "SET plain text")
+                        .close();
+            }
+            browser.press("2");
+            var lines = ".keys li a";
+            var top =
+                    new String[] {
+                        "\"\\xff:\"*2 keys ›",
+                        "<b>:*2 keys ›",
+                        "user:*3 keys ›",
+                        "lock:reportstrongstring",
+                        "plainstring"
+                    };
+            browser.awaitTexts(lines, top);
+            browser.click("[data-key='group user:'] a");
+            browser.awaitTexts(lines, "‹ user:back", "user:1:*2 keys ›", "user:2string");
+            browser.click("[data-key='group user:1:'] a");
+            browser.awaitTexts(lines, "‹ user:1:back", "user:1:profilehash", "user:1:visitsstring");
+            browser.click("[data-key='key user:1:profile'] a");
+            browser.awaitPart(".object .type", "hash · 1 element");
+            browser.awaitTexts(".badge.strong");
+            browser.click("[data-key=up] a");
+            browser.awaitPart("[data-key=up]", "‹ user:back");
+            browser.click("[data-key=up] a");
+            browser.awaitTexts(lines, top);
+            browser.click(".keys li:first-child a");
+            browser.awaitTexts(".keys li .mono", "‹ \"\\xff:\"", "\"\\xff:1\"", "\"\\xff:2\"");
+
+            browser.fill("#search", "lock");
+            browser.click("[data-key='key lock:report'] a");
+            browser.awaitTexts(".head .strong", "strong");
+
+            browser.awaitTexts(".keys option", "database 0 · 9");
+            browser.click(".internal input");
+            browser.awaitPart(".keys select", "minidote:releases");
+            assertThat(browser.errors).isEmpty();
+            show("/");
+        }
+    }
+
+    private void type(String lines, String... replies) {
+        browser.evaluate("document.querySelector('.commands .plain')?.click()");
+        browser.fill("#command", lines);
+        browser.click(".commands .main");
+        browser.awaitTexts(".reply", replies);
+    }
+
+    @Test
+    void commandsRunWithTheRightsOfTheUser() throws IOException {
+        try (var node = Minidote.inMemory()) {
+            var server = ProtectedNode.of(node.node());
+            try (var _ = server.door();
+                    var door = HttpDoor.open(HttpDoorOptions.at(0), server)) {
+                server.client("ACL SETUSER bob on nopass ~b* +@all -@admin").close();
+                browser.open(URI.create("http://localhost:" + door.address().getPort()));
+                browser.fill("[name=user]", "bob");
+                browser.click(".login button");
+                browser.awaitElement("#log-out");
+                browser.press("6");
+                browser.await(FOCUS, "Command");
+                browser.press("P", "I", "N", "G", "Enter");
+                browser.awaitTexts(".reply", "PONG");
+                browser.press("ArrowUp", "Enter");
+                browser.awaitTexts(".reply", "PONG", "PONG");
+
+                type(
+                        "rpush b '<img src=x>' \"\\xff é\"\r\n\r\nLRANGE b 0 -1",
+                        "(integer) 2",
+                        "1) \"<img src=x>\"\n2) \"\\xff \\xc3\\xa9\"");
+                type("GET secret\nSET b:later 1", "(error) NOPERM No permissions to access a key");
+                type("SELECT 2\nMULTI\nINCR b", "OK", "waits for EXEC", "waits for EXEC");
+                assertThat(node.string("2", "b").value().text()).isEmpty();
+                type("exec", "OK", "QUEUED", "1) (integer) 1");
+                assertThat(node.string("2", "b").value().text()).isEqualTo("1");
+                browser.awaitTexts(".commands label", "2>");
+
+                type("flushdb");
+                browser.click("dialog .danger");
+                browser.awaitTexts(".reply", "OK");
+                type(
+                        "MONITOR",
+                        "(error) MONITOR needs a connection that lasts: use the Redis port");
+                show("/");
+            }
+        }
+    }
+
+    @Test
     void cutBothSidesCountAndMerge() throws Exception {
         show("/");
         browser.await("document.querySelectorAll('.side').length + ''", "3");
@@ -355,7 +456,7 @@ class ConsoleTest {
         browser.press("Escape");
         browser.await(FOCUS, "All operations");
         browser.press("Escape");
-        browser.await(FOCUS, "list:aset_aw");
+        browser.await(FOCUS, "list:aset");
 
         browser.press("1");
         browser.await("document.querySelectorAll('.link .cut').length + ''", "1");

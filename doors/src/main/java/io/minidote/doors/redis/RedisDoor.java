@@ -136,6 +136,14 @@ public final class RedisDoor implements AutoCloseable {
         context.subscriptions().announce(new Announcement(channel, text));
     }
 
+    /// Connects a client inside this process.
+    ///
+    /// @param host the address under which logs and lists show the client
+    public InnerClient connect(String host) {
+        var remote = InetSocketAddress.createUnresolved(host, 0);
+        return new InnerClient(loops.next(), address(), remote, this::connection);
+    }
+
     /// Measurements for monitoring.
     public DoorStatistics statistics() {
         return context.statistics();

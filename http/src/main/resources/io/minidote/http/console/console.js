@@ -5,6 +5,7 @@ import { ask, DENIED, Reading, UNKNOWN_USER } from './api.js';
 import { fromUrl } from './bytes.js';
 import { clientsView, slowView } from './clients.js';
 import { clusterView } from './cluster.js';
+import { commandsView } from './commands.js';
 import { dataView, leaveData } from './data.js';
 import { focusContent, listenToKeys } from './keyboard.js';
 import { account, loginView } from './login.js';
@@ -20,6 +21,7 @@ const VIEWS = [
   { path: 'lost', title: 'Lost writes', view: lostView },
   { path: 'clients', title: 'Clients', view: clientsView },
   { path: 'slow', title: 'Slow commands', view: slowView },
+  { path: 'commands', title: 'Command line', view: commandsView },
 ];
 
 const status = new Reading(() => ask('/v1/status'), render);

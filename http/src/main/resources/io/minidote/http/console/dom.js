@@ -26,7 +26,7 @@ export function h(tag, props, ...children) {
 
 // Looks up the handler at each event, because a later version of the element has new handlers.
 function listen(element) {
-  for (const type of ['click', 'submit', 'input', 'change']) {
+  for (const type of ['click', 'submit', 'input', 'change', 'keydown']) {
     if (element.on[type]) element.addEventListener(type, event => element.on[type]?.(event));
   }
 }

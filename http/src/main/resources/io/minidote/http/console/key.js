@@ -6,6 +6,7 @@ import { inUrl, text, words } from './bytes.js';
 import { button, confirmed, field, form, progress } from './controls.js';
 import { editor } from './editors.js';
 import { count, duration } from './numbers.js';
+import { typeName } from './types.js';
 
 export const KEY = '/v1/keys/{bucket}/{key}';
 
@@ -14,6 +15,8 @@ const SECONDS = { seconds: 1, minutes: 60, hours: 3600, days: 86400 };
 
 // The address of a bucket, or of a key in it, in the console.
 export const address = (...names) => `#/data/${names.map(inUrl).join('/')}`;
+
+export const strongMark = () => h('span', { class: 'badge strong', title: 'A majority of the nodes orders the writes of this key.' }, 'strong');
 
 // The open key: its address, its content, and the end of its feed.
 let open;
@@ -40,6 +43,7 @@ export function keyView({ bucket, types, render, reload }, key) {
   };
   return h('section', { class: 'card', 'data-key': open.address },
     h('div', { class: 'head' }, h('h2', { id: 'opened', tabindex: '-1', class: 'mono wrap' }, text(key)),
+      content.value?.strong && strongMark(),
       h('span', { class: 'right row' },
         objects?.length !== 0 && button('Delete', () => remove(name, reload), { id: 'delete', class: 'plain' }),
         h('a', { id: 'close', class: 'small', href: address(bucket) }, 'Close'))),
@@ -76,7 +80,7 @@ function lifetime(name, content) {
 function objectView(object, type, act) {
   const noun = (object.type === 'register_mv' ? 'value' : 'element') + (object.size === 1 ? '' : 's');
   return h('div', { class: 'object', 'data-key': object.type },
-    h('p', { class: 'type', title: type?.meaning }, object.type, object.size > 0 && ` · ${count(object.size)} ${noun}`,
+    h('p', { class: 'type', title: type && `${type.name}: ${type.meaning}` }, typeName(object.type), object.size > 0 && ` · ${count(object.size)} ${noun}`,
       object.size > ELEMENTS && `, the first ${ELEMENTS} shown`),
     editor(object, act),
     object.hidden && h('div', { class: 'conflict' },

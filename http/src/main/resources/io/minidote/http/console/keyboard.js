@@ -1,4 +1,4 @@
-// Keyboard control: 1 to 5 select a view, / searches keys, the arrow keys move in the list,
+// Keyboard control: 1 to 6 select a view, / searches keys, the arrow keys move in the list,
 // Enter opens a key, and Escape goes back step by step.
 
 export function listenToKeys(views) {
@@ -10,13 +10,13 @@ export function listenToKeys(views) {
   document.addEventListener('keydown', event => {
     if (event.ctrlKey || event.metaKey || event.altKey || event.target.closest('dialog')) return;
     if (event.key === 'Escape') goBack(event);
-    else if (event.key === 'Enter' && event.target.matches('[data-key=adding] textarea')) submit(event);
+    else if (event.key === 'Enter' && event.target.matches('[data-key=adding] textarea, #command')) submit(event);
     else if (event.key === 'ArrowDown' || event.key === 'ArrowUp') goThroughList(event);
     else if (!event.target.matches('input, textarea, select')) choose(event, views);
   });
 }
 
-// Enter adds an element, and Shift with Enter begins a new line in it.
+// Enter adds an element or runs a command, and Shift with Enter begins a new line.
 function submit(event) {
   if (event.shiftKey || event.isComposing) return;
   event.preventDefault();
@@ -25,7 +25,10 @@ function submit(event) {
 
 function choose(event, views) {
   const path = views[event.key - 1];
-  if (path !== undefined) location.hash = `#/${path}`;
+  if (path !== undefined) {
+    event.preventDefault(); // the digit must not reach a field of the new view
+    location.hash = `#/${path}`;
+  }
   if (event.key === '/') {
     event.preventDefault();
     if (!location.hash.startsWith('#/data')) location.hash = '#/data';
@@ -50,7 +53,9 @@ function goBack(event) {
   const part = target.closest('details[open]');
   const close = document.getElementById('close');
   if (target.type === 'search' && target.value) return;
-  if (part) {
+  if (target.id === 'command') {
+    document.getElementById('main').focus();
+  } else if (part) {
     part.open = false;
     part.querySelector('summary').focus();
   } else if (close && target.matches('input, textarea, select') && !target.closest('.keys')) {
@@ -65,12 +70,12 @@ function goBack(event) {
 // The address of the key that was closed by Escape.
 let closed;
 
-// Sets the focus after a change of the address: to the opened key, or to the line of the closed
-// one. In another view, the Tab key then continues at its first element.
+// Sets the focus after a change of the address: to the opened key or the command line, or to the
+// line of the closed key. In another view, the Tab key then continues at its first element.
 export function focusContent(isOtherView) {
   const line = closed && lines().find(each => each.getAttribute('href') === closed);
   closed = undefined;
   const main = document.getElementById('main');
   const start = isOtherView && main.contains(document.activeElement) ? main : undefined;
-  (document.getElementById('opened') ?? line ?? start)?.focus();
+  (document.querySelector('#opened, #command') ?? line ?? start)?.focus();
 }

@@ -1,6 +1,7 @@
 // Writes of this node that lost against concurrent ones.
 
 import { h } from './dom.js';
+import { typeName } from './types.js';
 import { ask, Reading } from './api.js';
 import { text } from './bytes.js';
 import { progress, table } from './controls.js';
@@ -29,7 +30,7 @@ const link = ({ bucket, key }) => ((bucket + key).includes('\ufffd') ? text(key)
 
 const line = write => h('tr', {},
   h('td', { class: 'wrap mono' }, link(write), write.field && ` › ${text(write.field)}`),
-  h('td', { class: 'quiet' }, write.type),
+  h('td', { class: 'quiet' }, typeName(write.type)),
   h('td', { class: 'wrap mono' }, write.value),
   h('td', {}, time(write.written)),
   h('td', {}, write.lost_to.split('#')[0]),

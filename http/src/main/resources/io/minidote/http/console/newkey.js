@@ -7,8 +7,7 @@ import { confirmed, field, form } from './controls.js';
 import { entry } from './editors.js';
 import { address, KEY } from './key.js';
 import { otherOwner } from './shards.js';
-
-const IN_REDIS = { map_rr: 'hash', sequence: 'list', set_aw: 'set', sorted_set: 'zset' };
+import { bothNames, typeName } from './types.js';
 
 // Types whose content a reset does not remove.
 const LASTING = ['set_go', 'map_go', 'counter_b'];
@@ -31,7 +30,7 @@ export function newKeyView({ bucket, types, shards, render, reload }) {
     form({ class: 'stack' }, submit,
       h('label', {}, 'Key', field('key', 'Key', { id: 'new-key', placeholder: undefined, required: true })),
       h('label', {}, 'Type', h('select', { name: 'type', on: { change: choose } }, types.filter(({ name }) => entry(name)).map(({ name }) =>
-        h('option', { value: name, selected: name === chosen }, name, IN_REDIS[name] && ` (Redis ${IN_REDIS[name]})`)))),
+        h('option', { value: name, selected: name === chosen }, bothNames(name))))),
       h('p', { class: 'quiet small' }, types.find(({ name }) => name === chosen)?.meaning),
       h('div', { class: 'stack', 'data-key': chosen }, entry(chosen).fields),
       h('button', { class: 'main' }, 'Create')));
@@ -61,5 +60,5 @@ async function typesToReplace(name) {
   if (held.length === 0) return [];
   const lasting = held.find(each => LASTING.includes(each));
   if (lasting) throw new Error(`${key} exists, and its ${lasting} cannot be replaced. Choose another name.`);
-  return await confirmed(`Replace ${key}?`, `This key exists. Its ${held.join(' and ')} and any time to live are deleted.`, 'Replace') && ['expiry', ...held];
+  return await confirmed(`Replace ${key}?`, `This key exists. Its ${held.map(typeName).join(' and ')} and any time to live are deleted.`, 'Replace') && ['expiry', ...held];
 }

@@ -1,6 +1,7 @@
 // Shows the value of one key at each replica, live, so that a partition and its end are visible.
 
 import { h } from './dom.js';
+import { typeName } from './types.js';
 import { ask, follow, path, Reading, update } from './api.js';
 import { text } from './bytes.js';
 import { address, KEY } from './key.js';
@@ -103,6 +104,6 @@ export const leaveReplicas = () => [...shown.keys()].forEach(unwatch);
 async function add(node) {
   const name = { bucket: '0', key };
   const { objects } = await ask(path(KEY, { ...name, elements: 0 }), { node });
-  if (objects.length && !objects.some(each => each.type === 'string')) throw new Error(`${text(name.key)} is a ${objects[0].type}. +1 needs a string.`);
+  if (objects.length && !objects.some(each => each.type === 'string')) throw new Error(`${text(name.key)} is a ${typeName(objects[0].type)}. +1 needs a string.`);
   await update([{ ...name, type: 'string', do: { increment: 1 } }], node);
 }

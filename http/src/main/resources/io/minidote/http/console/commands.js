@@ -1,0 +1,131 @@
+// The command line: runs Redis commands as the user that has logged in.
+
+import { h } from './dom.js';
+import { ask } from './api.js';
+import { inQuotes } from './bytes.js';
+import { button, confirmed } from './controls.js';
+import { count } from './numbers.js';
+
+// The maximum numbers of entries in the transcript, and of shown lines of one reply.
+const ENTRIES = 100;
+const LINES = 1000;
+
+// The node gives up after ten seconds.
+const PATIENCE = 20_000;
+
+const DRASTIC = { FLUSHALL: 'All databases are emptied at all replicas.', FLUSHDB: 'This database is emptied at all replicas.', SHUTDOWN: 'This node stops.' };
+
+// Commands may contain passwords, so the transcript and the history are not stored.
+let entries = [];
+const history = [];
+let recalled = 0;
+let number = 0;
+let database = 0;
+
+// The entries from MULTI on. Each request has a connection of its own, so they are sent with EXEC.
+let held = [];
+
+// Requests run one after the other, in the order in which they were typed.
+let running = Promise.resolve();
+
+const nameOf = line => line.split(/\s/, 1)[0].replace(/["']/g, '').toUpperCase();
+const endsTransaction = line => /^(EXEC|DISCARD)$/.test(nameOf(line)) || /^minidote\.once\s.*\sexec$/i.test(line);
+const prompt = () => `${database}${held.length ? ' (MULTI)' : ''}>`;
+
+export function commandsView({ render }) {
+  const submit = event => {
+    event.preventDefault();
+    const input = event.target.elements.command;
+    const lines = input.value.split(/\r?\n/).map(line => line.trim()).filter(Boolean);
+    input.value = '';
+    lines.forEach(line => history.at(-1) === line || history.push(line));
+    recalled = history.length;
+    running = running.then(() => enter(lines, render));
+  };
+  const clear = () => {
+    entries = [...held];
+    render();
+  };
+  return [h('section', { class: 'card commands', 'data-key': 'commands' },
+    h('div', { class: 'head' }, h('h2', {}, 'Command line'),
+      h('span', { class: 'quiet small' }, 'Redis commands at this node, with your rights. ↑ recalls one; Shift+Enter begins another line.'),
+      entries.length > 0 && button('Clear', clear, { class: 'plain right' })),
+    h('div', { class: 'transcript', role: 'log', 'data-key': 'transcript' }, entries.map(entryView)),
+    h('form', { 'data-key': 'command', on: { submit } },
+      h('label', { class: 'mono quiet', for: 'command' }, prompt()),
+      h('textarea', { id: 'command', name: 'command', class: 'wide', rows: 1, 'aria-label': 'Command', placeholder: 'HGETALL user:1',
+        autocomplete: 'off', autocapitalize: 'off', spellcheck: 'false', on: { keydown: recall } }),
+      h('button', { class: 'main' }, 'Run')))];
+}
+
+function recall(event) {
+  const step = { ArrowUp: -1, ArrowDown: 1 }[event.key];
+  if (!step || event.target.value.includes('\n') || recalled + step < 0 || recalled + step > history.length) return;
+  event.preventDefault();
+  recalled += step;
+  event.target.value = history[recalled] ?? '';
+}
+
+// A failed request ends the lines that were typed with it: they may depend on it.
+async function enter(lines, render) {
+  const show = () => {
+    render();
+    document.querySelector('.transcript')?.lastElementChild?.scrollIntoView({ block: 'nearest' });
+  };
+  for (const line of lines) {
+    const name = nameOf(line);
+    if (DRASTIC[name] && !await confirmed(`Run ${name}?`, DRASTIC[name], 'Run')) return;
+    const entry = { id: ++number, prompt: prompt(), line };
+    entries = [...entries.slice(1 - ENTRIES), entry];
+    if (name === 'MULTI' || (held.length && !endsTransaction(line))) {
+      held.push(Object.assign(entry, { note: 'waits for EXEC' }));
+      show();
+      continue;
+    }
+    const batch = [...held, entry];
+    held = [];
+    batch.forEach(each => { each.note = '…'; });
+    show();
+    const goesOn = await send(batch);
+    show();
+    if (!goesOn) return;
+  }
+}
+
+async function send(batch) {
+  try {
+    const body = { database, commands: batch.map(each => each.line) };
+    const { replies, database: selected } = await ask('/v1/commands', { body, signal: AbortSignal.timeout(PATIENCE) });
+    database = selected;
+    batch.forEach((each, i) => Object.assign(each, i < replies.length
+      ? { text: print(replies[i]), isError: replies[i]?.error !== undefined } : { note: 'not run' }));
+    return !batch.some(each => each.isError);
+  } catch (failed) {
+    batch.forEach(each => { each.note = ''; });
+    Object.assign(batch.at(-1), { text: `(error) ${failed.message}`, isError: true });
+    return false;
+  }
+}
+
+const entryView = ({ id, prompt: before, line, text, note, isError }) => h('div', { 'data-key': id },
+  h('pre', { class: 'typed' }, h('span', { class: 'quiet' }, `${before} `), line),
+  h('pre', { class: `reply ${isError ? 'bad' : text === undefined ? 'quiet' : ''}` }, text ?? note));
+
+// A text of several lines, such as that of INFO, is shown as it is. Everything else as by redis-cli.
+function print(reply) {
+  const isLines = typeof reply === 'string' && /\n./.test(reply) && !/[^\P{Cc}\r\n\t]/u.test(reply);
+  const all = isLines ? reply.trimEnd().split(/\r?\n/) : linesOf(reply);
+  return [...all.slice(0, LINES), ...all.length > LINES ? [`… and ${count(all.length - LINES)} more lines`] : []].join('\n');
+}
+
+function linesOf(reply) {
+  if (reply === null) return ['(nil)'];
+  if (Array.isArray(reply)) {
+    const width = `${reply.length}) `.length;
+    return reply.length === 0 ? ['(empty array)']
+      : reply.flatMap((each, i) => linesOf(each).map((line, j) => (j ? '' : `${i + 1}) `).padStart(width) + line));
+  }
+  if (reply.error !== undefined) return [`(error) ${reply.error}`];
+  if (reply.integer !== undefined) return [`(integer) ${reply.integer}`];
+  return [reply.status ?? inQuotes(reply)];
+}
