@@ -61,6 +61,7 @@
         <minidote.missing-programs>${maven.multiModuleProjectDirectory}/target/missing-programs.txt</minidote.missing-programs>
 
         <jgroups.version>5.5.7.Final</jgroups.version>
+        <zstd-jni.version>1.5.7-9</zstd-jni.version>
         <microraft.version>0.9</microraft.version>
         <netty.version>4.2.18.Final</netty.version>
         <picocli.version>4.7.7</picocli.version>
@@ -177,6 +178,11 @@
                 <groupId>org.jgroups</groupId>
                 <artifactId>jgroups</artifactId>
                 <version>${jgroups.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>com.github.luben</groupId>
+                <artifactId>zstd-jni</artifactId>
+                <version>${zstd-jni.version}</version>
             </dependency>
             <dependency>
                 <groupId>io.microraft</groupId>

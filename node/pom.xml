@@ -26,6 +26,11 @@
             <artifactId>jgroups</artifactId>
         </dependency>
         <dependency>
+            <!-- Compresses the links to distant peers. It is loaded only for those, and a node runs without it. -->
+            <groupId>com.github.luben</groupId>
+            <artifactId>zstd-jni</artifactId>
+        </dependency>
+        <dependency>
             <groupId>org.tomlj</groupId>
             <artifactId>tomlj</artifactId>
         </dependency>

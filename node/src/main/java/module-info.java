@@ -4,6 +4,7 @@
 module io.minidote.node {
     requires static org.jspecify;
     requires transitive io.minidote.core;
+    requires com.github.luben.zstd_jni;
     requires io.minidote.storage;
     requires jdk.management;
     requires org.jgroups;

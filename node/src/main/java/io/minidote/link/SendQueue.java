@@ -3,8 +3,12 @@ package io.minidote.link;
 import io.minidote.base.Bytes;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// The queue of messages to one peer: first in, first out within each [Priority], and bounded in
 /// bytes. Bulk data can't keep other messages out: an eighth more is reserved for them.
@@ -25,9 +29,11 @@ public final class SendQueue {
         }
     }
 
-    /// By priority; empty and final once closed.
-    private final List<ArrayDeque<Waiting>> lanes =
-            Stream.of(Priority.values()).map(_ -> new ArrayDeque<Waiting>()).toList();
+    /// Empty and final once closed.
+    private final Map<Priority, ArrayDeque<Waiting>> lanes = new EnumMap<>(Priority.class);
+
+    /// The same lanes, in the order of their priorities.
+    private final List<ArrayDeque<Waiting>> inOrder = new ArrayList<>();
 
     private long bytes;
     private long offered;
@@ -36,13 +42,21 @@ public final class SendQueue {
     /// The number of the message after the first refusal that has not been reported; -1 if none.
     private long gap = -1;
 
-    /// The number of lanes, from the first, in which the consumer waits for a message.
-    private int awaited;
+    /// The last lane in which the consumer waits for a message, while it waits.
+    private @Nullable Priority awaited;
 
     private boolean closed;
 
     public SendQueue(long capacity) {
         this.capacity = capacity;
+        for (var priority : Priority.values()) {
+            lanes.put(priority, new ArrayDeque<>());
+        }
+        inOrder.addAll(lanes.values());
+    }
+
+    private ArrayDeque<Waiting> lane(Priority priority) {
+        return Objects.requireNonNull(lanes.get(priority));
     }
 
     /// Offers bulk data.
@@ -61,9 +75,9 @@ public final class SendQueue {
                 gap = gap < 0 ? offered : gap;
                 return false;
             }
-            lanes.get(priority.ordinal()).add(new Waiting(offered++, message));
+            lane(priority).add(new Waiting(offered++, message));
             bytes += cost;
-            if (priority.ordinal() < awaited) {
+            if (awaited != null && priority.compareTo(awaited) <= 0) {
                 lock.wake();
             }
             return true;
@@ -80,7 +94,7 @@ public final class SendQueue {
             if (bytes <= limit) {
                 return takeAll(limit);
             }
-            var first = lanes.stream().filter(lane -> !lane.isEmpty()).findFirst();
+            var first = inOrder.stream().filter(lane -> !lane.isEmpty()).findFirst();
             return take(first.orElseThrow(), limit);
         } finally {
             lock.unlock();
@@ -94,8 +108,8 @@ public final class SendQueue {
         try {
             var taken = new ArrayList<Bytes>();
             while (bytes > 0 && bytes <= limit) {
-                var oldest = lanes.getFirst();
-                for (var lane : lanes) {
+                var oldest = inOrder.getFirst();
+                for (var lane : inOrder) {
                     oldest = firstNumber(lane) < firstNumber(oldest) ? lane : oldest;
                 }
                 taken.add(remove(oldest));
@@ -110,7 +124,7 @@ public final class SendQueue {
     public List<Bytes> take(Priority priority, int limit) {
         lock.lock();
         try {
-            return take(lanes.get(priority.ordinal()), limit);
+            return take(lane(priority), limit);
         } finally {
             lock.unlock();
         }
@@ -140,7 +154,7 @@ public final class SendQueue {
     public int firstLength(Priority priority) {
         lock.lock();
         try {
-            var first = lanes.get(priority.ordinal()).peekFirst();
+            var first = lane(priority).peekFirst();
             return first == null ? -1 : first.message().length();
         } finally {
             lock.unlock();
@@ -152,7 +166,7 @@ public final class SendQueue {
     public boolean reachedGap() {
         lock.lock();
         try {
-            if (gap < 0 || lanes.stream().anyMatch(lane -> firstNumber(lane) < gap)) {
+            if (gap < 0 || inOrder.stream().anyMatch(lane -> firstNumber(lane) < gap)) {
                 return false;
             }
             gap = -1;
@@ -171,14 +185,15 @@ public final class SendQueue {
     public void await(long nanos, Priority last) throws InterruptedException {
         lock.lock();
         try {
-            awaited = last.ordinal() + 1;
-            var isEmpty = true;
-            for (var lane = 0; lane < awaited; lane++) {
-                isEmpty &= lanes.get(lane).isEmpty();
-            }
+            awaited = last;
+            var isEmpty =
+                    bytes == 0
+                            || Stream.of(Priority.values())
+                                    .filter(priority -> priority.compareTo(last) <= 0)
+                                    .allMatch(priority -> lane(priority).isEmpty());
             lock.await(isEmpty && !closed ? nanos : 0);
         } finally {
-            awaited = 0;
+            awaited = null;
             lock.unlock();
         }
     }
@@ -209,8 +224,8 @@ public final class SendQueue {
     public int clear() {
         lock.lock();
         try {
-            var forgotten = lanes.stream().mapToInt(ArrayDeque::size).sum();
-            lanes.forEach(ArrayDeque::clear);
+            var forgotten = inOrder.stream().mapToInt(ArrayDeque::size).sum();
+            inOrder.forEach(ArrayDeque::clear);
             bytes = 0;
             return forgotten;
         } finally {
@@ -223,7 +238,7 @@ public final class SendQueue {
         lock.lock();
         try {
             closed = true;
-            lanes.forEach(ArrayDeque::clear);
+            inOrder.forEach(ArrayDeque::clear);
             bytes = 0;
             lock.wake();
         } finally {

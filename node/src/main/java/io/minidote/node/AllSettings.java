@@ -48,6 +48,8 @@ interface AllSettings
                     PEER_TLS_CA,
                     PEER_BANNED,
                     PEER_ADMITTED,
+                    PEER_COMPRESSION,
+                    PEER_MAX_RATE,
                     NODES,
                     JOIN,
                     JOIN_EXPECT,

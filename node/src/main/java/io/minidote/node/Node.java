@@ -9,6 +9,7 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Key;
 import io.minidote.eviction.Eviction;
+import io.minidote.link.LineOptions;
 import io.minidote.link.Link;
 import io.minidote.link.LinkOptions;
 import io.minidote.link.MemoryNetwork;
@@ -130,7 +131,11 @@ public final class Node implements ReplicaAccess, AutoCloseable {
     ///
     /// @throws IOException as [#open(Configuration)] does
     public void start(Configuration configuration) throws IOException {
-        startOnDisk(configuration, JGroupsLink::new);
+        var line =
+                new LineOptions(
+                        configuration.get(Setting.PEER_COMPRESSION),
+                        configuration.get(Setting.PEER_MAX_RATE));
+        startOnDisk(configuration, options -> new JGroupsLink(options, line));
     }
 
     private void startOnDisk(Configuration configuration, Function<LinkOptions, Link> links)

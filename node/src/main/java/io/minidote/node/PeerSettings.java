@@ -1,5 +1,7 @@
 package io.minidote.node;
 
+import io.minidote.link.Bandwidth;
+import io.minidote.link.LineOptions;
 import io.minidote.link.PeerAddress;
 import io.minidote.link.Place;
 import java.nio.file.Path;
@@ -77,6 +79,20 @@ interface PeerSettings {
                     SettingType.NAMES,
                     List.of(),
                     "names of nodes that this node admits although they were expelled; set it at every node");
+
+    Setting<LineOptions.Compression> PEER_COMPRESSION =
+            new Setting<>(
+                    "peer.compression",
+                    SettingType.oneOf(LineOptions.Compression.class),
+                    LineOptions.USUAL.compression(),
+                    "`auto` compresses for distant peers and on slow lines, `on` for all peers, `off` in neither direction");
+
+    Setting<Bandwidth> PEER_MAX_RATE =
+            new Setting<>(
+                    "peer.max-rate",
+                    new SettingType<>(Bandwidth.NOTATION, Bandwidth::parse, Bandwidth::toString),
+                    LineOptions.USUAL.maxRate(),
+                    "most that this node sends to each peer, after compression, such as 20 Mbit/s");
 
     Setting<List<Place>> JOIN =
             new Setting<>(

@@ -2,13 +2,17 @@ package io.minidote.link.tcp;
 
 import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
+import io.minidote.link.LineOptions;
 import io.minidote.link.Link;
 import io.minidote.link.PeerAddress;
+import io.minidote.link.Priority;
 import java.io.DataInput;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
-import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.jgroups.blocks.cs.Connection;
 import org.jgroups.stack.IpAddress;
@@ -51,10 +55,17 @@ final class Inbound {
     /// Why it ends, if that is known beforehand.
     private volatile @Nullable String broken;
 
-    /// The pieces so far of a large message, [#assembled] bytes together.
-    private List<Bytes> pieces = new ArrayList<>();
+    /// Whether the caller may send the extended frames.
+    private boolean isExtended;
 
-    private int assembled;
+    /// The incomplete message of each lane.
+    private final Map<Priority, Assembly> incomplete = new EnumMap<>(Priority.class);
+
+    /// Present once compression has been accepted. Guarded by [#unpacking].
+    private Zstd.@Nullable Unpacker unpacker;
+
+    private final Object unpacking = new Object();
+    private boolean hasEnded;
 
     Inbound(Connection connection, LocalPeer self, Host host) {
         this.connection = connection;
@@ -139,17 +150,52 @@ final class Inbound {
         }
         var bytes = new byte[length];
         in.readFully(bytes);
-        switch (LinkFrame.decode(bytes)) {
+        var frame = decode(bytes);
+        if (known == null) {
+            introduced(frame);
+        } else if (known.heard(this)) {
+            received(
+                    known,
+                    frame instanceof LinkFrame.Packed packed ? unpack(packed) : frame,
+                    receiver);
+        }
+    }
+
+    private static LinkFrame decode(byte[] bytes) {
+        return switch (LinkFrame.decode(bytes)) {
             case Decoded.Malformed<LinkFrame> malformed ->
                     throw new Refused("its frame makes no sense " + malformed);
-            case Decoded.Value<LinkFrame>(var frame) -> {
-                if (known == null) {
-                    introduced(frame);
-                } else if (known.heard(this)) {
-                    received(known, frame, receiver);
-                }
+            case Decoded.Value<LinkFrame>(var frame) -> frame;
+        };
+    }
+
+    private LinkFrame unpack(LinkFrame.Packed packed) throws IOException {
+        synchronized (unpacking) {
+            if (hasEnded) {
+                throw new IOException("closed");
+            }
+            if (unpacker == null) {
+                throw new Refused("it sends compressed frames, which were not agreed");
+            }
+            try {
+                return decode(unpacker.unpack(packed));
+            } catch (IOException damaged) {
+                throw new Refused("its compressed frame makes no sense: " + damaged.getMessage());
             }
         }
+    }
+
+    /// Prepares for compressed frames, unless settings or machine rule them out.
+    private boolean acceptPacked() throws IOException {
+        if (self.line().compression() == LineOptions.Compression.OFF || !Zstd.isAvailable()) {
+            return false;
+        }
+        synchronized (unpacking) {
+            if (unpacker == null && !hasEnded) {
+                unpacker = new Zstd.Unpacker();
+            }
+        }
+        return true;
     }
 
     /// The end, from whichever side.
@@ -157,6 +203,16 @@ final class Inbound {
         var known = peer;
         if (known != null) {
             known.closed(this);
+        }
+        synchronized (unpacking) {
+            hasEnded = true;
+            try {
+                if (unpacker != null) {
+                    unpacker.close();
+                }
+            } catch (IOException impossible) {
+                throw new UncheckedIOException(impossible);
+            }
         }
     }
 
@@ -182,6 +238,7 @@ final class Inbound {
                 var found = host.introduced(introduction, to, origin());
                 if (found.isPresent() && !to.isEmpty()) {
                     found.get().opened(this, introduction);
+                    isExtended = introduction.isExtended();
                     peer = found.get();
                 } else {
                     asked = true;
@@ -199,7 +256,11 @@ final class Inbound {
                     LinkFrame.Known _,
                     LinkFrame.Beat _,
                     LinkFrame.Messages _,
-                    LinkFrame.Part _ ->
+                    LinkFrame.Part _,
+                    LinkFrame.Piece _,
+                    LinkFrame.Probe _,
+                    LinkFrame.Receipt _,
+                    LinkFrame.Packed _ ->
                     throw new Refused("expected a hello as the first frame, found another");
         }
     }
@@ -222,9 +283,9 @@ final class Inbound {
         }
     }
 
-    /// Small enough for the system's buffer, so that sending never blocks.
+    /// Blocks only if the caller reads no receipts; it then counts as silent.
     private void answer(LinkFrame frame) throws IOException {
-        var bytes = frame.encode(LinkFrame.MAX_HELLO_BYTES);
+        var bytes = frame.encode(64);
         try {
             connection.send(bytes, 0, bytes.length);
         } catch (Exception gone) {
@@ -232,61 +293,64 @@ final class Inbound {
         }
     }
 
-    private void received(Peer from, LinkFrame frame, Link.Receiver receiver) {
+    private void received(Peer from, LinkFrame frame, Link.Receiver receiver) throws IOException {
         switch (frame) {
             case LinkFrame.Hello _, LinkFrame.Foreign _ ->
                     throw new Refused("expected one hello, found a second");
-            case LinkFrame.Welcome _, LinkFrame.Refusal _ ->
+            case LinkFrame.Welcome _, LinkFrame.Refusal _, LinkFrame.Receipt _ ->
                     throw new Refused("expected what a peer says, found an answer");
             case LinkFrame.Known(var addresses) -> host.told(addresses);
             case LinkFrame.Beat(var hearing) -> from.heardBeat(this, hearing);
             case LinkFrame.Messages(var messages) -> {
-                if (!pieces.isEmpty()) {
+                if (!isExtended && !incomplete.isEmpty()) {
                     throw new Refused("expected the next part of a message, found other messages");
                 }
                 messages.forEach(message -> hand(from, message, receiver));
                 receiver.flush();
             }
-            case LinkFrame.Part(var piece, var last) -> {
-                keep(piece);
-                if (last) {
-                    from.reading(this, true);
-                    try {
-                        hand(from, join(), receiver);
-                        receiver.flush();
-                    } finally {
-                        from.reading(this, false);
-                    }
-                } else if (System.nanoTime() - toldAt >= ARRIVING_NANOS) {
-                    toldAt = System.nanoTime();
-                    receiver.arriving(from.name);
-                    receiver.flush();
-                }
-            }
+            case LinkFrame.Part(var piece, var last) ->
+                    keep(from, new LinkFrame.Piece(Priority.BULK, piece, last), receiver);
+            case LinkFrame.Piece piece when isExtended -> keep(from, piece, receiver);
+            case LinkFrame.Probe(var wantsPacked) when isExtended ->
+                    confirm(wantsPacked && acceptPacked());
+            case LinkFrame.Piece _, LinkFrame.Probe _ ->
+                    throw new Refused("it sends extended frames, which its hello did not announce");
+            case LinkFrame.Packed _ -> throw new Refused("its frame is compressed twice");
         }
     }
 
-    private void keep(Bytes piece) {
+    private void confirm(boolean acceptsPacked) {
+        try {
+            answer(new LinkFrame.Receipt(acceptsPacked));
+        } catch (IOException gone) {
+            // The frames that have arrived can still be read.
+        }
+    }
+
+    private void keep(Peer from, LinkFrame.Piece frame, Link.Receiver receiver) {
+        var piece = frame.piece();
         if (piece.length() == 0) {
             throw new Refused("a part of a message is empty");
         }
-        if (piece.length() > maxMessage - assembled) {
-            throw tooLarge(assembled + (long) piece.length());
+        var message = incomplete.computeIfAbsent(frame.lane(), _ -> new Assembly());
+        if (piece.length() > maxMessage - message.length()) {
+            throw tooLarge(message.length() + (long) piece.length());
         }
-        pieces.add(piece);
-        assembled += piece.length();
-    }
-
-    private Bytes join() {
-        var whole = new byte[assembled];
-        var at = 0;
-        for (var piece : pieces) {
-            piece.copyTo(whole, at);
-            at += piece.length();
+        message.add(piece);
+        if (frame.last()) {
+            incomplete.remove(frame.lane());
+            from.reading(this, true);
+            try {
+                hand(from, message.join(), receiver);
+                receiver.flush();
+            } finally {
+                from.reading(this, false);
+            }
+        } else if (System.nanoTime() - toldAt >= ARRIVING_NANOS) {
+            toldAt = System.nanoTime();
+            receiver.arriving(from.name);
+            receiver.flush();
         }
-        pieces = new ArrayList<>();
-        assembled = 0;
-        return Bytes.owning(whole);
     }
 
     private void hand(Peer from, Bytes message, Link.Receiver receiver) {

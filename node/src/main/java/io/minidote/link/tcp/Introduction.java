@@ -10,6 +10,19 @@ import io.minidote.link.PeerAddress;
 /// @param shard the identity of its shard; empty without shards
 record Introduction(long process, long cluster, PeerAddress address, String shard) {
 
+    /// The upper half of `process` at a node that reads the extended frames: `LNK4`. A node without
+    /// them refuses any other change to a hello, and ignores this one.
+    private static final long EXTENDED = 0x4C4E4B34L;
+
+    /// The `process` of a node that reads the extended frames.
+    static long extended(int random) {
+        return EXTENDED << Integer.SIZE | Integer.toUnsignedLong(random);
+    }
+
+    boolean isExtended() {
+        return process >>> Integer.SIZE == EXTENDED;
+    }
+
     Introduction(long process, long cluster, PeerAddress address) {
         this(process, cluster, address, "");
     }

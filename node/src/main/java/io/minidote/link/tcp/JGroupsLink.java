@@ -1,6 +1,7 @@
 package io.minidote.link.tcp;
 
 import io.minidote.base.Bytes;
+import io.minidote.link.LineOptions;
 import io.minidote.link.Link;
 import io.minidote.link.LinkOptions;
 import io.minidote.link.LinkStatus;
@@ -75,11 +76,20 @@ public final class JGroupsLink implements Link {
     }
 
     public JGroupsLink(LinkOptions options, Lookup lookup) {
+        this(options, LineOptions.USUAL, lookup);
+    }
+
+    public JGroupsLink(LinkOptions options, LineOptions line) {
+        this(options, line, Lookup.SYSTEM);
+    }
+
+    private JGroupsLink(LinkOptions options, LineOptions line, Lookup lookup) {
         this.options = options;
         this.lookup = lookup;
         refusals = new Refusals(options.self().name());
         tls = options.tls().map(files -> new Tls(options.self().name(), files));
-        self = new LocalPeer(options, RANDOM.nextLong(), tls, relay::standing);
+        var process = Introduction.extended(RANDOM.nextInt());
+        self = new LocalPeer(options, line, process, tls, relay::standing);
         peers = new Peers(self, relay, this::begin, this::end);
         discovery = new PeerDiscovery(self, peers, lookup, refusals, relay, closed);
     }

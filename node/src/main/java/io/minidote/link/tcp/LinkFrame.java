@@ -7,12 +7,16 @@ import io.minidote.base.Decoded;
 import io.minidote.clock.ReplicaId;
 import io.minidote.codec.Seal;
 import io.minidote.link.PeerAddress;
+import io.minidote.link.Priority;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 
 /// A unit of data on a connection between two nodes. The first frame is a [Hello], and is answered
-/// by a [Welcome] or a [Refusal]; everything else goes the way of the hello.
+/// by a [Welcome] or a [Refusal]; everything else goes the way of the hello, except a [Receipt].
+///
+/// [Piece], [Probe], [Receipt] and [Packed] are the *extended frames*. They are sent only between
+/// nodes whose introductions show that they read them.
 ///
 /// On the wire: the [Seal] of what follows it (four bytes), the kind (one byte), the content. The
 /// stream below puts the length before each frame (four bytes); see `docs/contributing/formats.md`.
@@ -42,6 +46,9 @@ public sealed interface LinkFrame {
 
     /// How much of a message fits into one part: what is left beside the envelope and `last`.
     int MAX_PIECE = MAX_BYTES - ENVELOPE - 1;
+
+    /// The lanes by the numbers that are written for them.
+    List<Priority> LANES = List.of(Priority.URGENT, Priority.CONSENSUS, Priority.BULK);
 
     /// Identifies the caller, and names the node that it expects.
     ///
@@ -80,6 +87,24 @@ public sealed interface LinkFrame {
     /// A piece of a message that is larger than a frame; the pieces come one after the other, with
     /// nothing but beats between them.
     record Part(Bytes piece, boolean last) implements LinkFrame {}
+
+    /// Like a [Part], but pieces and messages of other lanes may come between those of one message.
+    record Piece(Priority lane, Bytes piece, boolean last) implements LinkFrame {}
+
+    /// Asks for a [Receipt].
+    ///
+    /// @param wantsPacked whether the sender would like to compress
+    record Probe(boolean wantsPacked) implements LinkFrame {}
+
+    /// Answers a [Probe]: everything before it has been read.
+    ///
+    /// @param acceptsPacked whether compression was asked for, and is possible
+    record Receipt(boolean acceptsPacked) implements LinkFrame {}
+
+    /// Another frame, as the next bytes of the connection's zstd stream.
+    ///
+    /// @param length of that frame, at most [#MAX_BYTES]
+    record Packed(int length, Bytes bytes) implements LinkFrame {}
 
     /// @param sizeHint about how many bytes the content has
     default byte[] encode(int sizeHint) {
@@ -121,6 +146,25 @@ public sealed interface LinkFrame {
                 out.writeByte(4);
                 out.writeBoolean(last);
                 out.writeRaw(piece);
+            }
+            case Piece(var lane, var piece, var last) -> {
+                out.writeByte(8);
+                out.writeByte(LANES.indexOf(lane));
+                out.writeBoolean(last);
+                out.writeRaw(piece);
+            }
+            case Probe(var wantsPacked) -> {
+                out.writeByte(9);
+                out.writeBoolean(wantsPacked);
+            }
+            case Receipt(var acceptsPacked) -> {
+                out.writeByte(10);
+                out.writeBoolean(acceptsPacked);
+            }
+            case Packed(var length, var packed) -> {
+                out.writeByte(11);
+                out.writeVarint(length);
+                out.writeRaw(packed);
             }
         }
         var bytes = out.toArray();
@@ -169,7 +213,18 @@ public sealed interface LinkFrame {
             case 5 -> readVersioned(in, () -> new Welcome(readIntroduction(in)));
             case 6 -> new Refusal(readVersion(in), readWhy(in));
             case 7 -> readKnown(in);
-            default -> throw in.malformed(4, "a kind of frame, 1 to 7", Integer.toString(kind));
+            case 8 -> {
+                var lane = LANES.get((int) in.readVarint(LANES.size() - 1, "a lane"));
+                var last = in.readBoolean();
+                yield new Piece(lane, in.readRaw(in.remaining()), last);
+            }
+            case 9 -> new Probe(in.readBoolean());
+            case 10 -> new Receipt(in.readBoolean());
+            case 11 -> {
+                var length = (int) in.readVarint(MAX_BYTES, "the length of a frame");
+                yield new Packed(length, in.readRaw(in.remaining()));
+            }
+            default -> throw in.malformed(4, "a kind of frame, 1 to 11", Integer.toString(kind));
         };
     }
 

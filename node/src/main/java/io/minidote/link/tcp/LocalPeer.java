@@ -1,6 +1,7 @@
 package io.minidote.link.tcp;
 
 import io.minidote.base.Excerpt;
+import io.minidote.link.LineOptions;
 import io.minidote.link.LinkOptions;
 import io.minidote.link.PeerAddress;
 import io.minidote.link.Place;
@@ -17,7 +18,11 @@ import org.jspecify.annotations.Nullable;
 /// @param process random, the same from the start of the link to its end
 /// @param tls how it shows that it is one of us, where peers speak TLS
 record LocalPeer(
-        LinkOptions options, long process, Optional<Tls> tls, Supplier<Standing> standing) {
+        LinkOptions options,
+        LineOptions line,
+        long process,
+        Optional<Tls> tls,
+        Supplier<Standing> standing) {
 
     String name() {
         return options.self().name();

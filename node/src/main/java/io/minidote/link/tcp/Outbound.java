@@ -1,9 +1,7 @@
 package io.minidote.link.tcp;
 
-import io.minidote.base.Bytes;
 import io.minidote.link.PeerAddress;
 import io.minidote.link.Place;
-import io.minidote.link.SendQueue;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,9 +26,6 @@ final class Outbound implements Runnable {
     private static final long PAUSE_FOR_THE_GONE_NANOS = 5_000_000_000L;
 
     private static final long LONG_GONE_NANOS = 60_000_000_000L;
-
-    /// What fits into one frame beside its envelope and the count of messages.
-    private static final int BATCH = LinkFrame.MAX_BYTES - LinkFrame.ENVELOPE - 5;
 
     private final LocalPeer self;
     private final Peer peer;
@@ -124,48 +119,39 @@ final class Outbound implements Runnable {
         peer.bansUs = false;
         refusals.welcome(address.place());
         LOG.debug("{}: connected to {}", self.name(), address);
-        try {
-            transmit(open, introduction);
+        try (var out = new Transmitter(open, peer, self.line(), introduction.isExtended())) {
+            peer.transmitter = out;
+            transmit(open, out, introduction);
         } finally {
+            peer.transmitter = null;
             peer.broke();
         }
     }
 
-    private void transmit(PeerClient open, Introduction introduction) throws Exception {
+    private void transmit(PeerClient open, Transmitter out, Introduction introduction)
+            throws Exception {
         var beatNanos = self.options().beat().toNanos();
         var hearing = peer.hearing();
-        open.say(new LinkFrame.Beat(hearing), 1);
-        var told = tell(open, List.of()); // a new node may know no other node than this one
+        out.say(new LinkFrame.Beat(hearing), 1);
+        var told = tell(out, List.of()); // a new node may know no other node than this one
         var saidAt = System.nanoTime();
         var toldAt = saidAt;
         while (!peer.sendQueue.closed() && open.isConnected() && !peer.isAnother(introduction)) {
             var now = System.nanoTime();
             if (now - saidAt >= beatNanos || hearing != peer.hearing()) {
                 hearing = peer.hearing();
-                open.say(new LinkFrame.Beat(hearing), 1);
+                out.say(new LinkFrame.Beat(hearing), 1);
                 saidAt = now;
             }
             if (now - toldAt >= beatNanos) {
-                told = tell(open, told);
+                told = tell(out, told);
                 toldAt = now;
             }
             if (peer.sendQueue.reachedGap()) {
                 peer.tellLoss();
             }
-            var messages = peer.sendQueue.take(BATCH);
-            if (messages.isEmpty()) {
-                peer.sendQueue.await(beatNanos - (now - saidAt));
-                continue;
-            }
-            try {
-                var bytes = length(messages);
-                say(open, messages, bytes);
+            if (out.transmit(beatNanos - (now - saidAt))) {
                 saidAt = System.nanoTime();
-                peer.sent.addAndGet(messages.size());
-                peer.sentBytes.addAndGet(bytes);
-            } catch (Exception broken) {
-                peer.lost.addAndGet(messages.size());
-                throw broken;
             }
         }
     }
@@ -174,7 +160,7 @@ final class Outbound implements Runnable {
     /// another node with its name.
     ///
     /// @return what is told now
-    private List<PeerAddress> tell(PeerClient open, List<PeerAddress> told) throws Exception {
+    private List<PeerAddress> tell(Transmitter out, List<PeerAddress> told) throws Exception {
         var heard = peers.heard();
         var rival = peer.takeRival();
         if (heard == told && rival.isEmpty()) {
@@ -185,35 +171,8 @@ final class Outbound implements Runnable {
         rival.ifPresent(known::add);
         for (var from = 0; from < known.size(); from += LinkFrame.MAX_KNOWN) {
             var some = known.subList(from, Math.min(known.size(), from + LinkFrame.MAX_KNOWN));
-            open.say(new LinkFrame.Known(some), 64 * some.size());
+            out.say(new LinkFrame.Known(some), 64 * some.size());
         }
         return heard;
-    }
-
-    private static int length(List<Bytes> messages) {
-        var bytes = 0;
-        for (var message : messages) {
-            bytes += message.length();
-        }
-        return bytes;
-    }
-
-    /// @param bytes the length of all messages
-    private void say(PeerClient open, List<Bytes> messages, int bytes) throws Exception {
-        var first = messages.getFirst();
-        if (first.length() <= BATCH - SendQueue.OVERHEAD) {
-            open.say(new LinkFrame.Messages(messages), bytes + 5 * messages.size() + 5);
-            return;
-        }
-        var beatAt = System.nanoTime();
-        for (var from = 0; from < first.length(); from += LinkFrame.MAX_PIECE) {
-            var to = Math.min(first.length(), from + LinkFrame.MAX_PIECE);
-            open.say(
-                    new LinkFrame.Part(first.slice(from, to), to == first.length()), to - from + 1);
-            if (System.nanoTime() - beatAt >= self.options().beat().toNanos()) {
-                open.say(new LinkFrame.Beat(peer.hearing()), 1);
-                beatAt = System.nanoTime();
-            }
-        }
     }
 }

@@ -27,6 +27,12 @@ final class Peer {
     final AtomicLong lost = new AtomicLong();
     final AtomicLong sentBytes = new AtomicLong();
     final AtomicLong receivedBytes = new AtomicLong();
+    final AtomicLong plainBytes = new AtomicLong();
+    final AtomicLong wireBytes = new AtomicLong();
+    final Throughput throughput = new Throughput(System.nanoTime());
+
+    /// The writer of the open connection to it.
+    volatile @Nullable Transmitter transmitter;
 
     /// Whether it answered the last hello by saying that this node is banned.
     volatile boolean bansUs;
@@ -255,6 +261,9 @@ final class Peer {
 
     /// Silence makes no noise: to be called from time to time.
     void watch() {
+        var open = transmitter;
+        var hasBacklog = sendQueue.bytes() > 0 || open != null && open.hasUnfinished();
+        throughput.note(System.nanoTime(), sentBytes.get(), hasBacklog);
         lock.lock();
         try {
             tell();
@@ -351,7 +360,8 @@ final class Peer {
                 received.get(),
                 sendQueue.refused() + lost.get(),
                 sentBytes.get(),
-                receivedBytes.get());
+                receivedBytes.get(),
+                Transmitter.status(this));
     }
 
     private boolean hearingNow() {

@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import org.jgroups.Address;
 import org.jgroups.blocks.cs.Connection;
 import org.jgroups.blocks.cs.Receiver;
@@ -19,7 +20,7 @@ import org.jgroups.blocks.cs.TcpClient;
 import org.jgroups.logging.NoopLogImpl;
 import org.jspecify.annotations.Nullable;
 
-/// One connection that this node opens. The only data received on it is the answer to our hello.
+/// One connection that this node opens. It receives only the answer to our hello, and receipts.
 final class PeerClient extends TcpClient implements TlsSockets.Listener {
 
     private static final int CONNECT_MILLIS = 1_000;
@@ -38,6 +39,8 @@ final class PeerClient extends TcpClient implements TlsSockets.Listener {
     /// The node that the other side's certificate is for, if it names one.
     private volatile @Nullable String certified;
 
+    private volatile @Nullable Consumer<LinkFrame.Receipt> receipts;
+
     /// @param place what `host` and its port were found by
     /// @param ended called when the connection is over, from whichever side
     PeerClient(LocalPeer self, InetAddress host, Place place, Runnable ended) {
@@ -52,8 +55,8 @@ final class PeerClient extends TcpClient implements TlsSockets.Listener {
         tcpNodelay(true);
         useLockToSend(false);
         setBufferedOutputStreamSize(LinkFrame.MAX_BYTES + 4);
-        setBufferedInputStreamSize(16);
-        receiver(new Answer(answer));
+        setBufferedInputStreamSize(256);
+        receiver(new Answer());
         self.tls().ifPresent(tls -> socketFactory(new TlsSockets(tls, this)));
         log(new NoopLogImpl());
     }
@@ -95,7 +98,9 @@ final class PeerClient extends TcpClient implements TlsSockets.Listener {
     Introduction introduce(String to, long nanos) throws Exception {
         try {
             start();
-            say(new LinkFrame.Hello(self.over(localAddress()), to), LinkFrame.MAX_HELLO_BYTES);
+            write(
+                    new LinkFrame.Hello(self.over(localAddress()), to)
+                            .encode(LinkFrame.MAX_HELLO_BYTES));
         } catch (Exception broken) {
             if (!answer.isCompletedExceptionally()) {
                 throw broken;
@@ -116,6 +121,10 @@ final class PeerClient extends TcpClient implements TlsSockets.Listener {
                         LinkFrame.Beat _,
                         LinkFrame.Messages _,
                         LinkFrame.Part _,
+                        LinkFrame.Piece _,
+                        LinkFrame.Probe _,
+                        LinkFrame.Receipt _,
+                        LinkFrame.Packed _,
                         LinkFrame.Known _ ->
                         throw new IOException("expected a welcome from " + place);
             };
@@ -128,8 +137,13 @@ final class PeerClient extends TcpClient implements TlsSockets.Listener {
         }
     }
 
-    void say(LinkFrame frame, int sizeHint) throws Exception {
-        var bytes = frame.encode(sizeHint);
+    /// Accepts receipts from now on. The listener is called by the thread that reads them.
+    void onReceipt(Consumer<LinkFrame.Receipt> listener) {
+        receipts = listener;
+    }
+
+    /// Sends an encoded frame.
+    void write(byte[] bytes) throws Exception {
         if (!isConnected()) {
             throw new ConnectException("the connection to %s is gone".formatted(place));
         }
@@ -157,24 +171,33 @@ final class PeerClient extends TcpClient implements TlsSockets.Listener {
     }
 
     /// Allocates no more for what the other side claims than an answer may have.
-    private record Answer(CompletableFuture<LinkFrame> to) implements Receiver {
+    private final class Answer implements Receiver {
         @Override
         public void receive(Address from, byte[] bytes, int offset, int length) {}
 
         @Override
         public void receive(Address from, DataInput in, int length) throws IOException {
             if (length >>> Short.SIZE == TLS_ALERT) {
-                to.completeExceptionally(
+                answer.completeExceptionally(
                         new Refused(
                                 "it speaks TLS, and this node does not: peer.tls.* must be set at all nodes or at none"));
             }
-            if (to.isDone() || length < 0 || length > LinkFrame.MAX_HELLO_BYTES) {
+            var expecting = receipts;
+            if (answer.isDone() && expecting == null
+                    || length < 0
+                    || length > LinkFrame.MAX_HELLO_BYTES) {
                 throw new IOException("expected one answer to our hello");
             }
             var bytes = new byte[length];
             in.readFully(bytes);
             switch (LinkFrame.decode(bytes)) {
-                case Decoded.Value<LinkFrame>(var frame) -> to.complete(frame);
+                case Decoded.Value<LinkFrame>(LinkFrame.Receipt receipt) when expecting != null ->
+                        expecting.accept(receipt);
+                case Decoded.Value<LinkFrame>(var frame) -> {
+                    if (!answer.complete(frame)) {
+                        throw new IOException("expected one answer to our hello");
+                    }
+                }
                 case Decoded.Malformed<LinkFrame> malformed ->
                         throw new IOException("the answer makes no sense " + malformed);
             }

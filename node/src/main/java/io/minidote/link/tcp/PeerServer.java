@@ -23,9 +23,9 @@ import org.slf4j.LoggerFactory;
 
 /// Listens for peers, and refuses strangers.
 ///
-/// Connections are used one way: except for the answer to a hello, incoming connections are only
-/// read. So a stranger cannot take the place of a peer by giving its address. The thread that
-/// accepts connections reads nothing, so a silent caller can't block it.
+/// Connections are used one way: except for the answers to a hello and to probes, incoming
+/// connections are only read. So a stranger cannot take the place of a peer by giving its address.
+/// The thread that accepts connections reads nothing, so a silent caller can't block it.
 final class PeerServer extends TcpServer {
 
     private static final Logger LOG = LoggerFactory.getLogger("io.minidote.link.JGroupsLink");
@@ -69,6 +69,7 @@ final class PeerServer extends TcpServer {
         this.listener = receiver;
         this.rejectedConnections = rejectedConnections;
         usePeerConnections(false);
+        tcpNodelay(true);
         setBufferedInputStreamSize(LinkFrame.MAX_BYTES);
         setBufferedOutputStreamSize(LinkFrame.MAX_HELLO_BYTES + 4);
         setLogAcceptError(false);

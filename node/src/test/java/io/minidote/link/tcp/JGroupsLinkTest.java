@@ -11,6 +11,7 @@ import io.minidote.link.Link;
 import io.minidote.link.LinkOptions;
 import io.minidote.link.PeerAddress;
 import io.minidote.link.Ports;
+import io.minidote.link.Priority;
 import io.minidote.link.Recorder;
 import io.minidote.link.Standing;
 import java.io.DataInputStream;
@@ -149,6 +150,68 @@ class JGroupsLinkTest extends DiscoveryContract {
         b.close();
 
         within(() -> assertThat(atA.losses()).contains("b"));
+    }
+
+    @Test
+    void aPeerOfAnEarlierReleaseGetsNoExtendedFrames() throws Exception {
+        var message = filled(300_000);
+        try (var earlier = listen(address("b"))) {
+            var a = start("a", new Recorder(), "b");
+            a.send("b", message);
+            a.send("b", Bytes.of("report"), Priority.URGENT);
+            try (var caller = earlier.accept()) {
+                read(caller);
+                caller.getOutputStream()
+                        .write(framed(new LinkFrame.Welcome(hello("b", "").from())));
+                var kinds = new ArrayList<String>();
+                var frame = read(caller);
+                for (;
+                        !(frame instanceof LinkFrame.Part(_, var last) && last);
+                        frame = read(caller)) {
+                    kinds.add(frame.getClass().getSimpleName());
+                }
+                kinds.removeIf("Beat"::equals);
+                assertThat(kinds).containsExactly("Messages", "Part", "Part");
+            }
+        }
+    }
+
+    @Test
+    void compressedFramesMustBeAgreedAndHaveTheirDeclaredLength() throws Exception {
+        var atB = new Recorder();
+        var b = start("b", atB, "a");
+        var hello =
+                framed(
+                        new LinkFrame.Hello(
+                                new Introduction(Introduction.extended(1), 0, address("a")), "b"));
+        var asks = framed(new LinkFrame.Probe(true));
+        var good = new LinkFrame.Messages(List.of(Bytes.of("good"))).encode(0);
+        var packed = packed(good);
+
+        speakTo("b", hello, asks, framed(packed));
+        within(() -> assertThat(atB.received()).containsExactly(Bytes.of("good")));
+        speakTo("b", framed(hello("a", "b")), asks);
+        speakTo("b", hello, framed(packed));
+        var wrong =
+                List.of(
+                        new LinkFrame.Packed(good.length - 1, packed.bytes()),
+                        new LinkFrame.Packed(good.length + 1, packed.bytes()),
+                        new LinkFrame.Packed(good.length, Bytes.of("no stream of zstd")),
+                        new LinkFrame.Packed(
+                                LinkFrame.MAX_BYTES, packed(new byte[16 << 20]).bytes()),
+                        packed(packed.encode(0)));
+        for (var frame : wrong) {
+            speakTo("b", hello, asks, framed(frame));
+        }
+
+        within(() -> assertThat(b.status().strangers()).isEqualTo(2 + wrong.size()));
+        assertThat(atB.received()).hasSize(1);
+    }
+
+    private static LinkFrame.Packed packed(byte[] frame) throws IOException {
+        try (var packer = new Zstd.Packer()) {
+            return packer.pack(frame);
+        }
     }
 
     @Test

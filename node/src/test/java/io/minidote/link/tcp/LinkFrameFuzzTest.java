@@ -42,7 +42,14 @@ class LinkFrameFuzzTest extends FuzzTarget {
             case LinkFrame.Refusal(_, var why) -> presentable(why);
             case LinkFrame.Known(var addresses) ->
                     addresses.forEach(address -> presentable(address.toString()));
-            case LinkFrame.Foreign _, LinkFrame.Beat _, LinkFrame.Messages _, LinkFrame.Part _ -> {}
+            case LinkFrame.Foreign _,
+                    LinkFrame.Beat _,
+                    LinkFrame.Messages _,
+                    LinkFrame.Part _,
+                    LinkFrame.Piece _,
+                    LinkFrame.Probe _,
+                    LinkFrame.Receipt _,
+                    LinkFrame.Packed _ -> {}
         }
     }
 

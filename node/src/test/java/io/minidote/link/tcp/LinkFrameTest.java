@@ -6,6 +6,7 @@ import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
 import io.minidote.codec.Seal;
 import io.minidote.link.PeerAddress;
+import io.minidote.link.Priority;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -52,6 +53,26 @@ class LinkFrameTest {
     }
 
     @Test
+    void extendedFramesKeepTheirKindsAndContent() {
+        Map.of(
+                        "0800007069656365",
+                                new LinkFrame.Piece(Priority.URGENT, Bytes.of("piece"), false),
+                        "0802017069656365",
+                                new LinkFrame.Piece(Priority.BULK, Bytes.of("piece"), true),
+                        "0901", new LinkFrame.Probe(true),
+                        "0a00", new LinkFrame.Receipt(false),
+                        "0bac027a", new LinkFrame.Packed(300, Bytes.of("z")))
+                .forEach((hex, frame) -> {
+                    assertThat(HexFormat.of().formatHex(frame.encode(0)).substring(8))
+                            .isEqualTo(hex);
+                    assertThat(LinkFrame.decode(frame.encode(0)))
+                            .isEqualTo(new Decoded.Value<>(frame));
+                });
+        var tooLong = new LinkFrame.Packed(LinkFrame.MAX_BYTES + 1, Bytes.of("z"));
+        assertThat(LinkFrame.decode(tooLong.encode(0))).isInstanceOf(Decoded.Malformed.class);
+    }
+
+    @Test
     void aFrameWithAnyBitChangedOrCutShortIsMalformed() {
         for (var frame : VERSION_3.values()) {
             var bytes = frame.encode(0);
@@ -73,7 +94,7 @@ class LinkFrameTest {
         for (var round = 0; round < 20_000; round++) {
             var bytes = new byte[LinkFrame.ENVELOPE + chance.nextInt(40)];
             chance.nextBytes(bytes);
-            bytes[4] = (byte) (1 + chance.nextInt(8));
+            bytes[4] = (byte) (1 + chance.nextInt(12));
             Seal.put(bytes);
             if (LinkFrame.decode(bytes.clone()) instanceof Decoded.Value<LinkFrame>(var frame)) {
                 assertThat(frame.encode(0)).isEqualTo(bytes);

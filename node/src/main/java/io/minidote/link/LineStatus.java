@@ -1,0 +1,24 @@
+package io.minidote.link;
+
+import java.time.Duration;
+import java.util.Optional;
+
+/// The measurements of the line to one peer.
+///
+/// @param roundTrip smoothed, with the wait behind data in flight; empty without a connection, and
+///   for a peer that sends no receipts
+/// @param isCompressed whether this node compresses what it sends
+/// @param plainBytes all bytes sent, before compression
+/// @param wireBytes the same after compression, without what TLS and TCP add
+/// @param unfinishedBytes the rest of the messages whose beginning has been sent
+/// @param bytesPerSecond of messages, before compression, in the last seconds
+public record LineStatus(
+        Optional<Duration> roundTrip,
+        boolean isCompressed,
+        long plainBytes,
+        long wireBytes,
+        long unfinishedBytes,
+        long bytesPerSecond) {
+
+    public static final LineStatus NONE = new LineStatus(Optional.empty(), false, 0, 0, 0, 0);
+}

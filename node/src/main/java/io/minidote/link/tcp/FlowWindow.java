@@ -1,0 +1,193 @@
+package io.minidote.link.tcp;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Optional;
+
+/// Limits the bytes in flight on one connection to what the line carries in its round trip and a
+/// tenth of a second. So the line stays full, and an urgent message finds little before it in the
+/// buffers of sockets and routers.
+///
+/// The sender puts probes between its frames, and the receiver answers each with a receipt. The
+/// shortest round trip is that of the empty line; the rest of a round trip was spent in buffers.
+///
+/// All times are values of [System#nanoTime].
+final class FlowWindow {
+
+    private static final long MILLI = 1_000_000L;
+    private static final long SECOND = 1_000 * MILLI;
+
+    /// The intended wait in buffers.
+    private static final long SLACK = 100 * MILLI;
+
+    /// The window of a line of unknown speed: 0.4 s at 0.5 Mbit/s.
+    private static final long INITIAL = 24 << 10;
+
+    private static final long LEAST = 8 << 10;
+    private static final long MOST = 256 << 20;
+    private static final int LEAST_STEP = 2 << 10;
+
+    /// A peer that answers none of this many probes gets no more.
+    private static final int MOST_PROBES = 4096;
+
+    /// A new connection measures this many round trips at once.
+    private static final int FIRST_SAMPLES = 4;
+
+    /// After this many long round trips with little in flight, the line itself is longer.
+    private static final int LONGER_SAMPLES = 8;
+
+    /// An unused window shrinks to this share each second: the line may have become slower.
+    private static final double KEPT = 0.8;
+
+    private static final long DISTANT = 5 * MILLI;
+
+    /// A full line is slow below this rate, in bytes per second, which compression easily exceeds.
+    private static final long SLOW_RATE = 25_000_000;
+
+    private static final long SLOW_AFTER = 500 * MILLI;
+    private static final long SLOW_FOR = 60 * SECOND;
+
+    /// @param position the bytes sent before it
+    private record Probe(long position, long inFlight, long sentAt) {}
+
+    private final ArrayDeque<Probe> probes = new ArrayDeque<>();
+
+    private long window = INITIAL;
+    private long sent;
+    private long probed;
+    private long received;
+    private long probedAt;
+    private long fullAt;
+
+    private long samples;
+    private long shortest;
+    private long smoothed;
+
+    /// The latest long round trips with little in flight: their number, and the shortest.
+    private int longer;
+
+    private long shortestOfLonger;
+
+    /// The beginning of the present measurement of throughput, and [#received] at that time.
+    private long measuredFrom;
+
+    private long receivedBefore;
+
+    /// When the window was last not the limit, or the buffers were last almost empty.
+    private long fluentAt;
+
+    private long slowUntil;
+
+    FlowWindow(long now) {
+        probedAt = now;
+        fullAt = now - 1;
+        measuredFrom = now;
+        fluentAt = now;
+        slowUntil = now;
+    }
+
+    synchronized void sent(int bytes, long now) {
+        sent += bytes;
+        fullAt = hasRoom() ? fullAt : now;
+    }
+
+    synchronized boolean hasRoom() {
+        return sent - received < window;
+    }
+
+    /// Whether there is room for small messages that need not wait for the window.
+    synchronized boolean hasReserve() {
+        return sent - received < 2 * window + INITIAL;
+    }
+
+    /// The bytes between two probes: what the line carries in a quarter of [#SLACK].
+    synchronized int step() {
+        return (int) Math.max(LEAST_STEP, window * (SLACK / 4) / (shortest + SLACK));
+    }
+
+    synchronized boolean wantsProbe(long now) {
+        return probes.isEmpty() && (samples < FIRST_SAMPLES || now - probedAt >= SECOND)
+                || sent - probed >= step() && probes.size() < MOST_PROBES;
+    }
+
+    /// A probe is about to be sent.
+    synchronized void probing(long now) {
+        probes.add(new Probe(sent, sent - received, now));
+        probed = sent;
+        probedAt = now;
+    }
+
+    /// The receipt for the oldest probe has arrived.
+    ///
+    /// @return whether the sender may have been waiting for it
+    synchronized boolean receipt(long now) {
+        var probe = probes.poll();
+        if (probe == null) {
+            return false;
+        }
+        var wasFull = !hasRoom();
+        var confirmed = probe.position() - received;
+        var roundTrip = Math.max(1, now - probe.sentAt());
+        received = probe.position();
+        sample(roundTrip, probe.inFlight());
+        var isLimit = wasFull || fullAt - probe.sentAt() >= 0;
+        var isCalm = roundTrip - shortest < SLACK / 2;
+        var rate = (double) probe.inFlight() / roundTrip;
+        if (isLimit) {
+            var fitting = isCalm ? MOST : (long) (rate * (shortest + SLACK));
+            window = Math.clamp(fitting, window - confirmed, window + confirmed);
+        }
+        if (!isLimit || isCalm) {
+            fluentAt = now;
+        } else if (now - fluentAt >= roundTrip + SLOW_AFTER && rate * SECOND < SLOW_RATE) {
+            slowUntil = now + SLOW_FOR;
+        }
+        followThroughput(now, isLimit);
+        window = Math.clamp(window, LEAST, MOST);
+        return wasFull || samples <= FIRST_SAMPLES;
+    }
+
+    private void sample(long roundTrip, long inFlight) {
+        var isFirst = samples++ == 0;
+        shortest = isFirst ? roundTrip : Math.min(shortest, roundTrip);
+        smoothed = samples <= FIRST_SAMPLES ? shortest : smoothed + (roundTrip - smoothed) / 4;
+        if (roundTrip - shortest < SLACK / 4) {
+            longer = 0;
+        } else if (inFlight <= LEAST + 2 * LEAST_STEP) {
+            shortestOfLonger = longer == 0 ? roundTrip : Math.min(shortestOfLonger, roundTrip);
+            if (++longer == LONGER_SAMPLES) {
+                shortest = shortestOfLonger;
+                longer = 0;
+            }
+        }
+    }
+
+    /// While the window is not the limit, it keeps room above the throughput, and else shrinks.
+    private void followThroughput(long now, boolean isLimit) {
+        var time = now - measuredFrom;
+        if (time < shortest + SLACK) {
+            return;
+        }
+        if (!isLimit) {
+            var ahead = shortest + Math.max(shortest, SLACK);
+            var needed = (double) (received - receivedBefore) * ahead / time;
+            var kept = window * Math.pow(KEPT, (double) time / SECOND);
+            window = Math.max(INITIAL, (long) Math.max(needed, kept));
+        }
+        measuredFrom = now;
+        receivedBefore = received;
+    }
+
+    synchronized boolean isDistant() {
+        return samples >= FIRST_SAMPLES && shortest >= DISTANT;
+    }
+
+    /// Whether the line has recently been too slow for the data.
+    synchronized boolean isSlow(long now) {
+        return slowUntil - now > 0;
+    }
+
+    synchronized Optional<Duration> roundTrip() {
+        return samples == 0 ? Optional.empty() : Optional.of(Duration.ofNanos(smoothed));
+    }
+}

@@ -1,0 +1,199 @@
+package io.minidote.link.tcp;
+
+import io.minidote.link.LineOptions;
+import io.minidote.link.LineStatus;
+import java.io.IOException;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// Writes to one connection, from its welcome to its end: takes the peer's messages as fast as the
+/// window and `peer.max-rate` allow, and compresses them where that pays.
+///
+/// A peer without the extended frames has no window and no compression.
+final class Transmitter implements AutoCloseable {
+
+    private static final long SECOND = 1_000_000_000L;
+
+    /// Leaves room in a frame for its envelope, and for data that grows in compression.
+    private static final int LARGEST = LinkFrame.MAX_BYTES - (2 << 10);
+
+    /// Only a whole frame is a sign of life, also after a distant line has become much slower.
+    private static final int LARGEST_IF_DISTANT = 32 << 10;
+
+    /// Shorter frames gain nothing by compression.
+    private static final int SHORTEST_PACKED = 64;
+
+    /// With a limited rate, a frame has the bytes of this time.
+    private static final long FRAME_NANOS = SECOND / 50;
+
+    /// Small messages about strong keys may be ahead of the limited rate by this time.
+    private static final long CREDIT_NANOS = SECOND / 5;
+
+    /// The length before each frame.
+    private static final int PREFIX = 4;
+
+    private final PeerClient line;
+    private final Peer peer;
+    private final LineOptions options;
+    private final boolean isExtended;
+    private final Lanes lanes;
+    private final FlowWindow window = new FlowWindow(System.nanoTime());
+
+    /// The time from which on the limited rate allows the next frame.
+    private long freeAt = System.nanoTime();
+
+    /// Whether the latest probe asked for compression.
+    private boolean hasAsked;
+
+    private volatile boolean isAccepted;
+    private volatile long unfinishedBytes;
+    private Zstd.@Nullable Packer packer;
+
+    Transmitter(PeerClient line, Peer peer, LineOptions options, boolean isExtended) {
+        this.line = line;
+        this.peer = peer;
+        this.options = options;
+        this.isExtended = isExtended;
+        lanes = new Lanes(peer.sendQueue, isExtended);
+        if (isExtended) {
+            line.onReceipt(this::received);
+        }
+    }
+
+    private void received(LinkFrame.Receipt receipt) {
+        isAccepted = receipt.acceptsPacked();
+        if (window.receipt(System.nanoTime())) {
+            peer.sendQueue.nudge();
+        }
+    }
+
+    /// Sends the next frame of messages, or else waits for a reason to try again.
+    ///
+    /// @param nanos the longest wait
+    /// @return whether it has sent messages
+    boolean transmit(long nanos) throws Exception {
+        var now = System.nanoTime();
+        if (isExtended) {
+            probeIfDue(now);
+        }
+        var early = options.maxRate().isLimited() ? freeAt - now : 0;
+        var room = room(early);
+        var frame = lanes.next(room, frameSize());
+        if (frame.isEmpty()) {
+            lanes.await(room, early > 0 ? Math.min(early, nanos) : nanos);
+            return false;
+        }
+        unfinishedBytes = lanes.unfinishedBytes();
+        switch (frame.get()) {
+            case LinkFrame.Messages(var messages) -> {
+                var bytes = 0;
+                for (var message : messages) {
+                    bytes += message.length();
+                }
+                send(frame.get(), messages.size(), bytes);
+            }
+            case LinkFrame.Piece(_, var piece, var last) ->
+                    send(frame.get(), last ? 1 : 0, piece.length());
+            case LinkFrame.Part(var piece, var last) ->
+                    send(frame.get(), last ? 1 : 0, piece.length());
+            default -> throw new IllegalStateException("no frame of messages: " + frame.get());
+        }
+        return true;
+    }
+
+    private void probeIfDue(long now) throws Exception {
+        var asks = pays(now) && Zstd.isAvailable();
+        if (window.wantsProbe(now) || asks != hasAsked) {
+            hasAsked = asks;
+            window.probing(System.nanoTime());
+            say(new LinkFrame.Probe(asks), 1);
+        }
+    }
+
+    private boolean pays(long now) {
+        return switch (options.compression()) {
+            case ON -> true;
+            case OFF -> false;
+            case AUTO -> options.maxRate().isLimited() || window.isDistant() || window.isSlow(now);
+        };
+    }
+
+    /// @param early the time until the limited rate allows a frame
+    private Lanes.Room room(long early) {
+        if (early <= 0 && (!isExtended || window.hasRoom())) {
+            return Lanes.Room.ANYTHING;
+        }
+        return early <= CREDIT_NANOS && (!isExtended || window.hasReserve())
+                ? Lanes.Room.SMALL_MESSAGES
+                : Lanes.Room.URGENT_MESSAGES;
+    }
+
+    private int frameSize() {
+        var size = LARGEST;
+        if (isExtended) {
+            size = Math.min(window.step(), window.isDistant() ? LARGEST_IF_DISTANT : LARGEST);
+        }
+        var rate = options.maxRate().bytesPerSecond();
+        return rate > 0 ? Math.clamp(rate / (SECOND / FRAME_NANOS), 1 << 10, size) : size;
+    }
+
+    /// @param messages the number of messages that end in this frame
+    private void send(LinkFrame frame, int messages, int bytes) throws Exception {
+        try {
+            say(frame, bytes + 5 * messages + 5);
+        } catch (Exception broken) {
+            peer.lost.addAndGet(messages);
+            throw broken;
+        }
+        peer.sent.addAndGet(messages);
+        peer.sentBytes.addAndGet(bytes);
+    }
+
+    /// Sends a frame at once, whatever window and rate allow.
+    void say(LinkFrame frame, int sizeHint) throws Exception {
+        var plain = frame.encode(sizeHint);
+        var wire = hasAsked && isAccepted && plain.length >= SHORTEST_PACKED ? pack(plain) : plain;
+        var now = System.nanoTime();
+        window.sent(PREFIX + wire.length, now);
+        var rate = options.maxRate().bytesPerSecond();
+        if (rate > 0) {
+            var unused = Math.max(0, now - FRAME_NANOS - freeAt);
+            freeAt += unused + (PREFIX + wire.length) * SECOND / rate;
+        }
+        line.write(wire);
+        peer.plainBytes.addAndGet(PREFIX + plain.length);
+        peer.wireBytes.addAndGet(PREFIX + wire.length);
+    }
+
+    private byte[] pack(byte[] frame) throws IOException {
+        if (packer == null) {
+            packer = new Zstd.Packer();
+        }
+        var packed = packer.pack(frame);
+        return packed.encode(packed.bytes().length() + 5);
+    }
+
+    boolean hasUnfinished() {
+        return unfinishedBytes > 0;
+    }
+
+    /// The status of a peer's line; any thread may ask for it.
+    static LineStatus status(Peer peer) {
+        var open = Optional.ofNullable(peer.transmitter);
+        return new LineStatus(
+                open.flatMap(each -> each.window.roundTrip()),
+                open.filter(each -> each.isAccepted).isPresent(),
+                peer.plainBytes.get(),
+                peer.wireBytes.get(),
+                open.map(each -> each.unfinishedBytes).orElse(0L),
+                peer.throughput.bytesPerSecond());
+    }
+
+    @Override
+    public void close() throws IOException {
+        peer.lost.addAndGet(lanes.unfinished());
+        if (packer != null) {
+            packer.close();
+        }
+    }
+}
