@@ -299,7 +299,7 @@ final class ReplicaContext {
     /// Whether a peer reads the messages of format level 1.
     boolean accepts(ReplicaId peer) {
         return switch (settings.release()) {
-            case ANNOUNCED, LEVEL_ONE -> state.upgrade().acceptedBy(peer) > 0;
+            case ANNOUNCED, LEVEL_TWO, LEVEL_ONE -> state.upgrade().acceptedBy(peer) > 0;
             case ASSUMED -> true;
             case EARLIER -> false;
         };

@@ -10,6 +10,9 @@ public enum Release {
     /// clocks: an announcement is a transaction like any other.
     ASSUMED,
 
+    /// It behaves like a member of the release with format level 2. For the simulator.
+    LEVEL_TWO,
+
     /// It behaves like a member of the release with format level 1. For the simulator.
     LEVEL_ONE,
 
@@ -21,6 +24,7 @@ public enum Release {
     public int level() {
         return switch (this) {
             case ANNOUNCED, ASSUMED -> Upgrade.LEVEL;
+            case LEVEL_TWO -> 2;
             case LEVEL_ONE -> 1;
             case EARLIER -> 0;
         };
@@ -28,7 +32,7 @@ public enum Release {
 
     /// Whether the replica makes announcements, and follows those of the members.
     public boolean announces() {
-        return this == ANNOUNCED || this == LEVEL_ONE;
+        return this != ASSUMED && this != EARLIER;
     }
 
     /// The highest format level that the replica may write.

@@ -52,7 +52,7 @@ public record Upgrade(
         NavigableMap<ReplicaId, Integer> largest) {
 
     /// The format level of this release. The first release has 0.
-    public static final int LEVEL = 2;
+    public static final int LEVEL = 3;
 
     /// Holds the announcements; reserved for them.
     public static final Bytes BUCKET = Bytes.of("minidote:releases");
@@ -200,6 +200,11 @@ public record Upgrade(
     /// The highest level of the effects and states that may be written.
     public int level() {
         return required.isEmpty() ? 0 : Math.min(LEVEL, Collections.min(required.values()));
+    }
+
+    /// Whether all members accept a level, and some have yet to require it.
+    public boolean isReaching(int level) {
+        return level() < level && members.stream().allMatch(member -> acceptedBy(member) >= level);
     }
 
     /// Whether all formats of this release may be written.

@@ -262,8 +262,11 @@ class UpgradeTest {
         assertThat(levels(cluster)).containsOnly(0);
         upgrade(cluster, "c");
         assertThat(levels(cluster)).containsOnly(1);
-        upgrade(cluster, "b");
+        run(cluster, "b", Release.LEVEL_TWO);
+        cluster.settle();
         assertThat(levels(cluster)).containsOnly(2);
+        upgrade(cluster, "b");
+        assertThat(levels(cluster)).containsOnly(Upgrade.LEVEL);
     }
 
     @Test
@@ -275,7 +278,7 @@ class UpgradeTest {
         upgrade(cluster, "b", "c");
         assertThat(cluster.machine("b").published).extracting(View::level).containsOnly(1);
         upgrade(cluster, "a");
-        assertThat(levels(cluster)).containsOnly(2);
+        assertThat(levels(cluster)).containsOnly(Upgrade.LEVEL);
     }
 
     @Test
@@ -294,6 +297,6 @@ class UpgradeTest {
         cluster.settle();
         assertThat(cluster.machine("c").notes).anyMatch(note -> note.contains("upgrade this node"));
         upgrade(cluster, "c");
-        assertThat(levels(cluster)).containsOnly(2);
+        assertThat(levels(cluster)).containsOnly(Upgrade.LEVEL);
     }
 }

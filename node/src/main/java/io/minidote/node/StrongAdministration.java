@@ -8,6 +8,7 @@ import io.minidote.replica.Input;
 import io.minidote.replica.Response;
 import io.minidote.replica.Status;
 import io.minidote.replica.StrongStatus;
+import io.minidote.state.StrongKeys;
 import io.minidote.state.StrongRule;
 import java.time.Duration;
 import java.util.HashMap;
@@ -81,9 +82,7 @@ final class StrongAdministration {
         var timeout = options.containsKey(TIMEOUT) ? duration(options.get(TIMEOUT)) : PATIENCE;
         var deadline = deadline(timeout);
         // A new cluster needs a moment to agree on its format level.
-        await(
-                deadline,
-                status -> status.upgrade().isComplete() || !status.upgrade().earlier().isEmpty());
+        await(deadline, status -> !status.upgrade().isReaching(StrongKeys.LEVEL));
         change(id -> new Input.ChangeRule(id, rule, true));
         var status =
                 await(

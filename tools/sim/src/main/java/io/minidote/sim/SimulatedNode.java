@@ -125,7 +125,9 @@ final class SimulatedNode {
                         0,
                         Duration.ZERO);
         if (run.isMixed) {
-            release = salt % 3 == 0 ? Release.EARLIER : Release.LEVEL_ONE;
+            release =
+                    List.of(Release.EARLIER, Release.LEVEL_ONE, Release.LEVEL_TWO)
+                            .get(Math.floorMod(salt, 3));
         }
         memory = salt % 8 == 0 ? LITTLE_MEMORY : MemoryLimit.NONE;
         disk = new SimulatedDisk(chance.seed());
