@@ -94,12 +94,11 @@ class HttpPageTest {
                 }
             }
             check(HTTP, "routes", routes.toString());
-            var problems = new StringBuilder("| `type` | status | meaning | what to do |\n");
-            problems.append("|---|---|---|---|\n");
+            var problems = new StringBuilder("| problem | status | meaning |\n");
+            problems.append("|---|---|---|\n");
             for (var type : ProblemType.values()) {
                 problems.append(
-                        "| `/problems/%s` | %d | %s | %s |%n"
-                                .formatted(type.word(), type.status, type.meaning, type.advice));
+                        "| `%s` | %d | %s |%n".formatted(type.word(), type.status, type.meaning));
             }
             check(HTTP, "problems", problems.toString());
             var metrics = new StringBuilder("| metric | |\n|---|---|\n");

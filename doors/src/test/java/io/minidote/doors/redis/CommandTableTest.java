@@ -14,12 +14,15 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -56,11 +59,41 @@ class CommandTableTest {
     /// Redis has another name for it.
     private static final String OF_VALKEY = "delifeq";
 
+    /// The commands that only `minidote` and other nodes send.
+    private static final Pattern OF_TOOLS =
+            Pattern.compile("minidote\\.(export|import|clear|relay|rdb|offset|ingest).*");
+
+    /// The commands of Redis that do something else here.
+    private static final Set<String> DIFFERENT =
+            Set.of(
+                    "acl|load",
+                    "acl|save",
+                    "bgrewriteaof",
+                    "bgsave",
+                    "client|no-evict",
+                    "config|set",
+                    "debug|digest",
+                    "debug|object",
+                    "debug|sleep",
+                    "object|encoding",
+                    "psync",
+                    "replicaof",
+                    "role",
+                    "save",
+                    "shutdown",
+                    "wait",
+                    "waitaof");
+
     /// The page is written anew with `-Dminidote.rewrite`.
     @Test
     void thePageAboutTheRedisDoorListsEveryCommand() throws IOException {
         checkPart("commands", commands());
+        checkPart("described", described());
         checkPart("not supported", notSupported());
+        var page = Files.readString(PAGE);
+        assertThat(Commands.ALL)
+                .filteredOn(command -> !command.name().endsWith("|help"))
+                .allSatisfy(command -> assertThat(page).contains("`" + command.spoken()));
     }
 
     private static void checkPart(String name, String tables) throws IOException {
@@ -76,15 +109,47 @@ class CommandTableTest {
         }
     }
 
+    /// One table for each group, with one row for each rule.
     private static String commands() {
-        var groups = new LinkedHashMap<String, StringBuilder>();
+        var groups = new LinkedHashMap<String, Map<String, List<String>>>();
         for (var command : Commands.ALL) {
-            if (command.isThere()) {
-                groups.computeIfAbsent(command.group(), CommandTableTest::head)
-                        .append(line(command));
+            if (command.isThere() && !isDescribed(command) && !isImplied(command)) {
+                groups.computeIfAbsent(command.group(), _ -> new LinkedHashMap<>())
+                        .computeIfAbsent(command.concurrent(), _ -> new ArrayList<>())
+                        .add("`%s`".formatted(command.spoken()));
             }
         }
-        return groups.values().stream().map(table -> table + "\n").collect(Collectors.joining());
+        var tables = new StringBuilder();
+        groups.forEach((group, rules) -> {
+            tables.append("| %s | with concurrent writes |\n|---|---|\n".formatted(group));
+            rules.forEach((rule, names) ->
+                    tables.append("| %s | %s |\n".formatted(String.join(" ", names), rule)));
+            tables.append('\n');
+        });
+        return tables.toString();
+    }
+
+    /// Whether the documentation of Redis does not tell what a command does.
+    private static boolean isDescribed(Command command) {
+        return switch (command.group()) {
+            case "minidote" -> !OF_TOOLS.matcher(command.name()).matches();
+            case "cluster", "sentinel" -> true;
+            default ->
+                    DIFFERENT.contains(command.name()) || command.summary().startsWith("Refused");
+        };
+    }
+
+    /// Whether the subcommands on the page stand for this command.
+    private static boolean isImplied(Command command) {
+        return command.name().endsWith("|help") || contains(command.name());
+    }
+
+    private static String described() {
+        return Commands.ALL.stream()
+                .filter(command -> command.isThere() && isDescribed(command))
+                .sorted(Comparator.comparing(Command::name))
+                .map(CommandTableTest::line)
+                .collect(Collectors.joining("", "| command | meaning |\n|---|---|\n", ""));
     }
 
     private static String notSupported() {
@@ -101,17 +166,13 @@ class CommandTableTest {
         return table.toString();
     }
 
-    private static StringBuilder head(String group) {
-        return new StringBuilder(
-                "| %s | | when others write at the same time |\n|---|---|---|\n".formatted(group));
-    }
-
     private static String line(Command command) {
-        return "| `%s` | %s | %s |\n"
-                .formatted(
-                        command.line().replace("|", "\\|"),
-                        command.summary(),
-                        command.concurrent());
+        var syntax = command.group().equals("minidote") ? command.line() : command.spoken();
+        var rule =
+                command.concurrent().isEmpty()
+                        ? ""
+                        : " With concurrent writes: " + command.concurrent() + ".";
+        return "| `%s` | %s%s |\n".formatted(syntax.replace("|", "\\|"), command.summary(), rule);
     }
 
     @Test

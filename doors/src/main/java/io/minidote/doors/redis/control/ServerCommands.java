@@ -43,11 +43,8 @@ public final class ServerCommands {
                     SERVER.talk(
                             "config|set parameter value [parameter value …]",
                             Manner.ADMINISTERS,
-                            "Changes notify-keyspace-events, maxmemory-policy, maxmemory, timeout,"
-                                    + " slowlog-log-slower-than, slowlog-max-len,"
-                                    + " latency-monitor-threshold, lua-time-limit, sentinel-masters or"
-                                    + " tracking-table-max-keys until the server stops; all others"
-                                    + " are read when it starts.",
+                            "Changes one of these until the server stops: %s."
+                                    .formatted(String.join(", ", Tunable.names())),
                             ServerCommands::set),
                     SERVER.talk(
                             "config|resetstat",

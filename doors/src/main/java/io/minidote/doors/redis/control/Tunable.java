@@ -129,6 +129,10 @@ public record Tunable(
                             door -> door.keyEvents().wanted(),
                             (door, letters) -> door.keyEvents().want(letters)));
 
+    static List<String> names() {
+        return ALL.stream().map(Tunable::name).sorted().toList();
+    }
+
     /// In milliseconds; Redis has two names for it.
     private static Tunable scriptTimeout(String name) {
         return new Tunable(

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 class SweepGroupTest {
@@ -26,6 +27,8 @@ class SweepGroupTest {
     /// `CommandTableTest` keeps this page equal to the command table.
     private static final Path COMMANDS = Path.of("../../docs/redis-commands.md");
 
+    private static final Pattern NAME = Pattern.compile(" `([^ `]+)");
+
     @Test
     void everyDataCommandHasARow() throws IOException {
         var commands = new TreeSet<String>();
@@ -35,12 +38,13 @@ class SweepGroupTest {
                 break;
             }
             if (line.startsWith("| `") && !WITHOUT_DATA.contains(group)) {
-                commands.add(line.substring(3).split("[ `]", -1)[0].toLowerCase(Locale.ROOT));
+                NAME.matcher(line.split("\\|", -1)[1])
+                        .results()
+                        .forEach(name -> commands.add(name.group(1).toLowerCase(Locale.ROOT)));
             } else if (line.matches("\\| \\w.*")) {
                 group = line.split(" ", -1)[1];
             }
         }
-        commands.removeAll(Set.of("wait", "waitaof"));
 
         var measured =
                 SweepGroup.all().stream()
