@@ -331,7 +331,7 @@ final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed> imple
         private final TreeEditor tree;
         private @Nullable CausalWriter out;
         private PersistentMap<K, V> large;
-        private Waits<K> waits;
+        private @Nullable WaitsEditor<K> waits;
         private @Nullable Bound bound;
         private @Nullable Decoded<K, V> latest;
         private boolean isChanged;
@@ -340,7 +340,6 @@ final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed> imple
             this.base = base;
             tree = base.tree.edit();
             large = base.large;
-            waits = base.waits;
             bound = base.bound;
             latest = base.latest;
         }
@@ -370,9 +369,18 @@ final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed> imple
                                 isNothing ? DotSet.EMPTY : form.dots(after),
                                 base.size());
             }
-            waits = waits.with(key, form.awaitsStability(before), form.awaitsStability(after));
+            await(key, form.awaitsStability(before), form.awaitsStability(after));
             latest = base.remember(latest, key, isNothing ? form.nothing(key) : after);
             isChanged = true;
+        }
+
+        private void await(K key, DotSet before, DotSet after) {
+            if (!before.equals(after)) {
+                if (waits == null) {
+                    waits = new WaitsEditor<>(base.waits);
+                }
+                waits.change(key, before, after);
+            }
         }
 
         private Bytes encode(K key, V value) {
@@ -399,6 +407,7 @@ final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed> imple
                     out == null || out.replicas() == base.numbers.size()
                             ? base.numbers
                             : out.numbers();
+            var waits = this.waits == null ? base.waits : this.waits.build();
             var awaited = waits == base.waits ? base.awaited : waits.firsts();
             var map =
                     new EntryMap<>(base.form, tree.build(), numbers, large, waits, awaited, bound);

@@ -1,7 +1,9 @@
 package io.minidote.crdt;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.TreeEditor;
 import java.util.Objects;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /// Changes objects of [Fields], with their counts and their expiry index.
@@ -13,7 +15,7 @@ final class FieldEditor {
     private final EntryMap.Editor<Field<?, ?, ?>, Crdt<?, ?, ?>> objects;
     private int shown;
     private int strings;
-    private FieldExpiryIndex dues;
+    private @Nullable TreeEditor dues;
 
     /// The name of the latest change, with its string and its expiry if these have changed.
     private @Nullable Bytes name;
@@ -26,7 +28,6 @@ final class FieldEditor {
         objects = base.objects().edit();
         shown = base.shown();
         strings = base.strings();
-        dues = base.dues();
     }
 
     private StringValue string(Bytes of) {
@@ -67,8 +68,7 @@ final class FieldEditor {
         }
         if (before instanceof Expiry old && after instanceof Expiry young) {
             var beside = string(key);
-            dues =
-                    dues.with(
+            moveDue(
                             key,
                             FieldExpiryIndex.due(old, beside),
                             FieldExpiryIndex.due(young, beside));
@@ -79,8 +79,7 @@ final class FieldEditor {
         shown += more;
         if (before instanceof StringValue old && after instanceof StringValue young) {
             var lives = expiry(key);
-            dues =
-                    dues.with(
+            moveDue(
                             key,
                             FieldExpiryIndex.due(lives, old),
                             FieldExpiryIndex.due(lives, young));
@@ -89,11 +88,30 @@ final class FieldEditor {
         }
     }
 
+    private void moveDue(Bytes field, OptionalLong before, OptionalLong after) {
+        if (before.equals(after)) {
+            return;
+        }
+        if (dues == null) {
+            dues = base.dues().dues().edit();
+        }
+        if (before.isPresent()) {
+            dues.remove(before.getAsLong(), field);
+        }
+        if (after.isPresent()) {
+            dues.put(after.getAsLong(), field, Bytes.EMPTY);
+        }
+    }
+
     Fields build() {
         if (name == null) {
             return base;
         }
         var changed = objects.build();
-        return changed.size() == 0 ? Fields.NONE : new Fields(changed, shown, strings, dues);
+        if (changed.size() == 0) {
+            return Fields.NONE;
+        }
+        return new Fields(
+                changed, shown, strings, dues == null ? base.dues() : base.dues().with(dues.build()));
     }
 }

@@ -42,17 +42,8 @@ record FieldExpiryIndex(ByteTree dues, long hidden) implements Weighed {
         return dues.isEmpty();
     }
 
-    FieldExpiryIndex with(Bytes field, OptionalLong before, OptionalLong after) {
-        if (before.equals(after)) {
-            return this;
-        }
-        var changed = dues;
-        if (before.isPresent()) {
-            changed = changed.without(before.getAsLong(), field);
-        }
-        if (after.isPresent()) {
-            changed = changed.with(after.getAsLong(), field, Bytes.EMPTY);
-        }
+    /// The index with the result of an editor of its [#dues].
+    FieldExpiryIndex with(ByteTree changed) {
         return changed.isEmpty() ? NONE : new FieldExpiryIndex(changed, hidden);
     }
 

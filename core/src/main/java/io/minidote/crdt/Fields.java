@@ -13,7 +13,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -24,6 +23,7 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// The objects in a map, by their fields. Each behaves as an object of its type does at a key.
 ///
@@ -205,7 +205,7 @@ record Fields(
         return editor.build();
     }
 
-    /// The fields that [#withoutSeenStrings] would not empty, in ascending order.
+    /// The fields that [#clear] would not empty without a reset, in ascending order.
     List<Field<?, ?, ?>> beyondAssignments() {
         var fields = new ArrayList<Field<?, ?, ?>>();
         objects.forEachNamed((field, _) -> fields.add(field));
@@ -213,22 +213,47 @@ record Fields(
         return fields;
     }
 
-    /// Removes from all strings the assignments and edits that a stamp has seen.
-    Fields withoutSeenStrings(Stamp stamp) {
-        var reset = new StringValue.Effect.Reset(List.of());
-        var left = new LinkedHashMap<Field<?, ?, ?>, Crdt<?, ?, ?>>();
+    /// Applies resets, and removes from all strings the assignments and edits that their stamp has
+    /// seen. Only the remaining objects are written.
+    Fields clear(List<Field.Effect<?, ?, ?>> resets, Stamp stamp) {
+        if (resets.stream().anyMatch(reset -> reset.field().type() == Deletions.TYPE)) {
+            return apply(resets, stamp).clear(List.of(), stamp);
+        }
+        var left = new TreeMap<Field<?, ?, ?>, Crdt<?, ?, ?>>();
         objects.forEachLeftBy(
                 stamp,
                 (field, object) -> {
-                    var rest =
-                            object instanceof StringValue string
-                                    ? string.apply(reset, stamp)
-                                    : object;
-                    if (!FieldForm.ANY.isNothing(field, rest)) {
-                        left.put(field, rest);
+                    if (FieldForm.ANY.dots(object) == null
+                            || !FieldForm.ANY.isNothing(field, withoutSeen(object, stamp))) {
+                        left.put(field, object);
                     }
                 });
-        return NONE.change(left.keySet(), left::getOrDefault);
+        for (var reset : resets) {
+            if (!isDeleted(reset.field(), stamp)) {
+                left.compute(reset.field(), (_, object) -> applied(reset, object, stamp));
+            }
+        }
+        var editor = new FieldEditor(NONE);
+        left.forEach((field, object) -> {
+            var rest = withoutSeen(object, stamp);
+            if (!FieldForm.ANY.isNothing(field, rest)) {
+                editor.put(field, field.type().empty(), rest);
+            }
+        });
+        return editor.build();
+    }
+
+    /// @param object that of the effect's field; null if it has not been read
+    @SuppressWarnings("unchecked") // a field is stored with an object of its type
+    private <S extends Crdt<S, O, E>, O, E> S applied(
+            Field.Effect<S, O, E> effect, @Nullable Crdt<?, ?, ?> object, Stamp stamp) {
+        return (object == null ? find(effect.field()) : (S) object).apply(effect.effect(), stamp);
+    }
+
+    private static Crdt<?, ?, ?> withoutSeen(Crdt<?, ?, ?> object, Stamp stamp) {
+        return object instanceof StringValue string
+                ? string.apply(new StringValue.Effect.Reset(List.of()), stamp)
+                : object;
     }
 
     // --- deletions that win

@@ -539,7 +539,7 @@ public record RecursiveResetMap(Fields fields)
                     case Effect.Assign(var all) -> fields.apply(all, stamp);
                     case Effect.Remove(var resets) -> fields.apply(resets, stamp);
                     case Effect.Clear(var resets) ->
-                            fields.apply(resets, stamp).withoutSeenStrings(stamp);
+                            fields.clear(resets, stamp);
                 });
     }
 

@@ -7,6 +7,7 @@ import io.minidote.base.Bytes;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
 import io.minidote.clock.Dot;
+import io.minidote.clock.DotSet;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
@@ -153,6 +154,20 @@ class CollectionCostTest {
         var costs = IntStream.range(0, 5).mapToObj(i -> thousand.apply(1_000 * i)).toList();
         assertThat(set[0].awaitsStability().isEmpty()).isFalse();
         assertThat(costs.getLast()).isLessThan(costs.getFirst() * 3 / 2);
+    }
+
+    @Test
+    void manyUnstableRemovalsCopyNoPathEach() {
+        var size = 20_000;
+        var dot = new Dot(A, 1);
+        var editor = new WaitsEditor<>(Waits.<Bytes>none());
+        for (var i = 0; i < size; i++) {
+            editor.change(name(i), DotSet.EMPTY, dot);
+        }
+        assertThat(allocated(() -> {
+ var _ = editor.build();
+}))
+                .isLessThan(250L * size);
     }
 
     /// Another test compares weights with the heap.
