@@ -34,17 +34,21 @@ import picocli.CommandLine.Spec;
                     + " Systems that are not installed are left out, with a hint what to install."
                     + " Exits with 1 if a requested measurement was not possible.",
             "",
-            "By default, in about ten minutes:",
-            "  everyday    caches, sessions, rate limits, queues, leaderboards, timelines, streams",
+            "By default, in about twenty minutes:",
+            "  sites       caches, sessions, rate limits, queues, leaderboards, timelines and",
+            "              streams at three distant nodes that all take writes. Efficiency is the",
+            "              processor time of a primary with two replicas over that of the nodes",
+            "  everyday    the rates of the same work at a lone node",
             "",
             "With --only:",
-            "  replicas    the same at three replicas, beside a primary with two replicas",
-            "  features    the same with eviction, a blocked and a tracking client, and the console",
+            "  replicas    the rates at three replicas without distance, with all clients at one",
+            "  features    a lone node with eviction, a blocked and a tracking client, and the console",
             "  memory      resident memory of a node in use, with millions of entries",
             "  latency     sessions and a queue at half of the rate of the fastest peer",
             "  bullmq      BullMQ adds jobs and works them off (needs node and npm)",
             "  strong      conditional writes of strong keys at three nodes, beside etcd",
             "  sweep       processor time of every data command at three sizes, worst first",
+            "  sweep-three the same at three replicas, until each has every write",
             "  throughput  SET, GET, INCR, SADD by redis-benchmark, 50 clients, -P 1, 16, 64",
             "  http        GET and INCR at the HTTP port, beside the Redis port of the same node",
             "  security    GET and INCR by a user with rules, and by TLS",
@@ -85,7 +89,8 @@ import picocli.CommandLine.Spec;
 final class BenchCommand implements Callable<Integer> {
 
     private static final int LARGEST_COUNT = 1_000;
-    private static final String USUAL = "everyday";
+    private static final List<String> USUAL = List.of("sites", "everyday");
+    private static final int LONGEST_ROUND_TRIP = 2_000;
 
     /// The names of all measurements, for the help text.
     static final class Names implements Iterable<String> {
@@ -118,7 +123,7 @@ final class BenchCommand implements Callable<Integer> {
             split = ",",
             completionCandidates = Names.class,
             description =
-                    "What is measured, with commas between (default: everyday). There are:"
+                    "What is measured, with commas between (default: sites,everyday). There are:"
                             + " ${COMPLETION-CANDIDATES}.")
     private List<String> only = List.of();
 
@@ -156,8 +161,15 @@ final class BenchCommand implements Callable<Integer> {
             names = "--depths",
             paramLabel = "N",
             split = ",",
-            description = "Steps of a workload that a client sends at once (default: 16,1).")
-    private List<Integer> depths = List.of(16, 1);
+            description =
+                    "Steps of a workload that a client sends at once (default: 16,1; sites: 16).")
+    private List<Integer> depths = List.of();
+
+    @Option(
+            names = "--round-trip",
+            paramLabel = "MS",
+            description = "Milliseconds from one site to another and back (default: 80).")
+    private int roundTrip = 80;
 
     @Option(
             names = "--beside",
@@ -189,7 +201,8 @@ final class BenchCommand implements Callable<Integer> {
         var rounds = pairs != null ? pairs : quick ? 1 : isShort ? 3 : 5;
         checkCount("--pairs", rounds);
         // Earlier releases have a part of the everyday workloads under this name.
-        var names = only.stream().map(name -> name.equals("closed-loop") ? USUAL : name).toList();
+        var names =
+                only.stream().map(name -> name.equals("closed-loop") ? "everyday" : name).toList();
         for (var name : names) {
             if (!everything().contains(name)) {
                 throw new ParameterException(
@@ -199,7 +212,7 @@ final class BenchCommand implements Callable<Integer> {
             }
         }
         var traces = traces();
-        var usual = curves ? Bench.curves() : traces.isEmpty() ? List.of(USUAL) : List.<String>of();
+        var usual = curves ? Bench.curves() : traces.isEmpty() ? USUAL : List.<String>of();
         for (var page : pages) {
             if (Files.notExists(page)) {
                 throw new ParameterException(
@@ -250,11 +263,18 @@ final class BenchCommand implements Callable<Integer> {
 
     private Choice choice() {
         depths.forEach(depth -> checkCount("--depths", depth));
+        if (roundTrip < 0 || roundTrip > LONGEST_ROUND_TRIP) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "--round-trip is %d, but must be 0 to %d milliseconds"
+                            .formatted(roundTrip, LONGEST_ROUND_TRIP));
+        }
         var choice =
                 new Choice(
                         workloads.stream().map(name -> name.toLowerCase(Locale.ROOT)).toList(),
                         depths,
-                        peers);
+                        peers,
+                        Duration.ofMillis(roundTrip));
         var unknown = choice.unknown();
         if (!unknown.isEmpty()) {
             throw new ParameterException(

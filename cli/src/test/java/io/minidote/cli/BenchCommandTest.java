@@ -27,7 +27,13 @@ class BenchCommandTest {
         var said = Said.by("bench", "--only", "speed");
         assertThat(said.exitCode()).isEqualTo(2);
         assertThat(said.err())
-                .contains("--only: there is no 'speed'; there are: everyday, replicas, ");
+                .contains("--only: there is no 'speed'; there are: sites, everyday, replicas, ");
+    }
+
+    @Test
+    void negativeRoundTripIsRefused() {
+        assertThat(Said.by("bench", "--round-trip", "-1").err())
+                .contains("--round-trip is -1, but must be 0 to 2000 milliseconds");
     }
 
     @Test
@@ -44,7 +50,7 @@ class BenchCommandTest {
                         "bench",
                         "--quick",
                         "--only",
-                        "everyday,features,memory,latency,sweep",
+                        "sites,everyday,features,memory,latency,sweep,sweep-three",
                         "--depths",
                         "2",
                         "--folder",
@@ -104,7 +110,7 @@ class BenchCommandTest {
                         "bench",
                         "--quick",
                         "--only",
-                        "replicas,healing,metadata,sweep",
+                        "sites,replicas,healing,metadata,sweep",
                         "--workloads",
                         "stream",
                         "--depths",
@@ -117,10 +123,12 @@ class BenchCommandTest {
         assertThat(said.out())
                 .contains(
                         "stream, depth 2",
+                        "stream, depth 2, between sites",
                         "`XLEN $k`, n = 8, expires",
                         "5,000 missed increments",
                         "3 replicas, all write")
-                .containsAnyOf("replicas, Redis ", "replicas, Valkey ", "apt install redis-server");
+                .containsAnyOf("replicas, Redis ", "replicas, Valkey ", "apt install redis-server")
+                .containsAnyOf("80 ms apart, depth 2: geometric mean", "apt install redis-server");
         assertThat(results.resolve("bench.csv")).content().contains(",Minidote,1,");
         assertThat(results.resolve("data")).doesNotExist();
         assertThat(page)

@@ -68,10 +68,7 @@ final class FieldEditor {
         }
         if (before instanceof Expiry old && after instanceof Expiry young) {
             var beside = string(key);
-            moveDue(
-                            key,
-                            FieldExpiryIndex.due(old, beside),
-                            FieldExpiryIndex.due(young, beside));
+            moveDue(key, FieldExpiryIndex.due(old, beside), FieldExpiryIndex.due(young, beside));
             expiry = young;
             return;
         }
@@ -79,10 +76,7 @@ final class FieldEditor {
         shown += more;
         if (before instanceof StringValue old && after instanceof StringValue young) {
             var lives = expiry(key);
-            moveDue(
-                            key,
-                            FieldExpiryIndex.due(lives, old),
-                            FieldExpiryIndex.due(lives, young));
+            moveDue(key, FieldExpiryIndex.due(lives, old), FieldExpiryIndex.due(lives, young));
             strings += more;
             string = young;
         }
@@ -112,6 +106,9 @@ final class FieldEditor {
             return Fields.NONE;
         }
         return new Fields(
-                changed, shown, strings, dues == null ? base.dues() : base.dues().with(dues.build()));
+                changed,
+                shown,
+                strings,
+                dues == null ? base.dues() : base.dues().with(dues.build()));
     }
 }

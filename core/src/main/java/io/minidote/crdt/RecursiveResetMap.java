@@ -538,8 +538,7 @@ public record RecursiveResetMap(Fields fields)
                     case Effect.Update(var update) -> fields.apply(List.of(update), stamp);
                     case Effect.Assign(var all) -> fields.apply(all, stamp);
                     case Effect.Remove(var resets) -> fields.apply(resets, stamp);
-                    case Effect.Clear(var resets) ->
-                            fields.clear(resets, stamp);
+                    case Effect.Clear(var resets) -> fields.clear(resets, stamp);
                 });
     }
 

@@ -164,9 +164,10 @@ class CollectionCostTest {
         for (var i = 0; i < size; i++) {
             editor.change(name(i), DotSet.EMPTY, dot);
         }
-        assertThat(allocated(() -> {
- var _ = editor.build();
-}))
+        assertThat(
+                        allocated(() -> {
+                            var _ = editor.build();
+                        }))
                 .isLessThan(250L * size);
     }
 

@@ -71,8 +71,7 @@ class RemovalGrowthTest {
     }
 
     private static void assertLinear(
-            Function<Bytes, List<Change<?, ?, ?>>> element,
-            IntFunction<Change<?, ?, ?>> removal) {
+            Function<Bytes, List<Change<?, ?, ?>>> element, IntFunction<Change<?, ?, ?>> removal) {
         workOfEach(FEW, element, removal); // loads the classes
         var few = workOfEach(FEW, element, removal);
         assertThat(workOfEach(MANY, element, removal)).isLessThan(few);
@@ -95,7 +94,11 @@ class RemovalGrowthTest {
     @Test
     void halfOfASortedSet() {
         assertLinear(
-                name -> List.of(of(new ScoredSet.Operation.Add(Map.of(name, new ScoredSet.Score(1))))),
+                name ->
+                        List.of(
+                                of(
+                                        new ScoredSet.Operation.Add(
+                                                Map.of(name, new ScoredSet.Score(1))))),
                 RemovalGrowthTest::halfOfTheMembers);
     }
 

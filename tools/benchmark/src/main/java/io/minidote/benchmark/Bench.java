@@ -20,6 +20,7 @@ import io.minidote.benchmark.measurement.Parts;
 import io.minidote.benchmark.measurement.Security;
 import io.minidote.benchmark.measurement.Sets;
 import io.minidote.benchmark.measurement.Shards;
+import io.minidote.benchmark.measurement.Sites;
 import io.minidote.benchmark.measurement.StartUp;
 import io.minidote.benchmark.measurement.StrongWrites;
 import io.minidote.benchmark.measurement.Sweep;
@@ -53,6 +54,7 @@ public final class Bench {
 
     private static final List<Measurement> ALL =
             List.of(
+                    new Sites(),
                     Everyday.ONE_NODE,
                     Everyday.THREE_REPLICAS,
                     new Features(),
@@ -60,7 +62,8 @@ public final class Bench {
                     new PacedLatency(),
                     new BullMq(),
                     new StrongWrites(),
-                    new Sweep(),
+                    Sweep.ONE_NODE,
+                    Sweep.THREE_REPLICAS,
                     new Throughput(),
                     new HttpPort(),
                     new Security(),

@@ -14,10 +14,16 @@ record Group(List<Started> systems) implements AutoCloseable {
     /// @param servers how many processes each has that hold the same data
     static Group start(Workbench bench, List<Contender> contenders, int servers)
             throws IOException, InterruptedException {
+        return start(bench, contenders, servers, Contender.Route.DIRECT);
+    }
+
+    static Group start(
+            Workbench bench, List<Contender> contenders, int servers, Contender.Route route)
+            throws IOException, InterruptedException {
         var group = new Group(new ArrayList<>());
         try {
             for (var contender : contenders) {
-                group.systems.add(bench.start(contender, bench.freshFolder(), servers));
+                group.systems.add(bench.start(contender, bench.freshFolder(), servers, route));
             }
             for (var system : group.systems) {
                 system.awaitServing();

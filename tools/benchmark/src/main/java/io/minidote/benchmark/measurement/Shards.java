@@ -136,7 +136,7 @@ public record Shards() implements Measurement {
     }
 
     private static double micros(Database database, Steps steps, Duration time) throws IOException {
-        var processor = new ProcessorTime(database.cluster.node(0).pid());
+        var processor = new ProcessorTime(List.of(database.cluster.node(0).pid()));
         try (var clients = new ClosedLoop(database.port(0), CONNECTIONS)) {
             var _ = processor.lap();
             var requests = clients.run(steps, DEPTH, time);

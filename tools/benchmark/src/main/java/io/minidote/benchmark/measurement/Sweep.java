@@ -1,5 +1,6 @@
 package io.minidote.benchmark.measurement;
 
+import io.minidote.benchmark.report.Efficiency;
 import io.minidote.benchmark.report.Figure;
 import io.minidote.benchmark.report.Numbers;
 import io.minidote.benchmark.report.Quantity;
@@ -8,6 +9,7 @@ import io.minidote.benchmark.report.Target;
 import io.minidote.benchmark.system.ClosedLoop;
 import io.minidote.benchmark.system.Minidote;
 import io.minidote.benchmark.system.ProcessorTime;
+import io.minidote.benchmark.system.Replication;
 import io.minidote.benchmark.system.Started;
 import io.minidote.benchmark.workload.Steps;
 import io.minidote.benchmark.workload.SweepGroup;
@@ -25,7 +27,13 @@ import java.util.concurrent.locks.LockSupport;
 
 /// The processor time of every data command beside that of a peer, worst first: on values of three
 /// sizes, with and without a time to live.
-public record Sweep() implements Measurement {
+///
+/// @param servers the number of processes of each system. The first gets the requests, and the time
+///   of all counts until each has every write
+public record Sweep(String name, int servers) implements Measurement {
+
+    public static final Sweep ONE_NODE = new Sweep("sweep", 1);
+    public static final Sweep THREE_REPLICAS = new Sweep("sweep-three", Sites.SERVERS);
 
     private static final Target TARGET = new Target.AtMost(3.0);
     private static final int OTHER_KEYS = 1_000;
@@ -37,15 +45,10 @@ public record Sweep() implements Measurement {
             new Minidote("Minidote", List.of("--snapshot-log-bytes", "4 GiB"));
 
     @Override
-    public String name() {
-        return "sweep";
-    }
-
-    @Override
     public List<Row> measure(Workbench bench) throws IOException, InterruptedException {
         var rows = new ArrayList<Row>();
         var sizes = bench.scale().isQuick() ? Size.ALL.subList(0, 1) : Size.ALL;
-        try (var group = Group.start(bench, bench.besidePeers(WITHOUT_SNAPSHOTS), 1)) {
+        try (var group = Group.start(bench, bench.besidePeers(WITHOUT_SNAPSHOTS), servers)) {
             rehearse(bench, group.systems().getFirst(), sizes.getFirst());
             for (var commands : SweepGroup.all()) {
                 var chosen = chosen(bench, commands);
@@ -56,13 +59,16 @@ public record Sweep() implements Measurement {
                     try {
                         rows.addAll(measure(bench, group, row, sizes));
                     } catch (StreamCorruptedException refused) {
-                        bench.leaveOut("sweep, " + row, String.valueOf(refused.getMessage()));
+                        bench.leaveOut(name + ", " + row, String.valueOf(refused.getMessage()));
                     }
                 }
             }
         }
         rows.sort(Comparator.comparingDouble(row -> -row.ratios().sum()));
-        rows.addAll(Row.summary(rows, new Target.None(), TARGET));
+        rows.addAll(
+                servers == 1
+                        ? Row.summary(rows, new Target.None(), TARGET)
+                        : Efficiency.summary("all steps", rows, Sites.LOWEST, new Target.None()));
         return rows;
     }
 
@@ -80,7 +86,7 @@ public record Sweep() implements Measurement {
     }
 
     /// Lets the JVM see all rows, and compile the code that they have in common.
-    private static void rehearse(Workbench bench, Started ours, Size size) throws IOException {
+    private void rehearse(Workbench bench, Started ours, Size size) throws IOException {
         var count = SweepGroup.all().stream().mapToInt(each -> chosen(bench, each).size()).sum();
         for (var commands : SweepGroup.all()) {
             fill(ours.ports(), commands, List.of(size));
@@ -88,7 +94,8 @@ public record Sweep() implements Measurement {
                 try (var probe = new Probe(ours)) {
                     for (var expires : List.of(false, true)) {
                         probe.prepare(row, size, expires);
-                        probe.warmUp(bench.scale().warmUp().multipliedBy(2).dividedBy(count));
+                        probe.warmUp(
+                                bench.scale().warmUp().multipliedBy(2L * servers).dividedBy(count));
                     }
                 }
             }
@@ -111,7 +118,7 @@ public record Sweep() implements Measurement {
     private List<Row> measure(Workbench bench, Group group, String row, List<Size> sizes)
             throws IOException {
         var rows = new ArrayList<Row>();
-        var round = bench.scale().iteration().dividedBy(80);
+        var round = bench.scale().iteration().multipliedBy(servers).dividedBy(80);
         var peer = peerFor(group, row);
         try (var ours = new Probe(group.systems().getFirst());
                 var theirs = peer.isPresent() ? new Probe(peer.get()) : null) {
@@ -120,7 +127,8 @@ public record Sweep() implements Measurement {
                     ours.prepare(row, size, expires);
                     var depth =
                             ours.settle(
-                                    bench.scale().warmUp().dividedBy(150), rows.isEmpty() ? 30 : 3);
+                                    bench.scale().warmUp().multipliedBy(servers).dividedBy(150),
+                                    rows.isEmpty() ? 30 : 3);
                     var figures =
                             new ArrayList<>(List.of(ours.micros(depth, bench.rounds(), round)));
                     if (theirs != null) {
@@ -140,8 +148,10 @@ public record Sweep() implements Measurement {
             }
         }
         bench.say(
-                "sweep, %s: ratios %s",
-                row, rows.stream().flatMapToDouble(Row::ratios).mapToObj(Numbers::of).toList());
+                "%s, %s: ratios %s",
+                name,
+                row,
+                rows.stream().flatMapToDouble(Row::ratios).mapToObj(Numbers::of).toList());
         return rows;
     }
 
@@ -164,13 +174,15 @@ public record Sweep() implements Measurement {
         private final RespConnection control;
         private final ClosedLoop loop;
         private final ProcessorTime time;
+        private final Replication replication;
         private Steps steps = Steps.of(0, _ -> "");
 
         Probe(Started server) throws IOException {
             system = server.name();
             control = server.connect(0).inBytes();
             loop = new ClosedLoop(server.port(), 1);
-            time = new ProcessorTime(server.pids().getFirst());
+            time = new ProcessorTime(server.pids());
+            replication = new Replication(server, 1);
         }
 
         void prepare(String row, Size size, boolean expires) throws IOException {
@@ -221,9 +233,11 @@ public record Sweep() implements Measurement {
         /// The processor time of a step.
         Figure micros(int depth, int rounds, Duration round) throws IOException {
             var micros = new ArrayList<Double>();
+            replication.await();
             time.lap();
             for (var i = 0; i < rounds; i++) {
                 var count = loop.run(steps, depth, round) / steps.requests(0, 1);
+                replication.await();
                 // The kernel adds up the time of a running thread only now and then.
                 LockSupport.parkNanos(FALLING_ASLEEP.toNanos());
                 micros.add(Math.max(1, time.lap()) / 1e3 / count);
@@ -233,6 +247,8 @@ public record Sweep() implements Measurement {
 
         @Override
         public void close() throws IOException {
+            replication.await(); // the next row must not pay for this one
+            replication.close();
             control.close();
             loop.close();
         }

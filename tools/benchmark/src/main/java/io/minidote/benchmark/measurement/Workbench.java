@@ -135,7 +135,12 @@ public final class Workbench implements AutoCloseable {
     ///
     /// @param servers how many processes that hold the same data
     Started start(Contender contender, Path folder, int servers) throws IOException {
-        var system = contender.start(folder, servers);
+        return start(contender, folder, servers, Contender.Route.DIRECT);
+    }
+
+    Started start(Contender contender, Path folder, int servers, Contender.Route route)
+            throws IOException {
+        var system = contender.start(folder, servers, route);
         started.add(system);
         return system;
     }

@@ -14,5 +14,13 @@ public interface Contender extends Guaranteeing {
     ///
     /// @param folder exists
     /// @param servers how many processes that hold the same data
-    Started start(Path folder, int servers) throws IOException;
+    Started start(Path folder, int servers, Route route) throws IOException;
+
+    /// The way from one server to another.
+    interface Route {
+        Route DIRECT = port -> port;
+
+        /// The port at which the others reach a server's port.
+        int to(int port) throws IOException;
+    }
 }

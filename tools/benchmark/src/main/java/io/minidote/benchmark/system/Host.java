@@ -79,6 +79,10 @@ public final class Host {
         }
     }
 
+    public static boolean showsResidentMemory() {
+        return Files.exists(Path.of("/proc/self/status"));
+    }
+
     /// The memory that a process has of the machine, in MiB.
     public static double residentMebibytes(long pid) throws IOException {
         return kibibytes(Path.of("/proc", Long.toString(pid), "status"), "VmRSS") * 1024 / MEBIBYTE;

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -39,12 +40,16 @@ public record Minidote(String name, List<String> settings) implements Contender 
     }
 
     @Override
-    public Started start(Path folder, int servers) throws IOException {
+    public Started start(Path folder, int servers, Route route) throws IOException {
         var ports = FreePorts.find(2 * servers);
         var places =
                 LocalCluster.places(
                         folder, ports.subList(0, servers), ports.subList(servers, ports.size()));
-        return new Nodes(name(), LocalCluster.start(places, settings, () -> {}));
+        var peers = new ArrayList<String>();
+        for (var place : places) {
+            peers.add("%s@%s:%d".formatted(place.name(), place.host(), route.to(place.peerPort())));
+        }
+        return new Nodes(name(), LocalCluster.start(places, peers, settings, () -> {}));
     }
 
     private record Nodes(String name, LocalCluster cluster) implements Started {

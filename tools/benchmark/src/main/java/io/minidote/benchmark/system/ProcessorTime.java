@@ -5,21 +5,22 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
-/// The processor time of a process on Linux, without the compilers of a JVM.
+/// The processor time of processes on Linux, without the compilers of a JVM.
 public final class ProcessorTime {
 
-    private final Path tasks;
+    private final List<Path> tasks;
     private final Map<Path, Long> latest = new HashMap<>();
     private final Set<Path> compilers = new HashSet<>();
     private long compiling;
 
-    public ProcessorTime(long pid) {
-        tasks = Path.of("/proc", Long.toString(pid), "task");
+    public ProcessorTime(List<Long> pids) {
+        tasks = pids.stream().map(pid -> Path.of("/proc", pid.toString(), "task")).toList();
     }
 
     public static Optional<String> missing() {
@@ -32,7 +33,15 @@ public final class ProcessorTime {
     public long lap() throws IOException {
         var sum = 0L;
         compiling = 0;
-        try (var threads = Files.newDirectoryStream(tasks)) {
+        for (var process : tasks) {
+            sum += lapOfThreads(process);
+        }
+        return sum;
+    }
+
+    private long lapOfThreads(Path process) throws IOException {
+        var sum = 0L;
+        try (var threads = Files.newDirectoryStream(process)) {
             for (var thread : threads) {
                 var nanos = lap(thread);
                 if (compilers.contains(thread)) {

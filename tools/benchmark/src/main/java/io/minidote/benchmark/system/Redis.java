@@ -81,11 +81,12 @@ public record Redis(String name, String program, Fsync fsync, boolean rewrites)
     }
 
     @Override
-    public Started start(Path folder, int servers) throws IOException {
+    public Started start(Path folder, int servers, Route route) throws IOException {
         var started = new Servers(name(), FreePorts.find(servers));
         try {
+            var primary = route.to(started.port());
             for (var i = 0; i < servers; i++) {
-                started.add(folder, i, this);
+                started.add(folder, i, this, primary);
             }
         } catch (IOException | RuntimeException failed) {
             started.close();
@@ -112,7 +113,7 @@ public record Redis(String name, String program, Fsync fsync, boolean rewrites)
         }
 
         /// Starts the server with this number; all but the first follow the first.
-        void add(Path folder, int index, Redis redis) throws IOException {
+        void add(Path folder, int index, Redis redis, int primary) throws IOException {
             var data = Files.createDirectories(folder.resolve("r" + (index + 1)));
             var log = folder.resolve("r%d.log".formatted(index + 1));
             var command =
@@ -138,8 +139,7 @@ public record Redis(String name, String program, Fsync fsync, boolean rewrites)
                                     "--auto-aof-rewrite-percentage",
                                     redis.rewrites ? "100" : "0"));
             if (index > 0) {
-                command.addAll(
-                        List.of("--replicaof", NodePlace.HOST, Integer.toString(ports.getFirst())));
+                command.addAll(List.of("--replicaof", NodePlace.HOST, Integer.toString(primary)));
             }
             logs.add(log);
             processes.add(

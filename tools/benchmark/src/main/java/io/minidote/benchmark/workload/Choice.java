@@ -1,5 +1,6 @@
 package io.minidote.benchmark.workload;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -8,9 +9,20 @@ import java.util.stream.Stream;
 ///
 /// @param workloads names of workloads, of data sets, and of groups or commands of the sweep; empty
 ///   for the usual ones
-/// @param depths numbers of steps that a client sends at once
+/// @param depths numbers of steps that a client sends at once; empty for the usual ones
 /// @param programs the servers to compare with; empty for those on the PATH
-public record Choice(List<String> workloads, List<Integer> depths, List<String> programs) {
+/// @param roundTrip between sites
+public record Choice(
+        List<String> workloads, List<Integer> depths, List<String> programs, Duration roundTrip) {
+
+    @Override
+    public List<Integer> depths() {
+        return depths(List.of(16, 1));
+    }
+
+    public List<Integer> depths(List<Integer> usual) {
+        return depths.isEmpty() ? usual : depths;
+    }
 
     /// The names among [#workloads] that no measurement has.
     public List<String> unknown() {

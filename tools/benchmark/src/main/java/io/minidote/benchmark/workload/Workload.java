@@ -44,11 +44,16 @@ public enum Workload {
 
     /// Fills an empty server.
     public Steps data(int size) {
+        return data(size, 1);
+    }
+
+    /// Each site has its own queue. In a shared one, sites would pop the same elements.
+    public Steps data(int size, int sites) {
         var random = new SplittableRandom(1);
         return switch (this) {
             case GET -> Steps.of(size / 5, i -> "SET k:" + i + " " + SHORT);
             case CACHE -> Steps.of(size / 10, Workload::cache);
-            case QUEUE -> Steps.of(size / 100, _ -> "LPUSH q " + LONG);
+            case QUEUE -> Steps.of(sites * (size / 100), i -> "LPUSH q" + i % sites + " " + LONG);
             case LEADERBOARD ->
                     Steps.of(size / 5, i -> "ZADD top " + random.nextInt(size) + " p:" + i);
             case TIMELINE -> Steps.of(size / 500, i -> "LPUSH t:" + i + POSTS);
@@ -64,11 +69,15 @@ public enum Workload {
     }
 
     public Steps steps(int size) {
-        var random = new SplittableRandom(2);
-        return Steps.of(size / 5, i -> step(i, size, random));
+        return steps(size, 0);
     }
 
-    private String step(int i, int size, SplittableRandom random) {
+    public Steps steps(int size, int site) {
+        var random = new SplittableRandom(2 + site);
+        return Steps.of(size / 5, i -> step(i, size, site, random));
+    }
+
+    private String step(int i, int size, int site, SplittableRandom random) {
         var key = random.nextInt(size);
         return switch (this) {
             case SET, SET_BESIDE_BLPOP -> "SET k:" + key + " " + SHORT;
@@ -78,7 +87,7 @@ public enum Workload {
             case SESSION -> "HGETALL s:" + key / 10 + ";" + session(key / 10, i);
             case LIMIT_MULTI -> "MULTI; INCR l:%s; EXPIRE l:%<s 60; EXEC".formatted(key / 10);
             case LIMIT_SCRIPT -> "EVAL " + LIMIT + " 1 l:" + key / 10 + " 60000";
-            case QUEUE -> "LPUSH q " + i + LONG + "; RPOP q";
+            case QUEUE -> "LPUSH q" + site + " " + i + LONG + "; RPOP q" + site;
             case LEADERBOARD ->
                     "ZINCRBY top %s p:%s; ZREVRANK top p:%<s; ZREVRANGE top 0 9 WITHSCORES"
                             .formatted(random.nextInt(50), key / 5);
