@@ -17,6 +17,7 @@ import io.minidote.state.ExpiryHold;
 import io.minidote.state.Location;
 import io.minidote.state.Slot;
 import io.minidote.state.View;
+import io.minidote.strong.GroupTime;
 import io.minidote.transaction.Transaction;
 import java.time.Duration;
 import java.time.Instant;
@@ -298,9 +299,10 @@ final class ExpiryCollector {
             return island;
         }
         var head = context.broadcast.head(group.get());
+        var passed = GroupTime.passed(head);
         return new Stability.Island(
                 island.group(),
-                head.time().compareTo(island.time()) < 0 ? head.time() : island.time(),
+                passed.compareTo(island.time()) < 0 ? passed : island.time(),
                 island.stable().meet(head.after().with(group.get(), head.counter())),
                 island.given());
     }

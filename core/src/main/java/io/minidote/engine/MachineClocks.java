@@ -218,7 +218,16 @@ final class MachineClocks {
         return steadyTime.plus(ahead);
     }
 
-    /// How far that is ahead of this machine's clock.
+    /// The time of day at a peer, less the delay of its messages. It is the cluster's time if the
+    /// peer's clock is unknown or wrong.
+    Instant at(ReplicaId peer) {
+        var heard = peers.get(peer);
+        return heard == null || isFar(heard.ahead().minus(ahead))
+                ? now()
+                : steadyTime.plus(heard.ahead());
+    }
+
+    /// How far the cluster's time is ahead of this machine's clock.
     Duration correction() {
         return ahead.minus(own());
     }

@@ -214,10 +214,10 @@ final class RemoteApplier {
             var donor = tagged.first().replica();
             removalHandler.admitted(context.membership().excusedBy(donor), tagged.after());
         }
+        context.hybridClock.follow(tagged.time(), context.machineClocks.now());
         context.beforeApply(tagged);
         evictor.apply(tagged);
         context.heldOrigins.checkPoison(tagged);
-        context.hybridClock.follow(tagged.time(), context.machineClocks.now());
         context.applied(tagged, delivery.frame());
     }
 

@@ -4,6 +4,8 @@ import io.minidote.broadcast.PeerMessage;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
+import io.minidote.crdt.Key;
+import io.minidote.execution.TransactionBuilder;
 import io.minidote.replica.Action;
 import io.minidote.replica.CallId;
 import io.minidote.replica.Input;
@@ -12,9 +14,12 @@ import io.minidote.replica.Response;
 import io.minidote.replica.StrongStatus;
 import io.minidote.state.StrongFact;
 import io.minidote.state.StrongKeys;
+import io.minidote.state.View;
 import io.minidote.strong.Participant;
 import io.minidote.strong.Rules;
+import io.minidote.strong.StrongCommit;
 import io.minidote.transaction.Transaction;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -31,6 +36,9 @@ import org.jspecify.annotations.Nullable;
 /// Handles the inputs about strong keys: changes their rules, follows the group that runs, and
 /// turns requests into calls of its [Participant].
 final class StrongHandler {
+    /// The time for which a request that only prefers the group waits for its turn.
+    private static final Duration PATIENCE = Duration.ofSeconds(2);
+
     private final ReplicaContext context;
     private final Writer writer;
     private final StrongHost host;
@@ -47,8 +55,9 @@ final class StrongHandler {
     /// The requests without an answer, each with whether it may still wait for objects.
     private final Map<CallId, Boolean> open = new HashMap<>(); // never iterated
 
-    /// Blocked updates whose object another replica has taken.
-    private final Deque<Input.Update> beaten = new ArrayDeque<>();
+    /// Updates that run at this replica again: blocked ones whose object another replica has taken,
+    /// and those that have preferred the group in vain.
+    private final Deque<Input.Update> returned = new ArrayDeque<>();
 
     private long done;
     private long refused;
@@ -174,8 +183,37 @@ final class StrongHandler {
         }
     }
 
-    /// Runs an intent that has turned out to need the group.
-    void run(CallId id, Intent intent) {
+    /// Runs an intent that has turned out to need or to prefer the group.
+    ///
+    /// @param drafted the intent after its run at this replica
+    /// @param view that of an interactive transaction, which requires `unchanged`
+    /// @return the intent that has to run at this replica instead, now
+    Optional<Intent> run(
+            CallId id,
+            Intent intent,
+            TransactionBuilder drafted,
+            @Nullable View view,
+            List<Key<?, ?, ?>> unchanged) {
+        var writes = drafted.strongWrites();
+        if (!writes.needsGroup()
+                && (id instanceof BatchPart || writes.usesRights() || !takesCalls())) {
+            writer.endShared();
+            return Optional.of(withoutGroup(intent));
+        }
+        if (view != null) {
+            run(id, StrongCommit.of(intent, drafted, view, unchanged));
+        } else if (writes.needsGroup()) {
+            run(id, intent);
+        } else {
+            var to = admit(id, refusal -> answer(id, refusal));
+            if (to != null) {
+                to.call(intent, PATIENCE, result -> answerOrRunHere(id, intent, result));
+            }
+        }
+        return Optional.empty();
+    }
+
+    private void run(CallId id, Intent intent) {
         if (id instanceof BatchPart part) { // the later parts would overtake it
             part.answer(new Response.NoQuorum("a key has just become strong: try again"));
             return;
@@ -186,12 +224,36 @@ final class StrongHandler {
         }
     }
 
+    private boolean takesCalls() {
+        var to = current();
+        return to != null
+                && to.refusal().isEmpty()
+                && open.size() < context.settings.waitingRequests();
+    }
+
+    private static Intent withoutGroup(Intent intent) {
+        return intent.instead(writing -> {
+            ((TransactionBuilder) writing).strongWrites().forgoGroup();
+            return intent.on(writing);
+        });
+    }
+
+    private void answerOrRunHere(CallId id, Intent intent, Object result) {
+        if (result instanceof Response.NoQuorum && !context.hasEnded) {
+            open.remove(id);
+            returned.add(
+                    new Input.Update(id, VectorClock.EMPTY, context.now, withoutGroup(intent)));
+        } else {
+            answer(id, result);
+        }
+    }
+
     private void answer(CallId id, Object result) {
         count(result);
         switch (result) {
             case Response response -> reply(id, response);
             case Intent.Outcome.Expects expects when open.remove(id, true) ->
-                    beaten.add(
+                    returned.add(
                             new Input.Update(id, VectorClock.EMPTY, context.now, expects.again()));
             case Intent.Outcome.Expects expects ->
                     reply(id, new Response.Updated(clock(), expects.otherwise()));
@@ -230,8 +292,8 @@ final class StrongHandler {
         if (it != null) {
             it.deliver();
         }
-        while (!beaten.isEmpty()) {
-            writer.update(beaten.remove());
+        while (!returned.isEmpty()) {
+            writer.update(returned.remove());
         }
     }
 

@@ -109,6 +109,11 @@ final class StrongHost implements Host {
     }
 
     @Override
+    public Instant clock(ReplicaId member) {
+        return context.machineClocks.at(member);
+    }
+
+    @Override
     public HybridTime toldTime() {
         return context.hybridClock.latest();
     }

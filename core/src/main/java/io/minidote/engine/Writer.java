@@ -23,7 +23,6 @@ import io.minidote.replica.NamedRequest;
 import io.minidote.replica.Response;
 import io.minidote.state.Location;
 import io.minidote.state.View;
-import io.minidote.strong.StrongCommit;
 import io.minidote.transaction.Effect;
 import io.minidote.transaction.RequestRecord;
 import io.minidote.transaction.Transaction;
@@ -301,16 +300,12 @@ final class Writer {
                         .anyMatch(key -> builder.strong().covers(key.bucket(), key.key()))) {
             builder.requireStrong();
         }
-        if (builder.needsGroup()
+        if (builder.wantsGroup()
                 && !Intent.Outcome.DROPPED.equals(outcome)
                 && !(outcome instanceof Intent.Outcome.Expects)) {
-            context.strong()
-                    .run(
-                            id,
-                            view == null
-                                    ? intent
-                                    : StrongCommit.of(intent, builder, view, unchanged));
-            return Optional.empty();
+            return context.strong()
+                    .run(id, intent, builder, view, unchanged)
+                    .flatMap(local -> execute(id, view, local));
         }
         if (outcome instanceof Intent.Outcome.Done(var result)) {
             if (!commit(id, builder, request, result)) {

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The rules for times to live within one request.
@@ -43,6 +44,12 @@ final class ExpiryRules {
     /// Whether the request only removes expired or evicted content.
     private boolean collects;
 
+    /// Whether it leaves the life of that content behind.
+    private boolean leavesLife;
+
+    /// The keys that exist for the request even after the end of their life.
+    Predicate<OpenKey> outlives = _ -> false;
+
     /// The key whose string the latest operation has assigned, if its time to live is yet to be
     /// kept. Most assignments are followed by a new one.
     private @Nullable OpenKey assigned;
@@ -66,6 +73,10 @@ final class ExpiryRules {
     /// expired only since then, it still exists if other transactions have extended its life. A key
     /// that has lost its life was removed in the meantime.
     boolean isOver(OpenKey key) {
+        return hasEnded(key) && !outlives.test(key);
+    }
+
+    private boolean hasEnded(OpenKey key) {
         return view == null
                 ? key.newest.isOver(time)
                 : key.seen.isOver(view.time())
@@ -94,6 +105,9 @@ final class ExpiryRules {
     <S extends Crdt<S, O, E>, O, E> Prepared<E> update(
             OpenKey key, DataType<S, O, E> type, O operation) {
         keepLife();
+        if (key.isSpared && !Slot.expires(type)) {
+            return keys.change(key, type, operation);
+        }
         var keeps = operation instanceof StringValue.Operation.Assign && keeps(key);
         var wasBegun = key.isBegun;
         var place = keys.next;
@@ -112,6 +126,9 @@ final class ExpiryRules {
                         ? keys.change(key, type, operation)
                         : changeVisible(key, type, operation);
         if (wasBegun || prepared instanceof Prepared.Effect<E>) {
+            if (key.isSpared && !wasBegun && hasEnded(key) && outlives.test(key)) {
+                say(key, new Expiry.Operation.Free(Optional.empty()));
+            }
             if (keeps) {
                 assigned = key;
             } else {
@@ -192,6 +209,12 @@ final class ExpiryRules {
                             new RecursiveResetMap.Operation.Remove(gone));
             forgetIfEmpty(key);
         });
+    }
+
+    void endLife(OpenKey key, boolean leavesLife) {
+        collects = true;
+        this.leavesLife = leavesLife;
+        clear(key);
     }
 
     /// Removes all content of a key, and leaves no life behind.
@@ -294,7 +317,10 @@ final class ExpiryRules {
                     && Expiry.TYPE.removes(said)
                     && !key.state(StringValue.TYPE).isAssigned()) {
                 say(key, new Expiry.Operation.Free(Optional.empty()));
-            } else if (said == null && told.millis() > time.millis() && !assigns(key)) {
+            } else if (said == null
+                    && told.millis() > time.millis()
+                    && !assigns(key)
+                    && !key.isSpared) {
                 renewLife(key);
             }
         }
@@ -304,6 +330,9 @@ final class ExpiryRules {
     /// updates.
     private Expiry.Operation left(OpenKey key) {
         var due = key.newest.deadline();
+        if (leavesLife) {
+            return new Expiry.Operation.Leave(due);
+        }
         return !isUpgraded
                         || collects
                         || !keys.settled.isEmpty()
@@ -336,6 +365,8 @@ final class ExpiryRules {
     void end(OpenKey key) {
         if (key.isBegun) {
             forgetIfEmpty(key);
+        } else if (key.isSpared && key.draft(Expiry.TYPE) == null) {
+            return; // it has changed only objects that never expire
         } else if (types(key).isEmpty() || key.isLeftEmpty(time)) {
             key.drafts = null;
         } else if (isOver(key)) {

@@ -141,6 +141,16 @@ public final class InteractiveTransaction implements Writing {
     }
 
     @Override
+    public void requireStrong() {
+        builder.requireStrong();
+    }
+
+    @Override
+    public void requireStrong(Bytes bucket) {
+        builder.requireStrong(bucket);
+    }
+
+    @Override
     public boolean isOnlyWriter() {
         return builder.isOnlyWriter();
     }
@@ -187,7 +197,7 @@ public final class InteractiveTransaction implements Writing {
         if (all) {
             return looked();
         }
-        return builder.needsGroup()
+        return builder.strongWrites().needsGroup()
                 ? looked().stream()
                         .filter(key -> builder.strong().covers(key.bucket(), key.key()))
                         .toList()
@@ -198,7 +208,13 @@ public final class InteractiveTransaction implements Writing {
     public Intent intent(Object result) {
         var doing = Change.all(changes);
         var announced = List.copyOf(builder.announced());
+        var isStrong = builder.strongWrites().needsGroup();
+        var buckets = List.copyOf(builder.strongWrites().decidedBuckets());
         return writing -> {
+            if (isStrong) {
+                writing.requireStrong();
+                buckets.forEach(writing::requireStrong);
+            }
             var outcome = doing.on(writing);
             if (!(outcome instanceof Intent.Outcome.Done)) {
                 return outcome;

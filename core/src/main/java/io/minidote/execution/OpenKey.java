@@ -72,6 +72,9 @@ public final class OpenKey {
     /// Whether the request changes content here, and not only the time to live.
     boolean isBegun;
 
+    /// Whether it is strong, and the request adds to it without the group: see [StrongWrites].
+    boolean isSpared;
+
     /// Whether [OpenKeys] keeps it, and the key that it has kept next.
     boolean isKept;
 

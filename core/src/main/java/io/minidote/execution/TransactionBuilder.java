@@ -14,7 +14,6 @@ import io.minidote.crdt.Key;
 import io.minidote.crdt.Prepared;
 import io.minidote.crdt.RecursiveResetMap;
 import io.minidote.crdt.ScoredSet;
-import io.minidote.crdt.Sequence;
 import io.minidote.crdt.Stamp;
 import io.minidote.crdt.TwoPhaseSet;
 import io.minidote.membership.Seat;
@@ -106,11 +105,8 @@ public final class TransactionBuilder implements Writing {
     /// Whether it has read a whole bucket.
     private boolean scans;
 
-    /// Whether it has to run as a strong transaction.
-    private boolean needsGroup;
-
-    /// See [#decided].
-    private List<Key<?, ?, ?>> decided = List.of();
+    /// Made at its first use.
+    private @Nullable StrongWrites strongWrites;
 
     private boolean forbidsEviction;
     private boolean copies;
@@ -169,6 +165,7 @@ public final class TransactionBuilder implements Writing {
 
     @Override
     public @Nullable Seat seat() {
+        strongWrites().noteLimit();
         return seat == null || view != null ? null : seat.get();
     }
 
@@ -287,17 +284,24 @@ public final class TransactionBuilder implements Writing {
 
     @Override
     public void requireStrong() {
-        needsGroup = !strong().isEmpty();
+        strongWrites().require();
     }
 
-    public boolean needsGroup() {
-        return needsGroup;
+    @Override
+    public void requireStrong(Bytes bucket) {
+        strongWrites().require(bucket);
     }
 
-    /// The strong objects and lists that an interactive transaction changes by more than new
-    /// elements.
-    public List<Key<?, ?, ?>> decided() {
-        return decided;
+    @Override
+    public boolean wantsGroup() {
+        return strongWrites != null && strongWrites.wantsGroup();
+    }
+
+    public StrongWrites strongWrites() {
+        if (strongWrites == null) {
+            strongWrites = new StrongWrites(strong(), rules, view != null);
+        }
+        return strongWrites;
     }
 
     /// Whether it has a deletion that wins over concurrent updates.
@@ -403,16 +407,8 @@ public final class TransactionBuilder implements Writing {
 
     /// @return whether the operation needs the group
     private boolean noteStrong(Key<?, ?, ?> key, Object operation) {
-        if (StrongKeys.isLocal(operation)) {
-            return false;
-        }
-        var isStrong = strong().covers(key.bucket(), key.key());
-        needsGroup |= isStrong;
-        if (view != null && (isStrong || key.type() == Sequence.TYPE)) {
-            decided = decided.isEmpty() ? new ArrayList<>() : decided;
-            decided.add(key);
-        }
-        return isStrong;
+        return !strong().isEmpty()
+                && strongWrites().note(keys.open(key.bucket(), key.key()), key, operation);
     }
 
     /// Replaces the winning deletion of a strong key, which would drop concurrently pushed
@@ -476,6 +472,13 @@ public final class TransactionBuilder implements Writing {
         rules.collect(expired);
     }
 
+    /// Removes the content of an expired key, in a transaction of the group.
+    ///
+    /// @param leavesLife whether concurrent additions that have no life of their own expire, too
+    public void endLife(Location location, boolean leavesLife) {
+        rules.endLife(keys.open(location.bucket(), location.key()), leavesLife);
+    }
+
     /// Removes a key and its time to live. It must not share its transaction.
     public void evict(Location location) {
         var key = keys.open(location.bucket(), location.key());
@@ -490,6 +493,7 @@ public final class TransactionBuilder implements Writing {
     /// @return the reasons by the place of each effect that must not be reissued; if there are any,
     ///   the caller must not commit any part of the update
     public SortedMap<Integer, String> reissue(Tagged<Transaction> update, ReissuedDots reissued) {
+        strongWrites().forgoGroup();
         var refused = new TreeMap<Integer, String>();
         var effects = update.payload().effects();
         for (var i = 0; i < effects.size(); i++) {

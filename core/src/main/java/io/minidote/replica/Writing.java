@@ -73,6 +73,15 @@ public interface Writing {
     /// answer depends on one.
     default void requireStrong() {}
 
+    /// The same if a bucket may have strong keys, for a request that changes all its keys: this
+    /// replica may not know all of them.
+    default void requireStrong(Bytes bucket) {}
+
+    /// Whether the request has to run in the group after its writes so far, or should try to.
+    default boolean wantsGroup() {
+        return false;
+    }
+
     /// Publishes a message to subscribers at every replica, once the transaction is visible there.
     void announce(Announcement announcement);
 

@@ -47,8 +47,11 @@ final class EntryDraft {
     private final DraftedState state;
     private final VectorClock after;
 
-    /// The time that decides which keys have expired for the whole entry.
+    /// The time from which times to live count, for the whole entry.
     private final HybridTime now;
+
+    /// The [GroupTime], which decides which keys have expired.
+    private final HybridTime groupTime;
 
     private final List<Frame> frames = new ArrayList<>();
     private final List<Effect<?, ?, ?>> notes = new ArrayList<>();
@@ -60,14 +63,15 @@ final class EntryDraft {
     private long growth;
     private boolean isFull;
 
-    EntryDraft(Host host, ReplicaId group) {
+    EntryDraft(Host host, ReplicaId group, HybridTime groupTime) {
         this.host = host;
         this.group = group;
         state = new DraftedState(host.state());
         after = host.delivered();
         head = host.head(group);
         unconfirmed = Rules.unconfirmed(host);
-        now = host.expiryTime();
+        this.groupTime = groupTime;
+        now = host.expiryTime().max(groupTime);
     }
 
     /// The maximum length of the transactions and answers of an entry. The rest of a message is
@@ -83,7 +87,7 @@ final class EntryDraft {
     }
 
     boolean isEmpty() {
-        return notes.isEmpty();
+        return notes.isEmpty() && frames.isEmpty();
     }
 
     /// Runs a call.
@@ -106,6 +110,7 @@ final class EntryDraft {
                         stamp(),
                         now,
                         host.toldTime().max(head.time()));
+        builder.holdExpiry(groupTime.millis());
         var known = request.flatMap(named -> named.outcomeIn(host.state().answers()));
         var result =
                 switch (known.orElseGet(() -> intent.on(builder))) {
@@ -126,7 +131,7 @@ final class EntryDraft {
                 first,
                 first,
                 after.with(group, head.counter()),
-                host.nextTime().max(head.time().next()));
+                host.nextTime().max(head.time().next()).max(groupTime));
     }
 
     private @Nullable Object commit(

@@ -52,6 +52,9 @@ public interface Host {
     /// The time that decides which keys have expired.
     HybridTime expiryTime();
 
+    /// The time of day at a member, as far as it is known here and close to the cluster's time.
+    Instant clock(ReplicaId member);
+
     /// The latest time that other replicas may have received.
     HybridTime toldTime();
 

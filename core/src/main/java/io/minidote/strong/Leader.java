@@ -25,6 +25,8 @@ final class Leader {
     private final Host host;
     private final Quorum quorum;
     private final OwnCalls own;
+    private final GroupTime time;
+    private final EndedQueues ended;
 
     /// By the name of the node.
     private final Map<String, ForwardedCalls> forwarded = new TreeMap<>();
@@ -43,10 +45,12 @@ final class Leader {
     /// The number of drafts so far. Each begins with the calls of another node.
     private int drafts;
 
-    Leader(Host host, Quorum quorum, OwnCalls own) {
+    Leader(Host host, Quorum quorum, OwnCalls own, GroupTime time) {
         this.host = host;
         this.quorum = quorum;
         this.own = own;
+        this.time = time;
+        ended = new EndedQueues(host, quorum.group);
     }
 
     boolean isIdle() {
@@ -131,7 +135,11 @@ final class Leader {
     }
 
     private EntryDraft draft() {
-        var draft = new EntryDraft(host, quorum.group);
+        var now = time.now();
+        var draft = new EntryDraft(host, quorum.group, now);
+        if (counter() > 0) {
+            ended.removeOn(draft, now);
+        }
         for (var fact : host.state().strong().rules()) {
             if (fact.kind() == StrongFact.Kind.ADDED && Rules.missing(host, fact).isEmpty()) {
                 draft.putInForce(fact);
@@ -164,9 +172,10 @@ final class Leader {
         var head = host.head(quorum.group);
         var expiring = host.state().expiryIndex();
         var now = host.expiryTime().millis();
+        var passed = GroupTime.passed(head);
         return !head.after().with(quorum.group, head.counter()).covers(host.delivered())
-                || expiring.keys().after(head.time().millis()).orElse(Long.MAX_VALUE) <= now
-                || host.stability().time().compareTo(head.time()) >= 0
+                || expiring.keys().after(passed.millis()).orElse(Long.MAX_VALUE) <= now
+                || host.stability().time().compareTo(passed) >= 0
                         && (expiring.keys().isAnyDue(now)
                                 || !expiring.maps().upTo(now, 1).isEmpty());
     }

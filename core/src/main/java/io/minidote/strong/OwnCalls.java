@@ -6,6 +6,7 @@ import io.minidote.clock.VectorClock;
 import io.minidote.replica.Intent;
 import io.minidote.replica.Response;
 import io.minidote.transaction.Announcement;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,7 +30,11 @@ final class OwnCalls {
         /// It is sent when these events are on disk.
         final VectorClock after;
 
-        final Instant until;
+        final Instant began;
+
+        /// The maximum wait while no entry has it.
+        final Duration patience;
+
         final Consumer<Object> answer;
 
         /// The result of each run here. Any of their entries may be the one that counts.
@@ -43,13 +48,15 @@ final class OwnCalls {
                 Optional<Bytes> command,
                 @Nullable Intent intent,
                 VectorClock after,
-                Instant until,
+                Instant began,
+                Duration patience,
                 Consumer<Object> answer) {
             this.number = number;
             this.command = command;
             this.intent = intent;
             this.after = after;
-            this.until = until;
+            this.began = began;
+            this.patience = patience;
             this.answer = answer;
         }
     }
@@ -79,7 +86,11 @@ final class OwnCalls {
         return calls.isEmpty();
     }
 
-    void add(Optional<Bytes> command, @Nullable Intent intent, Consumer<Object> answer) {
+    void add(
+            Optional<Bytes> command,
+            @Nullable Intent intent,
+            Duration patience,
+            Consumer<Object> answer) {
         if (calls.isEmpty()) {
             progressed = host.now();
         }
@@ -91,7 +102,8 @@ final class OwnCalls {
                         command,
                         intent,
                         host.delivered().cutTo(group, 0),
-                        host.now().plus(host.timeout()),
+                        host.now(),
+                        patience,
                         answer));
     }
 
@@ -194,9 +206,16 @@ final class OwnCalls {
         }
     }
 
+    private Instant deadline(Call call) {
+        return call.began.plus(
+                call.isOut || call.patience.compareTo(host.timeout()) > 0
+                        ? host.timeout()
+                        : call.patience);
+    }
+
     /// Gives up the calls whose time is over by `now`.
     void giveUp(Instant now, Supplier<String> why) {
-        while (!calls.isEmpty() && !calls.firstEntry().getValue().until.isAfter(now)) {
+        while (!calls.isEmpty() && !deadline(calls.firstEntry().getValue()).isAfter(now)) {
             var call = calls.pollFirstEntry().getValue();
             call.answer.accept(
                     call.isOut

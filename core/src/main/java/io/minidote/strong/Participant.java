@@ -11,6 +11,7 @@ import io.minidote.replica.GroupStatus;
 import io.minidote.replica.Intent;
 import io.minidote.replica.Response;
 import io.minidote.transaction.Announcement;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,6 +31,7 @@ public final class Participant {
     private final ReplicaId group;
     private final Quorum quorum;
     private final OwnCalls own;
+    private final GroupTime time;
     private @Nullable Leader leader;
 
     /// The entries that count and are not delivered, by their last counter.
@@ -56,6 +58,7 @@ public final class Participant {
         this.group = group;
         quorum = new Quorum(host, group);
         own = new OwnCalls(host, group);
+        time = new GroupTime(host, quorum);
     }
 
     public ReplicaId group() {
@@ -98,13 +101,18 @@ public final class Participant {
         if (command.length() > EntryDraft.mostBytes(host)) {
             call(_ -> new Intent.Outcome.Done(EntryDraft.tooLong(host)), answer);
         } else {
-            own.add(Optional.of(command), null, answer);
+            own.add(Optional.of(command), null, host.timeout(), answer);
         }
     }
 
     /// @param answer gets the result, a [Response], or [Intent.Outcome.Expects]
     public void call(Intent intent, Consumer<Object> answer) {
-        own.add(Optional.empty(), intent, answer);
+        call(intent, host.timeout(), answer);
+    }
+
+    /// @param patience the time after which it is given up unless an entry may have it
+    public void call(Intent intent, Duration patience, Consumer<Object> answer) {
+        own.add(Optional.empty(), intent, patience, answer);
     }
 
     /// Gives up all calls: this replica or the group has ended.
@@ -120,9 +128,10 @@ public final class Participant {
         quorum.status = status;
         if (status.term() != before.term() || !status.leader().equals(before.leader())) {
             own.sendAgain();
+            time.leaderChanged();
             leader =
                     status.leader().filter(host.self()::equals).isPresent()
-                            ? new Leader(host, quorum, own)
+                            ? new Leader(host, quorum, own, time)
                             : null;
         }
     }
@@ -225,7 +234,7 @@ public final class Participant {
     /// @return whether the turn is over
     private boolean takeTurn(ReplicaId from, long base) {
         if (base == counter()) {
-            var draft = new EntryDraft(host, group);
+            var draft = new EntryDraft(host, group, time.now());
             own.runOn(draft);
             var offer = draft.isEmpty() ? Bytes.EMPTY : draft.end().bytes();
             host.sendPersisted(

@@ -124,7 +124,7 @@ public final class Rules {
             host.stability()
                     .report(
                             group,
-                            new Stability.Report(clock, clock, head.time()),
+                            new Stability.Report(clock, clock, GroupTime.passed(head)),
                             host.delivered());
         }
         var writers = new ArrayList<>(members);

@@ -102,6 +102,8 @@ class StrongKeysTest {
             for (var refused :
                     List.of(
                             web.post(2, counter("s:cut"), INCREMENT),
+                            web.delete(2, "/v1/keys/shop/s:unseen"),
+                            web.delete(2, "/v1/keys/shop/s:unseen/expiry"),
                             web.get(2, counter("s:cut"), Call.CLOCK, "now"))) {
                 assertThat(refused.status()).isEqualTo(503);
                 assertThat(refused.response().body()).contains("/problems/no-quorum");

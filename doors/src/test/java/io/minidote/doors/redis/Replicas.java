@@ -46,6 +46,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.ObjIntConsumer;
+import java.util.function.Predicate;
 
 /// Real replicas in one thread at a time, with disks and a network made of lists.
 public final class Replicas {
@@ -60,6 +61,13 @@ public final class Replicas {
     private final Map<String, Node> nodes = new LinkedHashMap<>();
     private final Deque<Delivery> deliveries = new ArrayDeque<>();
     private boolean connected = true;
+
+    /// The replica with an old view, and the inputs from others that it has not received.
+    private String behind = "";
+
+    private final List<Delivery> delayed = new ArrayList<>();
+    private Predicate<View> isIsolated = _ -> false;
+    private boolean lags;
 
     /// The entries that the group of strong keys has not committed.
     private final Deque<Action.Propose> proposed = new ArrayDeque<>();
@@ -135,9 +143,40 @@ public final class Replicas {
         nodes.values().forEach(node -> tellOf(node, -1));
     }
 
+    /// Cuts the links of one replica, from its first view that passes a test.
+    synchronized void isolateWhen(String name, Predicate<View> test) {
+        behind = name;
+        isIsolated = test;
+    }
+
+    synchronized void isolate(String name) {
+        isolateWhen(name, _ -> true);
+    }
+
+    /// Delays all messages to one replica until [#reconnect].
+    synchronized void lag(String name) {
+        behind = name;
+        lags = true;
+    }
+
+    private void transmit(Node from, Node to, Input input) {
+        var late = nodes.get(behind);
+        if (lags && to == late) {
+            delayed.add(new Delivery(to, input));
+        } else if (to != late && from != late || !isIsolated.test(late.view)) {
+            deliveries.add(new Delivery(to, input));
+        }
+    }
+
     synchronized void reconnect() {
+        if (!connected) {
+            nodes.values().forEach(node -> tellOf(node, 1));
+        }
         connected = true;
-        nodes.values().forEach(node -> tellOf(node, 1));
+        lags = false;
+        isIsolated = _ -> false;
+        deliveries.addAll(delayed);
+        delayed.clear();
         commit();
     }
 
@@ -188,7 +227,7 @@ public final class Replicas {
             fence = GroupEntry.fence(before, next.entry());
             if (fence != before) {
                 var committed = new Input.Committed(next.group(), next.entry());
-                nodes.values().forEach(node -> deliveries.add(new Delivery(node, committed)));
+                nodes.values().forEach(node -> transmit(node, node, committed));
             }
         }
     }
@@ -563,7 +602,7 @@ public final class Replicas {
                     case Action.Publish(var published) -> view = published;
                     case Action.Send(var peer, var envelope) -> {
                         if (connected) {
-                            deliveries.add(new Delivery(node(peer), new Input.Received(envelope)));
+                            transmit(this, node(peer), new Input.Received(envelope));
                         }
                     }
                     case Action.Reply(Asked(var answer), var response) -> answer.accept(response);

@@ -1,25 +1,23 @@
 package io.minidote.doors.redis;
 
+import static io.minidote.doors.redis.StrongDoors.NO_QUORUM;
+import static io.minidote.doors.redis.StrongDoors.check;
+import static io.minidote.doors.redis.StrongDoors.replies;
+import static io.minidote.doors.redis.StrongDoors.send;
+import static io.minidote.doors.redis.StrongDoors.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
 import io.minidote.doors.redis.command.ScriptHash;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /// Commands on the strong keys `s:*`, at replicas that do not lead.
 class StrongCommandsTest {
-
-    private static final String NO_QUORUM =
-            "-LOADING NOQUORUM 1 of 3 voters reachable; nothing has happened";
 
     private StrongDoors doors;
     private RespClient b;
@@ -37,41 +35,8 @@ class StrongCommandsTest {
         doors.close();
     }
 
-    /// Sends a pipeline. `; ` separates its commands, and `~` is a space within a word.
-    private static int send(RespClient client, String commands) throws IOException {
-        var requests =
-                Stream.of(commands.split("; "))
-                        .map(line ->
-                                Stream.of(line.split(" "))
-                                        .map(word -> word.replace('~', ' '))
-                                        .toList())
-                        .toList();
-        client.say(requests);
-        return requests.size();
-    }
-
-    private static String replies(RespClient client, int count) throws IOException {
-        var replies = new ArrayList<String>();
-        for (var i = 0; i < count; i++) {
-            replies.add(client.answer().replace("\"", ""));
-        }
-        return String.join("; ", replies);
-    }
-
-    private static void check(RespClient client, String commands, String replies)
-            throws IOException {
-        assertThat(replies(client, send(client, commands))).as(commands).isEqualTo(replies);
-    }
-
     private List<Bytes> forwarded(String replica) {
         return doors.replicas.node(replica).forwarded;
-    }
-
-    private static void until(Callable<Boolean> condition) throws Exception {
-        for (var left = 20_000; !condition.call(); left--) {
-            assertThat(left).isPositive();
-            TimeUnit.MILLISECONDS.sleep(1);
-        }
     }
 
     private void cut() {

@@ -1,5 +1,8 @@
 package io.minidote.doors.redis;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.minidote.base.Bytes;
 import io.minidote.doors.redis.options.Admin;
 import io.minidote.doors.redis.options.NodeInfo;
 import io.minidote.doors.redis.options.RedisDoorOptions;
@@ -10,12 +13,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /// The doors of the replicas a, b and c, with strong keys. The leader is a.
 final class StrongDoors implements AutoCloseable {
+
+    static final Bytes BUCKET = Bytes.of("0");
+
+    static final String NO_QUORUM =
+            "-LOADING NOQUORUM 1 of 3 voters reachable; nothing has happened";
 
     final Replicas replicas = Replicas.running("a", "b", "c");
     private final ScheduledExecutorService time = Executors.newSingleThreadScheduledExecutor();
@@ -46,6 +56,38 @@ final class StrongDoors implements AutoCloseable {
     void passSeconds(int seconds) {
         for (var i = 0; i < 4 * seconds; i++) {
             replicas.pass(Duration.ofMillis(250));
+        }
+    }
+
+    /// Sends a pipeline. `; ` separates its commands, and `~` is a space within a word.
+    static int send(RespClient client, String commands) throws IOException {
+        var requests =
+                Stream.of(commands.split("; "))
+                        .map(line ->
+                                Stream.of(line.split(" "))
+                                        .map(word -> word.replace('~', ' '))
+                                        .toList())
+                        .toList();
+        client.say(requests);
+        return requests.size();
+    }
+
+    static String replies(RespClient client, int count) throws IOException {
+        var replies = new ArrayList<String>();
+        for (var i = 0; i < count; i++) {
+            replies.add(client.answer().replace("\"", ""));
+        }
+        return String.join("; ", replies);
+    }
+
+    static void check(RespClient client, String commands, String replies) throws IOException {
+        assertThat(replies(client, send(client, commands))).as(commands).isEqualTo(replies);
+    }
+
+    static void until(Callable<Boolean> condition) throws Exception {
+        for (var left = 60_000; !condition.call(); left--) {
+            assertThat(left).isPositive();
+            TimeUnit.MILLISECONDS.sleep(1);
         }
     }
 

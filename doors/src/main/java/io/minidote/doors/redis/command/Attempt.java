@@ -194,6 +194,11 @@ public class Attempt implements Writing, ReadContext {
     }
 
     @Override
+    public void requireStrong(Bytes bucket) {
+        writing.requireStrong(bucket);
+    }
+
+    @Override
     public int level() {
         return writing.level();
     }

@@ -155,6 +155,9 @@ public final class Errors {
         return new Answer.Failure("LOADING Minidote is loading the dataset: " + progress);
     }
 
+    /// The end of a refusal.
+    public static final String NOTHING_HAPPENED = "; nothing has happened";
+
     /// What a replica's response means to a client of this door.
     public static Answer of(Response response) {
         return switch (response) {
@@ -173,7 +176,7 @@ public final class Errors {
             case Response.Busy(var limit, var why) ->
                     new Answer.Failure("BUSY %s (%s)".formatted(why, limit));
             case Response.NoQuorum(var why) ->
-                    new Answer.Failure("LOADING NOQUORUM " + why + "; nothing has happened");
+                    new Answer.Failure("LOADING NOQUORUM " + why + NOTHING_HAPPENED);
             case Response.Unknown(var why) -> new Answer.Failure("UNKNOWN " + why);
             case Response.NoRoom() ->
                     new Answer.Failure(

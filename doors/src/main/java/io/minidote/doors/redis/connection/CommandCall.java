@@ -14,6 +14,7 @@ import io.minidote.replica.Intent;
 import io.minidote.replica.Writing;
 import io.minidote.state.Location;
 import io.minidote.state.StrongKeys;
+import io.minidote.state.View;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -142,6 +143,11 @@ final class CommandCall extends Call {
         return onlyLooks && !route.isRead()
                 ? Placement.LOCAL
                 : Placement.of(route.command(), request, strong, context, wasDiverted);
+    }
+
+    @Override
+    public boolean meetsLife(View view) {
+        return !onlyLooks && Placement.meetsLife(route.command(), request, view);
     }
 
     @Override

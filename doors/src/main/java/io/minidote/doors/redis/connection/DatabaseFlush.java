@@ -8,6 +8,7 @@ import io.minidote.crdt.Key;
 import io.minidote.crdt.Prepared;
 import io.minidote.doors.redis.backpressure.PatientClient;
 import io.minidote.doors.redis.command.Deletion;
+import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.replica.Intent;
 import io.minidote.replica.Response;
@@ -16,8 +17,10 @@ import io.minidote.state.Objects;
 import io.minidote.state.View;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -33,6 +36,10 @@ import org.slf4j.LoggerFactory;
 /// when all earlier requests of the client are answered. Each part deletes what this replica has
 /// seen when the part begins.
 ///
+/// If a database may have strong keys, the view has the newest ones, so a flush without a quorum is
+/// refused before its first part. Strong keys have parts of their own, which come first: the others
+/// need no quorum.
+///
 /// Used by one thread, except for the intents.
 final class DatabaseFlush {
 
@@ -44,10 +51,23 @@ final class DatabaseFlush {
     /// A part gets no more keys when it has this weight.
     private static final long WEIGHT = 1 << 20;
 
+    /// Maximum number of objects that one part passes over.
+    private static final int PASSED = 20_000;
+
+    /// The strong keys of a bucket, or its other keys.
+    private record Pass(Bytes bucket, boolean isStrong) {}
+
+    /// The result of a part.
+    ///
+    /// @param keys the number of keys that it has deleted
+    /// @param stay the number of objects that have no reset
+    private record Taken(int keys, int stay) {}
+
     private final PatientClient client;
     private final Executor thread;
     private final Duration patience;
-    private final Iterator<Bytes> buckets;
+    private final List<Bytes> buckets;
+    private final Deque<Pass> passes = new ArrayDeque<>();
     private final Deletion deleting;
     private final Consumer<Response> answer;
 
@@ -55,11 +75,13 @@ final class DatabaseFlush {
     private VectorClock session;
 
     private View view = View.EMPTY;
-    private Bytes bucket = Bytes.EMPTY;
+    private Pass pass = new Pass(Bytes.EMPTY, false);
     private Iterator<Objects.Entry<?, ?, ?>> objects = Collections.emptyIterator();
 
     /// The number of remaining objects, which have no reset.
     private int left;
+
+    private long deleted;
 
     /// @param thread runs the next part after each reply
     /// @param patience the maximum time for which each part waits for the session's clock
@@ -77,7 +99,7 @@ final class DatabaseFlush {
         this.thread = thread;
         this.patience = patience;
         this.session = session;
-        this.buckets = buckets.iterator();
+        this.buckets = buckets;
         this.deleting = deleting;
         this.answer = answer;
     }
@@ -88,16 +110,37 @@ final class DatabaseFlush {
     }
 
     private void look() {
+        if (buckets.stream().noneMatch(client.view().strong()::coversAny)) {
+            plan();
+            return;
+        }
+        client.newest(response ->
+                soon(() -> {
+                    if (response instanceof Response.Covered) {
+                        plan();
+                    } else {
+                        answer.accept(response);
+                    }
+                }));
+    }
+
+    private void plan() {
         view = client.view();
+        buckets.stream()
+                .filter(view.strong()::coversAny)
+                .forEach(bucket -> passes.add(new Pass(bucket, true)));
+        buckets.forEach(bucket -> passes.add(new Pass(bucket, false)));
         next();
     }
 
     private void next() {
         var part = part();
-        if (part.isEmpty()) {
-            answer.accept(new Response.Updated(session, outcome()));
-        } else {
+        if (!part.isEmpty()) {
             ask(part, this::next);
+        } else if (objects.hasNext() || !passes.isEmpty()) {
+            soon(this::next);
+        } else {
+            answer.accept(new Response.Updated(session, outcome()));
         }
     }
 
@@ -107,20 +150,26 @@ final class DatabaseFlush {
                 : Answer.error("objects that cannot be reset are left: %d".formatted(left));
     }
 
-    /// The next keys, all of one bucket; empty at the end.
+    /// The next keys, all of one pass.
     private List<Bytes> part() {
         var keys = new ArrayList<Bytes>();
         var weight = 0L;
-        while (keys.size() < KEYS && weight < WEIGHT) {
+        var passed = 0;
+        while (keys.size() < KEYS && weight < WEIGHT && passed < PASSED) {
             if (objects.hasNext()) {
                 var object = objects.next();
-                weight += object.state().weight();
-                if (keys.isEmpty() || !keys.getLast().equals(object.key().key())) {
-                    keys.add(object.key().key());
+                var key = object.key().key();
+                if (view.strong().covers(pass.bucket(), key) != pass.isStrong()) {
+                    passed++;
+                    continue;
                 }
-            } else if (keys.isEmpty() && buckets.hasNext()) {
-                bucket = buckets.next();
-                objects = view.objects().entries(bucket).iterator();
+                weight += object.state().weight();
+                if (keys.isEmpty() || !keys.getLast().equals(key)) {
+                    keys.add(key);
+                }
+            } else if (keys.isEmpty() && !passes.isEmpty()) {
+                pass = passes.remove();
+                objects = view.objects().entries(pass.bucket()).iterator();
             } else {
                 break;
             }
@@ -129,7 +178,7 @@ final class DatabaseFlush {
     }
 
     private void ask(List<Bytes> keys, Runnable then) {
-        var from = bucket;
+        var from = pass;
         client.update(
                 session,
                 Instant.now().plus(patience),
@@ -147,30 +196,46 @@ final class DatabaseFlush {
     }
 
     private void heard(Response response, Runnable then) {
-        if (response instanceof Response.Updated(var clock, Integer stays)) {
+        if (response instanceof Response.Updated(var clock, Taken taken)) {
             session = session.join(clock);
-            left += stays;
+            left += taken.stay();
+            deleted += taken.keys();
             then.run();
+        } else if (deleted > 0
+                && !(response instanceof Response.Unknown)
+                && Errors.of(response) instanceof Answer.Failure(var error)) {
+            var why = error.replace(Errors.NOTHING_HAPPENED, "");
+            var partly =
+                    "%s; the flush has stopped after it deleted %d keys".formatted(why, deleted);
+            answer.accept(new Response.Updated(session, new Answer.Failure(partly)));
         } else {
             answer.accept(response);
         }
     }
 
-    private Intent.Outcome takeAway(Writing writing, Bytes bucket, List<Bytes> keys) {
+    private Intent.Outcome takeAway(Writing writing, Pass from, List<Bytes> keys) {
+        if (from.isStrong()) {
+            writing.requireStrong(); // a key may have expired only at this replica
+        }
+        var bucket = from.bucket();
+        var gone = 0;
         var stays = 0;
         for (var key : keys) {
             var wins = deleting.wins(writing, bucket, key);
+            var hasGone = false;
             for (var type : writing.types(bucket, key)) {
                 var goes =
                         wins && type.reset().isPresent()
                                 || reset(writing, new Key<>(bucket, key, type));
                 stays += goes ? 0 : 1;
+                hasGone |= goes;
             }
+            gone += hasGone ? 1 : 0;
             if (wins) {
                 writing.update(new Key<>(bucket, key, Deletions.TYPE), Deletions.Operation.DELETE);
             }
         }
-        return new Intent.Outcome.Done(stays);
+        return new Intent.Outcome.Done(new Taken(gone, stays));
     }
 
     private static <S extends Crdt<S, O, E>, O, E> boolean reset(

@@ -20,6 +20,7 @@ import io.minidote.replica.Writing;
 import io.minidote.shard.Slots;
 import io.minidote.state.Location;
 import io.minidote.state.StrongKeys;
+import io.minidote.state.View;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -391,6 +392,11 @@ final class Multi extends Call {
                                     each.command(), each.request(), strong, context, wasDiverted));
         }
         return placement;
+    }
+
+    @Override
+    public boolean meetsLife(View view) {
+        return has((command, request) -> Placement.meetsLife(command, request, view));
     }
 
     @Override

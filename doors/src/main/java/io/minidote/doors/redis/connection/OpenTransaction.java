@@ -4,12 +4,12 @@ import io.minidote.crdt.Key;
 import io.minidote.doors.heap.HeapFull;
 import io.minidote.doors.heap.HeldResults;
 import io.minidote.doors.redis.access.RequestSlots;
-import io.minidote.doors.redis.command.Attempt;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.protocol.Limits;
+import io.minidote.doors.redis.strong.Probe;
 import io.minidote.execution.InteractiveTransaction;
 import io.minidote.replica.Intent;
 import io.minidote.shard.Slots;
@@ -83,7 +83,7 @@ final class OpenTransaction {
         try {
             return reading.isPresent()
                     ? reading.get().answer(ReadContext.of(here).metered(request), request)
-                    : changes.add(() -> change(here, command.changing().orElseThrow(), request));
+                    : changes.add(() -> change(here, command, request));
         } catch (HeapFull full) {
             end(HeapFull.WHY);
             return state();
@@ -95,9 +95,9 @@ final class OpenTransaction {
 
     /// The changes of a single command cannot be undone. So a command that fails after its first
     /// change ends the transaction.
-    private Answer change(InteractiveTransaction here, Command.Changing changing, Request request) {
-        var attempt = new Attempt(here);
-        var answer = attempt.answer(changing, request);
+    private Answer change(InteractiveTransaction here, Command command, Request request) {
+        var attempt = Probe.interactive(here, command, request);
+        var answer = attempt.answer(command.changing().orElseThrow(), request);
         if (attempt.outcome(answer) instanceof Intent.Outcome.Refused(var why)) {
             end("a command failed after some of its changes: " + why);
         }

@@ -130,8 +130,8 @@ final class EventNames {
         }
         var adds = !name.equals("lrem") && !name.equals(GONE);
         return switch (command.name()) {
-            case "lpush", "lpushx" -> "lpush";
-            case "rpush", "rpushx" -> "rpush";
+            case "lpush", "lpushx" -> adds ? "lpush" : GONE;
+            case "rpush", "rpushx" -> adds ? "rpush" : GONE;
             case "blpop" -> "lpop";
             case "brpop" -> "rpop";
             case "lmpop", "blmpop" -> says(request, "LEFT") ? "lpop" : "rpop";

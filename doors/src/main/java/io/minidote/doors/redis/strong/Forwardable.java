@@ -3,12 +3,18 @@ package io.minidote.doors.redis.strong;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.state.StrongKeys;
+import io.minidote.state.View;
 
 /// A command or transaction of a client that may have to run at the leader.
 public interface Forwardable {
 
     /// @param wasDiverted whether a [Probe] has found that it uses a strong key
     Placement placement(StrongKeys strong, ReadContext context, boolean wasDiverted);
+
+    /// See [Placement#meetsLife].
+    default boolean meetsLife(View view) {
+        return false;
+    }
 
     /// Whether [#forwarded] must wait until the writer has run the client's earlier requests.
     default boolean awaitsWriter() {

@@ -11,6 +11,7 @@ final class LocalRun implements Batch {
     private final List<Step> steps;
     private final Batch whole;
     private volatile int completed;
+    private volatile boolean wantsGroup;
 
     LocalRun(List<Step> steps) {
         this.steps = steps;
@@ -21,6 +22,11 @@ final class LocalRun implements Batch {
     /// The number of steps before the one that has used a strong key.
     int completed() {
         return completed;
+    }
+
+    /// Whether that step is local by its words, but the writer has found that it wants the group.
+    boolean wantsGroup() {
+        return wantsGroup;
     }
 
     @Override
@@ -56,10 +62,17 @@ final class LocalRun implements Batch {
         }
         var step = steps.get(index);
         try {
-            return step.intent.on(step.placement == Placement.TRIED ? new Probe(writing) : writing);
+            var outcome =
+                    step.intent.on(
+                            step.placement == Placement.TRIED ? Probe.diverting(writing) : writing);
+            if (!writing.wantsGroup()) {
+                return outcome;
+            }
+            wantsGroup = true;
         } catch (Probe.Diverted _) {
-            completed = index;
-            return Intent.Outcome.DROPPED;
+            // It runs at the leader.
         }
+        completed = index;
+        return Intent.Outcome.DROPPED;
     }
 }

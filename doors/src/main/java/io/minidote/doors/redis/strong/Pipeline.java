@@ -55,7 +55,8 @@ public final class Pipeline {
             List<? extends Forwardable> calls,
             Forwarded.Sender sender,
             Consumer<Response> answer) {
-        var strong = asker.replica().view().strong();
+        var view = asker.replica().view();
+        var strong = view.strong();
         var context = asker.scripts();
         var placements = new Placement[batch.size()];
         var isLocal = true;
@@ -66,7 +67,7 @@ public final class Pipeline {
                             : calls.get(i).placement(strong, context, false);
             isLocal &= placements[i].isLocal();
         }
-        if (isLocal && isIdle()) {
+        if (isLocal && isIdle() && calls.stream().noneMatch(call -> call.meetsLife(view))) {
             return false;
         }
         var group = new Step.Group(batch, answer);
@@ -228,10 +229,33 @@ public final class Pipeline {
                         asker.seen(),
                         asker.deadline(),
                         batch,
-                        sending(true, response -> ranLocally(run, batch.completed(), response)));
+                        sending(true, response -> ranLocally(run, batch, response)));
     }
 
-    private void ranLocally(List<Step> run, int completed, Response response) {
+    /// Outside a batch, the replica can hand a step to the group, and run it itself if the group is
+    /// silent. A forwarded command would have an unknown result then.
+    private void runAlone(Step step) {
+        asker.replica()
+                .update(
+                        asker.seen(),
+                        asker.deadline(),
+                        step.intent,
+                        sending(true, response -> ranAlone(step, response)));
+    }
+
+    private void ranAlone(Step step, Response response) {
+        if (response instanceof Response.Updated(var clock, var result)) {
+            step.end(new Response.UpdatedEach(clock, List.of(result)), result);
+            return;
+        }
+        if (response instanceof Response.Unknown && step.sender.id().isEmpty()) {
+            lost = response;
+        }
+        step.end(response, response);
+    }
+
+    private void ranLocally(List<Step> run, LocalRun batch, Response response) {
+        var completed = batch.completed();
         for (var i = 0; i < completed; i++) {
             run.get(i)
                     .end(
@@ -240,7 +264,10 @@ public final class Pipeline {
                                     ? each.results().get(i)
                                     : response);
         }
-        if (completed < run.size()) {
+        if (batch.wantsGroup()) {
+            run.subList(completed + 1, run.size()).reversed().forEach(steps::addFirst);
+            runAlone(run.get(completed));
+        } else if (completed < run.size()) {
             var diverted = run.get(completed);
             diverted.placement =
                     diverted.call()

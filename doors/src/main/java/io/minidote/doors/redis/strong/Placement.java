@@ -1,5 +1,6 @@
 package io.minidote.doors.redis.strong;
 
+import io.minidote.base.Bytes;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
@@ -7,8 +8,10 @@ import io.minidote.doors.redis.data.AnyTypeCommands;
 import io.minidote.doors.redis.data.RequestKeys;
 import io.minidote.doors.redis.script.Scripts;
 import io.minidote.state.StrongKeys;
+import io.minidote.state.View;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BiPredicate;
 
 /// The replica at which a request runs if some keys are strong. A transaction has the last
 /// placement of its commands, in this order.
@@ -38,7 +41,7 @@ public enum Placement {
         if (command.changing().isEmpty()) {
             return command.isSmall() ? EITHER : LOCAL;
         }
-        if (!wasDiverted && !namesStrongKey(command, request, strong)) {
+        if (!wasDiverted && !namesKey(command, request, strong::covers)) {
             return hidesKeys(command) ? TRIED : LOCAL;
         }
         if (onlyAdds(command, request)) {
@@ -57,13 +60,26 @@ public enum Placement {
         return this == EITHER || this == LOCAL;
     }
 
-    private static boolean namesStrongKey(Command command, Request request, StrongKeys strong) {
+    /// Whether a request writes a strong key that has a time to live. Even a local write wants the
+    /// group if the key has expired when it runs.
+    public static boolean meetsLife(Command command, Request request, View view) {
+        return command.changing().isPresent()
+                && namesKey(
+                        command,
+                        request,
+                        (bucket, key) ->
+                                view.strong().covers(bucket, key)
+                                        && view.objects().slot(bucket, key).lives());
+    }
+
+    private static boolean namesKey(
+            Command command, Request request, BiPredicate<Bytes, Bytes> wanted) {
         if (command.keys() == Command.Keys.ONE) {
-            return strong.covers(request.bucket(), request.word(1));
+            return wanted.test(request.bucket(), request.word(1));
         }
         var bucket = command.usage().startsWith("bucket") ? request.word(1) : request.bucket();
         for (var key : RequestKeys.of(command, request.from(0)).orElse(List.of())) {
-            if (strong.covers(bucket, key)) {
+            if (wanted.test(bucket, key)) {
                 return true;
             }
         }

@@ -6,11 +6,14 @@ import io.minidote.crdt.DataType;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.Prepared;
 import io.minidote.doors.redis.command.Attempt;
+import io.minidote.doors.redis.command.Command;
+import io.minidote.doors.redis.command.ReadContext;
+import io.minidote.doors.redis.command.Request;
 import io.minidote.replica.Writing;
 import java.util.List;
 
-/// A local transaction that ends at its first use of a strong key.
-final class Probe extends Attempt {
+/// A local transaction that notices each use of a strong key.
+public final class Probe extends Attempt {
 
     /// Ends the intent. Scripts can't catch it.
     static final class Diverted extends RuntimeException {
@@ -21,8 +24,38 @@ final class Probe extends Attempt {
         }
     }
 
-    Probe(Writing writing) {
+    private final Runnable onStrongKey;
+
+    private Probe(Writing writing, Runnable onStrongKey) {
         super(writing);
+        this.onStrongKey = onStrongKey;
+    }
+
+    /// A transaction that ends at its first use of a strong key.
+    static Probe diverting(Writing writing) {
+        return new Probe(
+                writing,
+                () -> {
+                    throw new Diverted();
+                });
+    }
+
+    /// Prepares a write of an interactive transaction. If it would run at the leader by itself, the
+    /// commit needs the group, even if the write finds nothing to change.
+    public static Attempt interactive(Writing writing, Command command, Request request) {
+        if (writing.strong().isEmpty()) {
+            return new Attempt(writing);
+        }
+        var context = ReadContext.of(writing);
+        var placement = Placement.of(command, request, writing.strong(), context, false);
+        if (placement == Placement.LEADER) {
+            writing.requireStrong();
+        } else if (placement == Placement.TRIED
+                && Placement.of(command, request, writing.strong(), context, true)
+                        == Placement.LEADER) {
+            return new Probe(writing, writing::requireStrong);
+        }
+        return new Attempt(writing);
     }
 
     @Override
@@ -43,9 +76,17 @@ final class Probe extends Attempt {
         return super.update(key, operation);
     }
 
+    @Override
+    public void requireStrong(Bytes bucket) {
+        if (strong().coversAny(bucket)) {
+            onStrongKey.run();
+        }
+        super.requireStrong(bucket);
+    }
+
     private void check(Bytes bucket, Bytes key) {
         if (strong().covers(bucket, key)) {
-            throw new Diverted();
+            onStrongKey.run();
         }
     }
 }

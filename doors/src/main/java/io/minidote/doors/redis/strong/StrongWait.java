@@ -3,6 +3,7 @@ package io.minidote.doors.redis.strong;
 import io.minidote.base.Bytes;
 import io.minidote.clock.VectorClock;
 import io.minidote.doors.redis.command.Command;
+import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.replica.Intent;
@@ -18,6 +19,9 @@ import java.util.function.Consumer;
 /// It waits at its own replica until it could be answered there, and then runs at the leader. If
 /// another client was faster, or there is no majority, it continues to wait. Runs on the
 /// connection's event loop.
+///
+/// A command with a request id may be a repetition whose first reply has not arrived here. So it
+/// also runs at the leader before its wait and after it, and only the leader answers nil.
 public final class StrongWait {
 
     /// The time between two attempts without a majority.
@@ -38,6 +42,10 @@ public final class StrongWait {
 
     private boolean hasRunAtLeader;
     private boolean isGivenUp;
+
+    /// Whether the local wait has ended without an element.
+    private boolean isOver;
+
     private Runnable endLocalWait = () -> {};
 
     /// @param intent runs the call at this replica
@@ -93,20 +101,25 @@ public final class StrongWait {
         };
     }
 
+    private boolean hasId() {
+        return sender.id().isPresent();
+    }
+
     private Duration left() {
-        return limit.minusNanos(System.nanoTime() - began);
+        return isOver ? Duration.ZERO : limit.minusNanos(System.nanoTime() - began);
     }
 
     private void waitHere() {
         var left = left();
         var isFirst = !hasRunAtLeader;
+        Intent waiting =
+                intent.instead(writing ->
+                        isFirst && hasId()
+                                ? Intent.Outcome.DROPPED
+                                : probe(intent, writing, left, isFirst));
         endLocalWait =
                 asker.replica()
-                        .expect(
-                                clock,
-                                asker.deadline(),
-                                intent.instead(writing -> probe(intent, writing, left, isFirst)),
-                                asker.onLoop(this::waited));
+                        .expect(clock, asker.deadline(), waiting, asker.onLoop(this::waited));
         asker.flush();
     }
 
@@ -129,7 +142,8 @@ public final class StrongWait {
 
     private void waited(Response response) {
         endLocalWait = () -> {};
-        if (!response.equals(READY)) {
+        isOver = hasId() && !isGivenUp && Errors.of(response) == Answer.NO_ARRAY;
+        if (!isOver && !response.equals(READY)) {
             answer.accept(response);
         } else if (asker.hasLeft()) {
             endWithoutElement();
@@ -153,9 +167,21 @@ public final class StrongWait {
                 hasRunAtLeader = true;
                 waitAgain();
             }
+            case Response.NoQuorum refusal when hasId() && left().compareTo(PAUSE) <= 0 ->
+                    answer.accept(refusal);
+            case Response.NoQuorum _ when hasId() -> asker.later(PAUSE, this::tryAgain);
             case Response.NoQuorum _ -> asker.later(PAUSE, this::waitAgain);
             case Response failure -> answer.accept(failure);
             case Object reply -> answer.accept(new Response.Updated(clock, reply));
+        }
+    }
+
+    private void tryAgain() {
+        if (isGivenUp) {
+            endWithoutElement();
+        } else {
+            hasRunAtLeader = false;
+            waitHere();
         }
     }
 

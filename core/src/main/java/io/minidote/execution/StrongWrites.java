@@ -1,0 +1,139 @@
+package io.minidote.execution;
+
+import io.minidote.base.Bytes;
+import io.minidote.crdt.EntryStream;
+import io.minidote.crdt.Expiry;
+import io.minidote.crdt.Key;
+import io.minidote.crdt.Sequence;
+import io.minidote.state.Slot;
+import io.minidote.state.StrongKeys;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/// The writes of one request on strong keys, and whether they have to run in the group.
+///
+/// Only the group ends the life of a strong key. A replica that sees such a key expired may lack an
+/// extension, so its own writes must not remove the content. An addition to an expired list or
+/// stream therefore _prefers_ the group. Without the group it keeps the content, and drops the life
+/// that it has seen. The group's concurrent extension or removal then merges with it.
+public final class StrongWrites {
+    private final StrongKeys strong;
+    private final ExpiryRules rules;
+    private final boolean isInteractive;
+
+    private final List<Key<?, ?, ?>> decided = new ArrayList<>();
+    private final Set<Bytes> decidedBuckets = new LinkedHashSet<>();
+    private boolean needsGroup;
+    private boolean prefersGroup;
+    private boolean usesRights;
+
+    StrongWrites(StrongKeys strong, ExpiryRules rules, boolean isInteractive) {
+        this.strong = strong;
+        this.rules = rules;
+        this.isInteractive = isInteractive;
+    }
+
+    /// Whether a key has a list or stream, and no other content that expires. Replicas add to such
+    /// a key without the group.
+    public static boolean isQueue(Slot slot) {
+        var found = false;
+        for (var i = 0; i < slot.size(); i++) {
+            if (isContent(slot, i)) {
+                if (slot.type(i) != Sequence.TYPE && slot.type(i) != EntryStream.TYPE) {
+                    return false;
+                }
+                found = true;
+            }
+        }
+        return found;
+    }
+
+    private static boolean isContent(Slot slot, int index) {
+        var type = slot.type(index);
+        return type != Expiry.TYPE && Slot.expires(type) && slot.state(index).exists();
+    }
+
+    /// Notes an operation before it is prepared.
+    ///
+    /// @return whether it needs the group
+    boolean note(OpenKey open, Key<?, ?, ?> key, Object operation) {
+        var isStrong = strong.covers(key.bucket(), key.key());
+        if (!StrongKeys.isLocal(operation)) {
+            needsGroup |= isStrong;
+            if (isInteractive && (isStrong || key.type() == Sequence.TYPE)) {
+                decided.add(key);
+            }
+            return isStrong;
+        }
+        usesRights |= StrongKeys.usesRights(operation);
+        open.isSpared |= isStrong;
+        if (!isStrong || !Slot.expires(key.type()) || !hidesContent(open)) {
+            return false;
+        }
+        var isQueue = isQueue(open.newest);
+        prefersGroup |= isQueue;
+        needsGroup |= !isQueue;
+        return !isQueue;
+    }
+
+    /// Whether a key with a life has content that has expired for the request.
+    private boolean hidesContent(OpenKey key) {
+        var slot = key.newest;
+        for (var i = 0; slot.lives() && i < slot.size(); i++) {
+            if (isContent(slot, i) && !slot.shows(i, rules.isOver(key), rules.time)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    void require() {
+        needsGroup = !strong.isEmpty();
+    }
+
+    void require(Bytes bucket) {
+        if (strong.coversAny(bucket)) {
+            needsGroup = true;
+            decidedBuckets.add(bucket);
+        }
+    }
+
+    void noteLimit() {
+        usesRights = true;
+    }
+
+    /// Lets the request do without the group where it only prefers it: expired strong lists and
+    /// streams still exist for it. It must precede all reads.
+    public void forgoGroup() {
+        rules.outlives =
+                key ->
+                        strong.covers(key.location.bucket(), key.location.key())
+                                && isQueue(key.newest);
+    }
+
+    public boolean needsGroup() {
+        return needsGroup;
+    }
+
+    boolean wantsGroup() {
+        return needsGroup || prefersGroup;
+    }
+
+    /// Whether the request uses rights of its replica, which the group lacks.
+    public boolean usesRights() {
+        return usesRights;
+    }
+
+    /// The strong objects and lists that an interactive transaction changes by more than new
+    /// elements.
+    public List<Key<?, ?, ?>> decided() {
+        return decided;
+    }
+
+    /// The buckets of which the request changes all strong keys.
+    public Set<Bytes> decidedBuckets() {
+        return decidedBuckets;
+    }
+}

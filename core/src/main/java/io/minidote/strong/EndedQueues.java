@@ -1,0 +1,75 @@
+package io.minidote.strong;
+
+import io.minidote.base.Bytes;
+import io.minidote.clock.HybridTime;
+import io.minidote.clock.ReplicaId;
+import io.minidote.crdt.Expiry;
+import io.minidote.execution.StrongWrites;
+import io.minidote.execution.TransactionBuilder;
+import io.minidote.replica.Intent;
+import io.minidote.replica.Response;
+import io.minidote.state.Location;
+import java.util.LinkedHashSet;
+import java.util.SequencedSet;
+
+/// The leader removes expired strong lists and streams at once, without waiting for the members. So
+/// a later addition at a member that is cut off is concurrent with the removal, and outlives the
+/// old content.
+///
+/// If every member knew the life, the removal leaves it behind. An addition before the end then
+/// expires, as its client has seen. An addition after the end has dropped the life: see
+/// [StrongWrites].
+final class EndedQueues {
+    /// Maximum removals of one entry.
+    private static final int MOST = 256;
+
+    private final Host host;
+
+    /// A key stays here until an entry with its removal has counted.
+    private final SequencedSet<Location> due = new LinkedHashSet<>();
+
+    /// The keys that have expired up to this time are known, in milliseconds.
+    private long known;
+
+    EndedQueues(Host host, ReplicaId group) {
+        this.host = host;
+        known = GroupTime.passed(host.head(group)).millis();
+    }
+
+    /// Adds the removals to a draft that has no calls yet.
+    void removeOn(EntryDraft draft, HybridTime now) {
+        var state = host.state();
+        for (var key : state.expiryIndex().keys().between(known, now.millis())) {
+            if (state.strong().covers(key.bucket(), key.key()) && hasEnded(key, now)) {
+                due.add(key);
+            }
+        }
+        known = now.millis();
+        var keys = due.iterator();
+        for (var left = MOST; left > 0 && keys.hasNext(); ) {
+            var key = keys.next();
+            if (!hasEnded(key, now)) {
+                keys.remove();
+                continue;
+            }
+            var result = draft.run(removal(key));
+            if (result instanceof Response) {
+                keys.remove(); // it is too long, or has no room: the members collect the key later
+            }
+            left = result == null ? 0 : left - 1;
+        }
+    }
+
+    private boolean hasEnded(Location key, HybridTime now) {
+        var slot = host.state().slot(key);
+        return slot.isOver(now) && StrongWrites.isQueue(slot);
+    }
+
+    private Intent removal(Location key) {
+        var isKnown = host.state().slot(key).get(Expiry.TYPE).isStable(host.stability().stable());
+        return writing -> {
+            ((TransactionBuilder) writing).endLife(key, isKnown);
+            return new Intent.Outcome.Done(Bytes.EMPTY);
+        };
+    }
+}

@@ -1,0 +1,115 @@
+package io.minidote.engine;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.minidote.base.Bytes;
+import io.minidote.crdt.Expiry;
+import io.minidote.crdt.Sequence;
+import io.minidote.crdt.StringValue;
+import io.minidote.replica.Change;
+import io.minidote.replica.Intent;
+import io.minidote.state.Location;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// The end of the life of strong keys. The leader is a.
+class StrongExpiryTest extends StrongScenario {
+    private static final Location LOCK = new Location(BUCKET, Bytes.of("s:lock"));
+    private static final Location QUEUE = new Location(BUCKET, Bytes.of("s:queue"));
+
+    /// Takes the lock for a time, unless another holder has it. Answers whether it did.
+    private static Intent acquire(String holder, long millis) {
+        return writing -> {
+            var found = writing.read(LOCK.string());
+            if (!found.exists()) {
+                var _ =
+                        writing.update(
+                                LOCK.string(), new StringValue.Operation.Assign(Bytes.of(holder)));
+            } else if (!found.value().text().equals(holder)) {
+                writing.requireStrong();
+                return new Intent.Outcome.Done(false);
+            }
+            var until = new Expiry.Operation.ExpireAt(writing.time().millis() + millis);
+            var _ = writing.update(LOCK.expiry(), until);
+            return new Intent.Outcome.Done(true);
+        };
+    }
+
+    private String run(Cluster.Machine at, Intent intent) {
+        var answer = update(at, intent);
+        commitAll();
+        return answer.get();
+    }
+
+    private String run(Cluster.Machine at, Change<?, ?, ?>... changes) {
+        return run(at, Change.all(List.of(changes)));
+    }
+
+    private static Change<?, ?, ?> push(String element) {
+        return new Change<>(
+                QUEUE.object(Sequence.TYPE), Sequence.Operation.Insert.text(-1, element));
+    }
+
+    private Change<?, ?, ?> expireIn(long millis) {
+        return new Change<>(
+                QUEUE.expiry(), new Expiry.Operation.ExpireAt(cluster.now.toEpochMilli() + millis));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a", "b", "c"})
+    void aFollowerWhoseClockIsAheadDoesNotShortenALock(String rival) {
+        c.ahead = Duration.ofMillis(900);
+        pass(2_000);
+        assertEquals("true", run(a, acquire("first", 2_000)));
+        for (var passed = 0; passed < 2_000; passed += 100) {
+            run(c, count("causal"));
+            assertEquals("false", run(cluster.machine(rival), acquire("second", 2_000)));
+            pass(100);
+        }
+        pass(1_000);
+        assertEquals("true", run(cluster.machine(rival), acquire("second", 2_000)));
+    }
+
+    @Test
+    void aLockIsNotRemovedWhileTheLeaderMayRenewIt() {
+        assertEquals("true", run(a, acquire("first", 2_000)));
+        c.ahead = Duration.ofMillis(900);
+        pass(1_500);
+        run(c, count("causal"));
+        assertEquals("false", run(a, acquire("second", 2_000)));
+        var _ = update(a, acquire("first", 60_000));
+        cluster.settle();
+        commitAll();
+        assertEquals(Bytes.of("first"), b.value(LOCK.string()));
+    }
+
+    @Test
+    void anExpiredListLeavesNothingBehind() {
+        run(a, push("a"), expireIn(2_000));
+        pass(2_200);
+        assertFalse(c.view.objects().get(QUEUE.object(Sequence.TYPE)).exists());
+        pass(8_000);
+        assertTrue(c.view.objects().slot(BUCKET, QUEUE.key()).isEmpty());
+        cluster.settle();
+        assertTrue(proposed.isEmpty());
+    }
+
+    @Test
+    void aPushAtALeaderWithoutAMajorityKeepsTheList() {
+        run(a, push("a"), expireIn(5_000));
+        pass(500);
+        cluster.isolate("a");
+        elect(b, a, b, c);
+        run(b, new Change<>(QUEUE.expiry(), new Expiry.Operation.Persist()));
+        pass(6_000);
+        assertEquals("1", run(a, push("x")));
+        cluster.heal("a");
+        pass(3_000);
+        assertEquals(List.of(Bytes.of("a"), Bytes.of("x")), c.value(QUEUE.object(Sequence.TYPE)));
+    }
+}
