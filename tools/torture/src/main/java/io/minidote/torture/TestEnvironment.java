@@ -76,7 +76,8 @@ final class TestEnvironment implements AutoCloseable {
     /// Makes the network and the disks; starts no nodes.
     ///
     /// @param tls whether nodes use TLS between each other
-    static TestEnvironment make(NodeNames cast, Machine machine, Path folder, boolean tls)
+    /// @param slows whether the run has slow links
+    static TestEnvironment make(NodeNames cast, Machine machine, Path folder, boolean tls, boolean slows)
             throws IOException, InterruptedException {
         var settings =
                 tls
@@ -85,7 +86,7 @@ final class TestEnvironment implements AutoCloseable {
         var network =
                 machine.can(Ability.NETWORKS)
                         ? Namespaces.make(cast.outside(), cast.embedded())
-                        : AdminCuts.make(cast.outside(), cast.embedded());
+                        : AdminCuts.make(cast.outside(), cast.embedded(), slows);
         var disks = new SmallDisks(folder, machine.can(Ability.SMALL_DISKS));
         var clocks = new Clocks(folder, machine.fakeClock());
         var nodes = new Nodes(network, disks, clocks, folder, settings);
@@ -120,7 +121,8 @@ final class TestEnvironment implements AutoCloseable {
                         .map(nodes::peer)
                         .map(peer -> peer.substring(peer.indexOf('@') + 1))
                         .toList();
-        nodes.add(cast.spare(), List.of("--join", String.join(",", there)));
+        var spare = network.host(cast.spare()) + ":" + network.advertisedPort(cast.spare());
+        nodes.add(cast.spare(), List.of("--join", String.join(",", there), "--peer-advertise", spare));
         var database = open(cast.embedded(), all);
         embedded = Optional.of(database);
         for (var name : cast.processes()) {

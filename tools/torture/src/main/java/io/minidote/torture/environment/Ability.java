@@ -5,7 +5,7 @@ public enum Ability {
     /// Network namespaces for processes, and packet filters between them.
     NETWORKS("network namespaces and packet filters"),
 
-    /// Links with a limited bandwidth.
+    /// Links with a limited bandwidth: by `tc` between namespaces, else by relays.
     BANDWIDTH("a limit of bandwidth"),
 
     /// Disks small enough to be filled.

@@ -1,5 +1,6 @@
 package io.minidote.torture.environment;
 
+import io.minidote.local.SlowLinks;
 import io.minidote.local.NodePlace;
 import io.minidote.local.PortBlock;
 import io.minidote.local.Reply;
@@ -15,7 +16,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /// Cuts links between nodes at the loopback address by `MINIDOTE.ADMIN cut`, which needs no
-/// privileges. A link is cut in both directions or not at all.
+/// privileges. A link is cut in both directions or not at all. Relays in front of the peer ports
+/// can slow down the data that a node receives.
 ///
 /// A node forgets its cuts when it ends, and reads no commands while it is frozen. So one thread
 /// for each node repeats the commands until the node has accepted them.
@@ -24,6 +26,14 @@ public final class AdminCuts implements Network {
     private static final Duration PATIENCE = Duration.ofSeconds(5);
     private static final Duration LOOK_AGAIN = Duration.ofMillis(50);
 
+    /// The delay and the bytes per second of a slow link: a round trip of 200 ms, and 256 kbit/s.
+    private static final Duration DELAY = Duration.ofMillis(100);
+
+    private static final long RATE = 32_000;
+
+    private record Relay(SlowLinks links, int port) {}
+
+    private final Map<String, Relay> relays = new TreeMap<>();
     private final Map<String, Ports> ports = new TreeMap<>();
     private final List<Thread> telling = new ArrayList<>();
     private volatile Disturbance wanted = Disturbance.NONE;
@@ -36,7 +46,8 @@ public final class AdminCuts implements Network {
 
     /// @param nodes that accept the command
     /// @param here the node inside this process: its links are cut at the other ends
-    public static AdminCuts make(List<String> nodes, String here) throws IOException {
+    /// @param slows whether links can be slowed down; they then pass relays all the time
+    public static AdminCuts make(List<String> nodes, String here, boolean slows) throws IOException {
         var made = new AdminCuts(PortBlock.claim());
         var free = made.block.ports();
         for (var i = 0; i < nodes.size(); i++) {
@@ -44,6 +55,10 @@ public final class AdminCuts implements Network {
         }
         made.ports.put(here, new Ports(free.get(2 * nodes.size()), free.get(2 * nodes.size() + 1)));
         for (var node : nodes) {
+            if (slows) {
+                var links = new SlowLinks(Duration.ZERO);
+                made.relays.put(node, new Relay(links, links.to(made.ports(node).peers())));
+            }
             made.telling.add(
                     Thread.ofVirtual().name("cuts-of-" + node).start(() -> made.tell(node)));
         }
@@ -53,6 +68,16 @@ public final class AdminCuts implements Network {
     @Override
     public void disturb(Disturbance disturbance) {
         wanted = disturbance;
+        relays.forEach((node, relay) -> {
+            var isSlow = disturbance.narrow().contains(node);
+            relay.links().change(isSlow ? DELAY : Duration.ZERO, isSlow ? RATE : 0);
+        });
+    }
+
+    @Override
+    public int advertisedPort(String node) {
+        var relay = relays.get(node);
+        return relay == null ? ports(node).peers() : relay.port();
     }
 
     /// The peers that a node must not reach.
@@ -139,6 +164,9 @@ public final class AdminCuts implements Network {
         }
         for (var thread : telling) {
             thread.join();
+        }
+        for (var relay : relays.values()) {
+            relay.links().close();
         }
         block.close();
     }

@@ -10,7 +10,7 @@ import java.util.TreeSet;
 /// @param cut packets are dropped without a notice to the sender
 /// @param refused packets are rejected: the sender's connection is reset
 /// @param lossy some packets are lost
-/// @param narrow nodes whose outgoing data is delayed
+/// @param narrow nodes whose links are slow
 public record Disturbance(
         SortedSet<Link> cut,
         SortedSet<Link> refused,

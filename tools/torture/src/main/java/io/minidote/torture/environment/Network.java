@@ -15,6 +15,11 @@ public interface Network extends AutoCloseable {
     /// The ports for a node.
     Ports ports(String node);
 
+    /// The port at which other nodes reach a node.
+    default int advertisedPort(String node) {
+        return ports(node).peers();
+    }
+
     record Ports(int redis, int peers) {}
 
     /// The command and variables that put a node's process into this network.

@@ -80,8 +80,7 @@ public final class Nodes implements AutoCloseable {
 
     /// A node's name and address, as in the settings of its peers.
     public String peer(String name) {
-        var ports = network.ports(name);
-        return "%s@%s:%d".formatted(name, network.host(name), ports.peers());
+        return "%s@%s:%d".formatted(name, network.host(name), network.advertisedPort(name));
     }
 
     /// Adds a node, without starting it.

@@ -101,7 +101,7 @@ public record BrokenLinks(
         return new BrokenLinks(FaultKind.LOSS, at, "", Disturbance.lossy(links));
     }
 
-    /// The outgoing data of some nodes is delayed.
+    /// The links of some nodes are slow.
     static BrokenLinks slow(Chance chance, NodeNames cast) {
         var at = chance.some(cast.outside());
         return new BrokenLinks(FaultKind.SLOW_LINK, at, "", Disturbance.narrow(at));

@@ -26,7 +26,7 @@ public enum FaultKind {
     FLAPPING("flapping", Track.LINKS, 3, 8, Set.of(), FlappingLinks::plan),
     RESET("reset", Track.LINKS, 1, 5, Set.of(NETWORKS), BrokenLinks::reset),
     LOSS("loss", Track.LINKS, 3, 10, Set.of(NETWORKS), BrokenLinks::loss),
-    SLOW_LINK("slow-link", Track.LINKS, 3, 10, Set.of(NETWORKS, BANDWIDTH), BrokenLinks::slow),
+    SLOW_LINK("slow-link", Track.LINKS, 3, 10, Set.of(BANDWIDTH), BrokenLinks::slow),
 
     KILL("kill", Track.PROCESSES, 0, 6, Set.of(), Kill::plan),
     LONE_KILL("lone-kill", Track.PROCESSES, 1, 5, Set.of(), LoneKill::plan),

@@ -34,11 +34,11 @@ public record Machine(Map<Ability, String> lacking, Optional<Path> fakeClock) {
         void run() throws IOException, InterruptedException;
     }
 
-    /// A machine that can only start and end processes and send them signals.
+    /// A machine that can only start and end processes, send them signals, and relay their links.
     public static Machine ofNobodySpecial() {
         var lacking = new EnumMap<Ability, String>(Ability.class);
         for (var ability : Ability.values()) {
-            if (ability != Ability.SIGNALS) {
+            if (ability != Ability.SIGNALS && ability != Ability.BANDWIDTH) {
                 lacking.put(ability, "it was not asked for");
             }
         }
@@ -50,7 +50,9 @@ public record Machine(Map<Ability, String> lacking, Optional<Path> fakeClock) {
         var lacking = new EnumMap<Ability, String>(Ability.class);
         var name = PREFIX + DeadRuns.number();
         look(lacking, Ability.NETWORKS, () -> tryNetworks(name));
-        look(lacking, Ability.BANDWIDTH, () -> tryBandwidth(name));
+        if (!lacking.containsKey(Ability.NETWORKS)) {
+            look(lacking, Ability.BANDWIDTH, () -> tryBandwidth(name));
+        }
         look(lacking, Ability.SMALL_DISKS, Machine::tryMount);
         look(lacking, Ability.SYSTEM_CALLS, Machine::tryTracing);
         look(
