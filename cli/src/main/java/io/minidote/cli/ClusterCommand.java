@@ -1,5 +1,13 @@
 package io.minidote.cli;
 
+import picocli.CommandLine.TypeConversionException;
+import picocli.CommandLine.ITypeConverter;
+import io.minidote.local.SlowLinks;
+import io.minidote.link.Bandwidth;
+import java.util.function.Function;
+import java.util.Objects;
+import java.util.HashMap;
+import java.time.Duration;
 import io.minidote.local.ClusterCertificate;
 import io.minidote.local.Folders;
 import io.minidote.local.LocalCluster;
@@ -41,6 +49,7 @@ import picocli.CommandLine.Spec;
             "  minidote cluster",
             "  minidote cluster --nodes 5 --redis-port 7001",
             "  minidote cluster --shards 3                   three shards of three nodes",
+            "  minidote cluster --round-trip 80ms --bandwidth 10mbit",
             "  minidote cluster --data-dir ./my-cluster      keeps its data"
         })
 final class ClusterCommand implements Callable<Integer> {
@@ -48,6 +57,7 @@ final class ClusterCommand implements Callable<Integer> {
     private static final int MOST_NODES = 16;
     private static final int MOST_PORT = 65_535;
     private static final int USUAL_HTTP_PORT = 8081;
+    private static final Duration LONGEST_ROUND_TRIP = Duration.ofSeconds(1);
 
     @Spec private CommandSpec spec;
 
@@ -112,6 +122,31 @@ final class ClusterCommand implements Callable<Integer> {
                             + " their folders.")
     private boolean tls;
 
+    @Option(
+            names = "--round-trip",
+            paramLabel = "TIME",
+            converter = DurationConverter.class,
+            description = "Delay the links between the nodes to this round trip, such as 80ms; at most 1 s.")
+    private Duration roundTrip = Duration.ZERO;
+
+    @Option(
+            names = "--bandwidth",
+            paramLabel = "RATE",
+            converter = BandwidthConverter.class,
+            description = "Limit each link between two nodes to this rate in each direction, such as 10mbit.")
+    private Bandwidth bandwidth = Bandwidth.UNLIMITED;
+
+    static final class BandwidthConverter implements ITypeConverter<Bandwidth> {
+        @Override
+        public Bandwidth convert(String text) {
+            try {
+                return Bandwidth.parse(text);
+            } catch (IllegalArgumentException _) {
+                throw new TypeConversionException("'%s' is not %s".formatted(text, Bandwidth.NOTATION));
+            }
+        }
+    }
+
     @Override
     public Integer call() throws IOException, InterruptedException {
         check("--nodes", nodes, MOST_NODES);
@@ -120,6 +155,11 @@ final class ClusterCommand implements Callable<Integer> {
                     spec.commandLine(),
                     "--shards is %d, but must be 1 to %d with --nodes %d"
                             .formatted(shards, MOST_NODES / nodes, nodes));
+        }
+        if (roundTrip.compareTo(LONGEST_ROUND_TRIP) > 0) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "--round-trip is %d ms, but must be at most 1 s".formatted(roundTrip.toMillis()));
         }
         check("--redis-port", redisPort, MOST_PORT - allNodes() + 1);
         check("--peer-port", peerPort, MOST_PORT - allNodes() + 1);
@@ -157,13 +197,8 @@ final class ClusterCommand implements Callable<Integer> {
                     // signal.
                     Runtime.getRuntime().halt(ExitCode.OK.number());
                 };
-        try (var cluster =
-                shards == null
-                        ? LocalCluster.start(places, settings, stopped)
-                        : LocalCluster.startShards(
-                                places.stream().gather(Gatherers.windowFixed(nodes)).toList(),
-                                settings,
-                                stopped)) {
+        try (var relays = new SlowLinks(roundTrip.dividedBy(2), bandwidth.bytesPerSecond());
+                var cluster = start(places, relays, settings, stopped)) {
             cluster.awaitServing();
             print(cluster, out);
             // Continues with the remaining nodes until none is left.
@@ -183,6 +218,22 @@ final class ClusterCommand implements Callable<Integer> {
         }
         throw new CommandFailed(
                 ExitCode.FAILED, "all nodes have ended; their logs are in " + folder);
+    }
+
+    private boolean isSlow() {
+        return roundTrip.isPositive() || bandwidth.isLimited();
+    }
+
+    private LocalCluster start(List<NodePlace> places, SlowLinks relays, List<String> settings, Runnable stopped) throws IOException {
+        var peers = new HashMap<NodePlace, String>();
+        for (var place : places) {
+            var port = isSlow() ? relays.to(place.peerPort()) : place.peerPort();
+            peers.put(place, "%s@%s:%d".formatted(place.name(), place.host(), port));
+        }
+        Function<NodePlace, String> peer = place -> Objects.requireNonNull(peers.get(place));
+        return shards == null
+                ? LocalCluster.start(places, places.stream().map(peer).toList(), settings, stopped)
+                : LocalCluster.startShards(places.stream().gather(Gatherers.windowFixed(nodes)).toList(), peer, settings, stopped);
     }
 
     private static int index(NodePlace place) {
@@ -238,6 +289,11 @@ final class ClusterCommand implements Callable<Integer> {
                     members.stream()
                             .map(node -> node.place().name())
                             .collect(Collectors.joining(", ")));
+        }
+        if (isSlow()) {
+            out.printf(
+                    "The links between the nodes have a round trip of %d ms%s.%n",
+                    roundTrip.toMillis(), bandwidth.isLimited() ? " and carry " + bandwidth : "");
         }
         var client = shards == null ? "redis-cli" : "redis-cli -c";
         out.printf(

@@ -1,5 +1,6 @@
 package io.minidote.local;
 
+import java.util.function.Function;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -77,11 +78,18 @@ public final class LocalCluster implements AutoCloseable {
     public static LocalCluster startShards(
             List<List<NodePlace>> shards, List<String> settings, Runnable afterwards)
             throws IOException {
+        return startShards(shards, NodePlace::peer, settings, afterwards);
+    }
+
+    /// The same for members that reach each other at the addresses that `peer` gives.
+    public static LocalCluster startShards(
+            List<List<NodePlace>> shards, Function<NodePlace, String> peer, List<String> settings, Runnable afterwards)
+            throws IOException {
         var map = new ArrayList<String>();
         var arguments = new ArrayList<List<String>>();
         for (var members : shards) {
             var name = "s" + (map.size() + 1);
-            var peers = String.join(",", members.stream().map(NodePlace::peer).toList());
+            var peers = String.join(",", members.stream().map(peer).toList());
             map.add(name + "@" + members.getFirst().host() + ":" + members.getFirst().redisPort());
             members.forEach(_ -> arguments.add(List.of("--nodes", peers, "--shard-name", name)));
         }
