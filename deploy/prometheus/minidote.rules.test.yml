@@ -231,3 +231,24 @@ tests:
             exp_annotations:
               summary: 'a answers writes with READONLY'
               description: 'This follows minidote export --switch. Stop the node, or send it MINIDOTE.WRITES ON.'
+
+  # The backlog for b grows, that for c shrinks, and d is down.
+  - interval: 1m
+    input_series:
+      - {series: 'minidote_link_backlog_bytes{instance="a", member="b"}', values: '0+2000000x10'}
+      - {series: 'minidote_link_backlog_bytes{instance="a", member="c"}', values: '90000000-2000000x10'}
+      - {series: 'minidote_link_backlog_bytes{instance="a", member="d"}', values: '0+2000000x10'}
+      - {series: 'minidote_link_up{instance="a", member="b"}', values: '1x10'}
+      - {series: 'minidote_link_up{instance="a", member="c"}', values: '1x10'}
+      - {series: 'minidote_link_up{instance="a", member="d"}', values: '0x10'}
+    alert_rule_test:
+      - eval_time: 4m
+        alertname: MinidoteLinkTooSlow
+        exp_alerts: []
+      - eval_time: 8m
+        alertname: MinidoteLinkTooSlow
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a, member: b}
+            exp_annotations:
+              summary: 'The backlog of a for b keeps growing'
+              description: 'Clients write more than the link carries. Write less, raise the bandwidth, or check peer.max-rate and peer.compression.'

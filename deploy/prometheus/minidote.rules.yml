@@ -149,6 +149,14 @@ groups:
           summary: '{{ $labels.member }} lacks updates of the last {{ $value | humanizeDuration }}'
           description: 'Its disk, its processor or the network is too slow, or it cannot be reached.'
 
+      - alert: MinidoteLinkTooSlow
+        expr: minidote_link_backlog_bytes > 1e6 and deriv(minidote_link_backlog_bytes[3m]) > 0 and minidote_link_up == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: 'The backlog of {{ $labels.instance }} for {{ $labels.member }} keeps growing'
+          description: 'Clients write more than the link carries. Write less, raise the bandwidth, or check peer.max-rate and peer.compression.'
+
       - alert: MinidotePruningBlocked
         expr: minidote_log_held_back_bytes > 1e9
         for: 30m

@@ -1,18 +1,12 @@
 package io.minidote.cli;
 
-import picocli.CommandLine.TypeConversionException;
-import picocli.CommandLine.ITypeConverter;
-import io.minidote.local.SlowLinks;
 import io.minidote.link.Bandwidth;
-import java.util.function.Function;
-import java.util.Objects;
-import java.util.HashMap;
-import java.time.Duration;
 import io.minidote.local.ClusterCertificate;
 import io.minidote.local.Folders;
 import io.minidote.local.LocalCluster;
 import io.minidote.local.NodePlace;
 import io.minidote.local.NodeProcess;
+import io.minidote.local.SlowLinks;
 import io.minidote.storage.DataDirectory;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -23,20 +17,26 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
+import picocli.CommandLine.TypeConversionException;
 
 /// `minidote cluster`: runs several replicas on this machine, until Ctrl-C.
 @Command(
@@ -126,14 +126,16 @@ final class ClusterCommand implements Callable<Integer> {
             names = "--round-trip",
             paramLabel = "TIME",
             converter = DurationConverter.class,
-            description = "Delay the links between the nodes to this round trip, such as 80ms; at most 1 s.")
+            description =
+                    "Delay the links between the nodes to this round trip, such as 80ms; at most 1 s.")
     private Duration roundTrip = Duration.ZERO;
 
     @Option(
             names = "--bandwidth",
             paramLabel = "RATE",
             converter = BandwidthConverter.class,
-            description = "Limit each link between two nodes to this rate in each direction, such as 10mbit.")
+            description =
+                    "Limit each link between two nodes to this rate in each direction, such as 10mbit.")
     private Bandwidth bandwidth = Bandwidth.UNLIMITED;
 
     static final class BandwidthConverter implements ITypeConverter<Bandwidth> {
@@ -142,7 +144,8 @@ final class ClusterCommand implements Callable<Integer> {
             try {
                 return Bandwidth.parse(text);
             } catch (IllegalArgumentException _) {
-                throw new TypeConversionException("'%s' is not %s".formatted(text, Bandwidth.NOTATION));
+                throw new TypeConversionException(
+                        "'%s' is not %s".formatted(text, Bandwidth.NOTATION));
             }
         }
     }
@@ -159,7 +162,8 @@ final class ClusterCommand implements Callable<Integer> {
         if (roundTrip.compareTo(LONGEST_ROUND_TRIP) > 0) {
             throw new ParameterException(
                     spec.commandLine(),
-                    "--round-trip is %d ms, but must be at most 1 s".formatted(roundTrip.toMillis()));
+                    "--round-trip is %d ms, but must be at most 1 s"
+                            .formatted(roundTrip.toMillis()));
         }
         check("--redis-port", redisPort, MOST_PORT - allNodes() + 1);
         check("--peer-port", peerPort, MOST_PORT - allNodes() + 1);
@@ -224,7 +228,9 @@ final class ClusterCommand implements Callable<Integer> {
         return roundTrip.isPositive() || bandwidth.isLimited();
     }
 
-    private LocalCluster start(List<NodePlace> places, SlowLinks relays, List<String> settings, Runnable stopped) throws IOException {
+    private LocalCluster start(
+            List<NodePlace> places, SlowLinks relays, List<String> settings, Runnable stopped)
+            throws IOException {
         var peers = new HashMap<NodePlace, String>();
         for (var place : places) {
             var port = isSlow() ? relays.to(place.peerPort()) : place.peerPort();
@@ -233,7 +239,11 @@ final class ClusterCommand implements Callable<Integer> {
         Function<NodePlace, String> peer = place -> Objects.requireNonNull(peers.get(place));
         return shards == null
                 ? LocalCluster.start(places, places.stream().map(peer).toList(), settings, stopped)
-                : LocalCluster.startShards(places.stream().gather(Gatherers.windowFixed(nodes)).toList(), peer, settings, stopped);
+                : LocalCluster.startShards(
+                        places.stream().gather(Gatherers.windowFixed(nodes)).toList(),
+                        peer,
+                        settings,
+                        stopped);
     }
 
     private static int index(NodePlace place) {

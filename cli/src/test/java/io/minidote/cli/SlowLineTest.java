@@ -129,7 +129,7 @@ class SlowLineTest {
             var chance = new Random(3);
             var sent = new ArrayList<Bytes>();
             for (var i = 0; i < 300; i++) {
-                var lane = Priority.values()[chance.nextInt(3)];
+                var lane = List.of(Priority.values()).get(chance.nextInt(3));
                 var length = chance.nextInt(1 << chance.nextInt(19));
                 sent.add(Bytes.of("%s %d %s".formatted(lane, i, "x".repeat(length))));
                 assertThat(pair.a.send("b", sent.getLast(), lane)).isTrue();

@@ -63,6 +63,7 @@ final class NodeMetrics implements MultiCollector {
                     members(node, metrics);
                     strong(node.replica(), metrics);
                     links(node, metrics);
+                    lines(node, metrics);
                     disk(node, metrics);
                     memory(node, metrics);
                     transfers(node, metrics);
@@ -298,6 +299,50 @@ final class NodeMetrics implements MultiCollector {
                         + " their content is sent again.",
                 MEMBER,
                 ofLinks(node, LinkStatus.Peer::dropped));
+    }
+
+    private static void lines(NodeStatistics node, Snapshots metrics) {
+        var roundTrips =
+                ofLinks(
+                        node,
+                        link ->
+                                link.line()
+                                        .roundTrip()
+                                        .map(time -> time.toNanos() / 1e9)
+                                        .orElse(Double.NaN));
+        roundTrips.values().removeIf(seconds -> seconds.isNaN());
+        metrics.gauge(
+                "minidote_link_round_trip_seconds",
+                "Round trip to a member, with the wait behind data in flight.",
+                MEMBER,
+                roundTrips);
+        metrics.counter(
+                "minidote_link_uncompressed_bytes",
+                "Bytes sent to a member, with the link's own, before compression.",
+                MEMBER,
+                ofLinks(node, link -> link.line().plainBytes()));
+        metrics.counter(
+                "minidote_link_wire_bytes",
+                "Bytes sent to a member, with the link's own, after compression.",
+                MEMBER,
+                ofLinks(node, link -> link.line().wireBytes()));
+        var bytes = new TreeMap<String, Number>();
+        var times = new TreeMap<String, Number>();
+        node.backlogs()
+                .forEach((name, backlog) -> {
+                    bytes.put(name, backlog.bytes());
+                    backlog.catchUp().ifPresent(time -> times.put(name, seconds(time)));
+                });
+        metrics.gauge(
+                "minidote_link_backlog_bytes",
+                "Estimate of all data that is still to be sent to a member.",
+                MEMBER,
+                bytes);
+        metrics.gauge(
+                "minidote_link_catch_up_seconds",
+                "Time that the backlog needs at the link's recent rate.",
+                MEMBER,
+                times);
     }
 
     private static Map<String, Double> ofLinks(

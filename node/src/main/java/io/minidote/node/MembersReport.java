@@ -200,6 +200,7 @@ record MembersReport(
                     values.put("messages_dropped", counts.dropped());
                     values.put("sent_bytes", counts.sentBytes());
                     values.put("received_bytes", counts.receivedBytes());
+                    values.putAll(LineReport.of(replica, other.name(), counts).values());
                 });
         Optional.ofNullable(capacities.get(other.name()))
                 .filter(_ -> other.link().isPresent())

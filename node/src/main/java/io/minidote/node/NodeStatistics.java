@@ -114,6 +114,16 @@ public record NodeStatistics(
         return MembersReport.departure(replica, name).isPresent();
     }
 
+    /// The backlog of each peer, by its name.
+    public SortedMap<String, Backlog> backlogs() {
+        var backlogs = new TreeMap<String, Backlog>();
+        link.ifPresent(here ->
+                here.peers()
+                        .forEach((name, peer) ->
+                                backlogs.put(name, Backlog.of(replica, name, peer))));
+        return backlogs;
+    }
+
     private static Latencies latencies(LatencyHistogram histogram) {
         return new Latencies(histogram.counts(), histogram.seconds());
     }

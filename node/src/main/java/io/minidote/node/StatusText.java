@@ -157,6 +157,9 @@ final class StatusText {
             facts.put("strong", new StrongReport(replica.strong()).line());
         }
         facts.put("stability", stabilityText());
+        report.link()
+                .flatMap(link -> LineReport.text(replica, link))
+                .ifPresent(lines -> facts.put("links", lines));
         if (replica.membership().remaining().size() > 1) {
             facts.put("compared", report.comparison().line());
         }

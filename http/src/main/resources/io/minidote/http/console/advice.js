@@ -84,6 +84,12 @@ function* troubles(status) {
     yield ['warn', `${names(down)} not reachable${heard ? `; last heard ${duration(heard)} ago` : ''}`,
       `Both sides accept writes. Start the node, or check the network. If it never returns: minidote forget ${down[0].name}`];
   }
+  const slow = others.filter(member => !member.cut_off && member.catch_up_seconds > 10);
+  if (slow.length) {
+    const most = Math.max(...slow.map(member => member.catch_up_seconds));
+    yield ['warn', `The link to ${slow.map(member => member.name).join(', ')} needs ${duration(most)} to catch up`,
+      'If this time grows, clients write more than the link carries. Write less, raise the bandwidth, or check peer.max-rate.'];
+  }
   if (behind.length) {
     const most = Math.max(...behind.map(member => member.lag_seconds));
     yield ['warn', `${names(behind)} behind by ${behind.length > 1 ? 'up to ' : ''}${duration(most)}`,

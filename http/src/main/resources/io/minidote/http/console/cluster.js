@@ -201,7 +201,7 @@ function table(state, members) {
   const faults = state.pulse?.test_faults;
   return h('table', {},
     h('thead', {}, h('tr', {}, ['Member', 'State', 'Link'].map(name => h('th', { scope: 'col' }, name)),
-      ['Lacks', 'Lag', 'Ahead', 'Unconfirmed', 'Heard', 'Sent', 'Received'].map(name => h('th', { scope: 'col', class: 'num' }, name)),
+      ['Lacks', 'Lag', 'Ahead', 'Unconfirmed', 'Heard', 'Round trip', 'Catch-up', 'Sent', 'Received'].map(name => h('th', { scope: 'col', class: 'num' }, name)),
       faults && h('th', {}))),
     h('tbody', {}, members.map(member => h('tr', { 'data-key': member.replica ?? member.name },
       h('td', {}, h('b', {}, member.name)),
@@ -210,13 +210,19 @@ function table(state, members) {
       number(member.lacks_updates), cell(member.lag_seconds > 0 && duration(member.lag_seconds) + (member.lag_or_more ? ' +' : '')),
       number(member.ahead_updates), number(member.self ? undefined : member.unconfirmed_updates),
       cell(!member.self && member.heard_seconds_ago !== undefined && `${duration(member.heard_seconds_ago)} ago`),
-      cell(member.sent_bytes !== undefined && bytes(member.sent_bytes)),
+      cell(member.round_trip_seconds !== undefined && `${count(Math.round(1000 * member.round_trip_seconds))} ms`),
+      cell(member.catch_up_seconds >= 1 && duration(member.catch_up_seconds)),
+      cell(member.sent_bytes !== undefined && sent(member)),
       cell(member.received_bytes !== undefined && bytes(member.received_bytes)),
       faults && h('td', { class: 'num' }, !member.self && h('button', { class: 'plain', 'aria-label': `${member.cut_off ? 'Heal' : 'Cut'} the link to ${member.name}`, on: { click: () => (member.cut_off ? heal(state, short(state.nodes.get('').replica), member.name) : act('', ['cut', member.name])) } }, member.cut_off ? 'Heal' : 'Cut'))))));
 }
 
 const cell = content => h('td', { class: 'num' }, content || h('span', { class: 'quiet' }, '–'));
 const number = value => cell(value > 0 && count(value));
+
+const sent = member => (member.wire_bytes < member.uncompressed_bytes
+  ? [bytes(member.uncompressed_bytes), h('div', { class: 'quiet small' }, `${bytes(member.wire_bytes)} compressed`)]
+  : bytes(member.sent_bytes));
 
 function link(member) {
   if (member.self) return h('span', { class: 'quiet' }, 'here');

@@ -1,12 +1,12 @@
 package io.minidote.local;
 
-import java.util.function.Function;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
@@ -83,7 +83,10 @@ public final class LocalCluster implements AutoCloseable {
 
     /// The same for members that reach each other at the addresses that `peer` gives.
     public static LocalCluster startShards(
-            List<List<NodePlace>> shards, Function<NodePlace, String> peer, List<String> settings, Runnable afterwards)
+            List<List<NodePlace>> shards,
+            Function<NodePlace, String> peer,
+            List<String> settings,
+            Runnable afterwards)
             throws IOException {
         var map = new ArrayList<String>();
         var arguments = new ArrayList<List<String>>();

@@ -77,7 +77,8 @@ final class TestEnvironment implements AutoCloseable {
     ///
     /// @param tls whether nodes use TLS between each other
     /// @param slows whether the run has slow links
-    static TestEnvironment make(NodeNames cast, Machine machine, Path folder, boolean tls, boolean slows)
+    static TestEnvironment make(
+            NodeNames cast, Machine machine, Path folder, boolean tls, boolean slows)
             throws IOException, InterruptedException {
         var settings =
                 tls
@@ -122,7 +123,9 @@ final class TestEnvironment implements AutoCloseable {
                         .map(peer -> peer.substring(peer.indexOf('@') + 1))
                         .toList();
         var spare = network.host(cast.spare()) + ":" + network.advertisedPort(cast.spare());
-        nodes.add(cast.spare(), List.of("--join", String.join(",", there), "--peer-advertise", spare));
+        nodes.add(
+                cast.spare(),
+                List.of("--join", String.join(",", there), "--peer-advertise", spare));
         var database = open(cast.embedded(), all);
         embedded = Optional.of(database);
         for (var name : cast.processes()) {

@@ -115,7 +115,13 @@ public final class Torture {
     private boolean run(Path folder) throws IOException, InterruptedException {
         var machine = options.privileged() ? Machine.look() : Machine.ofNobodySpecial();
         var kinds = able(machine);
-        var site = TestEnvironment.make(cast, machine.forFaults(kinds), folder, options.tls(), kinds.contains(FaultKind.SLOW_LINK));
+        var site =
+                TestEnvironment.make(
+                        cast,
+                        machine.forFaults(kinds),
+                        folder,
+                        options.tls(),
+                        kinds.contains(FaultKind.SLOW_LINK));
         var ended = false;
         var keep = true;
         try {

@@ -1,10 +1,10 @@
 package io.minidote.torture.environment;
 
-import io.minidote.local.SlowLinks;
 import io.minidote.local.NodePlace;
 import io.minidote.local.PortBlock;
 import io.minidote.local.Reply;
 import io.minidote.local.RespConnection;
+import io.minidote.local.SlowLinks;
 import io.minidote.local.Surroundings;
 import java.io.IOException;
 import java.time.Duration;
@@ -47,7 +47,8 @@ public final class AdminCuts implements Network {
     /// @param nodes that accept the command
     /// @param here the node inside this process: its links are cut at the other ends
     /// @param slows whether links can be slowed down; they then pass relays all the time
-    public static AdminCuts make(List<String> nodes, String here, boolean slows) throws IOException {
+    public static AdminCuts make(List<String> nodes, String here, boolean slows)
+            throws IOException {
         var made = new AdminCuts(PortBlock.claim());
         var free = made.block.ports();
         for (var i = 0; i < nodes.size(); i++) {

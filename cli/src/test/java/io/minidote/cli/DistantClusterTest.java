@@ -1,0 +1,107 @@
+package io.minidote.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.minidote.local.PortBlock;
+import io.minidote.local.RespConnection;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.json.JsonMapper;
+
+/// `minidote cluster` with slow links, and what its nodes report about them.
+class DistantClusterTest {
+
+    private static final Duration SOON = Duration.ofMinutes(1);
+
+    @TempDir private Path folder;
+
+    @Test
+    void aSlowLinkShowsItsRoundTripCompressionAndBacklog() throws Exception {
+        try (var block = PortBlock.claim()) {
+            int redis = block.ports().getFirst();
+            var said = Files.createFile(folder.resolve("said"));
+            var process =
+                    new ProcessBuilder(
+                                    Path.of(System.getProperty("java.home"), "bin", "java")
+                                            .toString(),
+                                    "-XX:TieredStopAtLevel=1",
+                                    "-cp",
+                                    System.getProperty("java.class.path"),
+                                    Main.class.getName(),
+                                    "cluster",
+                                    "--nodes=2",
+                                    "--round-trip=80ms",
+                                    "--bandwidth=0.5mbit",
+                                    "--redis-port=" + redis,
+                                    "--peer-port=" + (redis + 2),
+                                    "--http-port=" + (redis + 4),
+                                    "--data-dir=" + folder.resolve("data"))
+                            .redirectErrorStream(true)
+                            .redirectOutput(said.toFile())
+                            .start();
+            try {
+                await().atMost(SOON)
+                        .until(() ->
+                                !process.isAlive() || Files.readString(said).contains("Ctrl-C"));
+                assertThat(said).content().contains("a round trip of 80 ms and carry 500 kbit/s");
+                write(redis);
+                await().atMost(SOON)
+                        .pollInterval(Duration.ofMillis(500))
+                        .untilAsserted(() -> isReported(redis));
+                try (var in =
+                        URI.create("http://127.0.0.1:%d/metrics".formatted(redis + 4))
+                                .toURL()
+                                .openStream()) {
+                    assertThat(new String(in.readAllBytes(), StandardCharsets.UTF_8))
+                            .containsPattern(
+                                    "minidote_link_round_trip_seconds\\{member=\"n2\"} \\d")
+                            .containsPattern(
+                                    "minidote_link_catch_up_seconds\\{member=\"n2\"} [1-9]");
+                }
+            } finally {
+                process.destroy();
+                if (!process.waitFor(SOON.toSeconds(), TimeUnit.SECONDS)) {
+                    process.destroyForcibly();
+                }
+            }
+        }
+    }
+
+    /// 6 MB that compress to half, and so take 48 s.
+    private static void write(int port) throws Exception {
+        var noise = new byte[3_000_000];
+        new Random(1).nextBytes(noise);
+        try (var connection = RespConnection.open("127.0.0.1", port, SOON)) {
+            connection.call("SET", "large", HexFormat.of().formatHex(noise));
+        }
+    }
+
+    private static void isReported(int port) {
+        var json = Said.by("status", "--json", "--at", "" + port).out();
+        var peer = new JsonMapper().readTree(json).path("members").path(1);
+        assertThat(peer.path("round_trip_seconds").asDouble(0)).as(json).isBetween(0.08, 1.0);
+        assertThat(peer.path("catch_up_seconds").asDouble(0)).isBetween(20.0, 70.0);
+        assertThat(peer.path("wire_bytes").asDouble(0))
+                .isLessThan(0.7 * peer.path("uncompressed_bytes").asDouble(0));
+        assertThat(Said.by("status", "--at", "" + port).out())
+                .containsPattern(
+                        "links +n2: round trip \\d+ ms, sent .* compressed to .*, SLOW: needs \\d+");
+    }
+
+    @Test
+    void wrongValuesAreNamedWithValidOnes() {
+        assertThat(Said.by("cluster", "--bandwidth", "10mb").err())
+                .contains("--bandwidth", "'10mb'", "20 Mbit/s");
+        assertThat(Said.by("cluster", "--round-trip", "5s").err())
+                .contains("--round-trip is 5000 ms, but must be at most 1 s");
+    }
+}
