@@ -300,7 +300,10 @@ class ConsoleTest {
                         "rpush b '<img src=x>' \"\\xff é\"\r\n\r\nLRANGE b 0 -1",
                         "(integer) 2",
                         "1) \"<img src=x>\"\n2) \"\\xff \\xc3\\xa9\"");
-                type("GET secret\nSET b:later 1", "(error) NOPERM No permissions to access a key");
+                type(
+                        "GET secret\nSET b:later 1",
+                        "(error) NOPERM No permissions to access a key",
+                        "not run");
                 type("SELECT 2\nMULTI\nINCR b", "OK", "waits for EXEC", "waits for EXEC");
                 assertThat(node.string("2", "b").value().text()).isEmpty();
                 type("exec", "OK", "QUEUED", "1) (integer) 1");

@@ -66,30 +66,30 @@ function recall(event) {
   event.target.value = history[recalled] ?? '';
 }
 
-// A failed request ends the lines that were typed with it: they may depend on it.
+// After an error, the lines that were typed with it don't run: they may depend on it.
 async function enter(lines, render) {
   const show = () => {
     render();
     document.querySelector('.transcript')?.lastElementChild?.scrollIntoView({ block: 'nearest' });
   };
+  let continues = true;
   for (const line of lines) {
     const name = nameOf(line);
-    if (DRASTIC[name] && !await confirmed(`Run ${name}?`, DRASTIC[name], 'Run')) return;
-    const entry = { id: ++number, prompt: prompt(), line };
+    if (continues && DRASTIC[name]) continues = await confirmed(`Run ${name}?`, DRASTIC[name], 'Run');
+    const entry = { id: ++number, prompt: prompt(), line, note: 'not run' };
     entries = [...entries.slice(1 - ENTRIES), entry];
+    if (!continues) continue;
     if (name === 'MULTI' || (held.length && !endsTransaction(line))) {
       held.push(Object.assign(entry, { note: 'waits for EXEC' }));
+    } else {
+      const batch = [...held, entry];
+      held = [];
+      batch.forEach(each => { each.note = '…'; });
       show();
-      continue;
+      continues = await send(batch);
     }
-    const batch = [...held, entry];
-    held = [];
-    batch.forEach(each => { each.note = '…'; });
-    show();
-    const goesOn = await send(batch);
-    show();
-    if (!goesOn) return;
   }
+  show();
 }
 
 async function send(batch) {
