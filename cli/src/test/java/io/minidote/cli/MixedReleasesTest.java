@@ -60,6 +60,7 @@ class MixedReleasesTest {
     private final ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor();
     private final Set<Integer> members = new TreeSet<>(FOUNDERS);
     private List<NodePlace> places = List.of();
+    private int drawn;
     private volatile boolean writing;
     private volatile int enough;
 
@@ -112,6 +113,44 @@ class MixedReleasesTest {
         upgrade(LAST);
         awaitNewFormats();
         noWriteIsLost();
+    }
+
+    @Test
+    void thirdReleaseIsUpgradedAndItsStrongKeysStayStrong() throws Exception {
+        start(Released.THIRD, "--http-port=off", "--script-timeout=60s");
+        awaitNewFormats();
+        for (var database : List.of("0", DATABASE)) {
+            call(0, "MINIDOTE.ADMIN", "strong", "add", "lock:*", "--database", database).text();
+        }
+        eachNodeDrawsTheNextNumber();
+        for (var i = 0; i < LAST; i++) {
+            upgrade(i);
+            eachNodeDrawsTheNextNumber();
+        }
+        earlierNodeReadsEveryTypeFromAnUpgradedOne(Released.THIRD);
+        try (var connection = connect(LAST)) {
+            Transcript.of(Released.THIRD, "updates").check(connection);
+        }
+        statesAreEqual();
+        upgrade(LAST);
+        awaitNewFormats();
+        eachNodeDrawsTheNextNumber();
+        noWriteIsLost();
+    }
+
+    /// A request id makes it safe to ask again while the voters change.
+    private void eachNodeDrawsTheNextNumber() {
+        for (var at : members) {
+            var id = "draw-" + ++drawn;
+            var reply =
+                    await().pollInterval(PAUSE)
+                            .atMost(SOON)
+                            .ignoreExceptionsInstanceOf(IOException.class)
+                            .until(
+                                    () -> call(at, "MINIDOTE.ONCE", id, "INCR", "lock:number"),
+                                    Reply.Number.class::isInstance);
+            assertThat(reply.number()).isEqualTo(drawn);
+        }
     }
 
     private void start(Released release, String... flags) throws Exception {

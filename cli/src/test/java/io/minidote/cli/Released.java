@@ -14,7 +14,8 @@ import java.util.zip.ZipInputStream;
 /// The earlier releases, with their samples and their builds.
 enum Released {
     FIRST("0f73bf2", "minidote.jar"),
-    SECOND("4e3a289d", "lib/minidote.jar");
+    SECOND("4e3a289d", "lib/minidote.jar"),
+    THIRD("ada4d1bf", "lib/minidote.jar");
 
     private static final Path SAMPLES = Path.of("src/test/resources/io/minidote/cli/released");
 

@@ -1,5 +1,11 @@
 package io.minidote.cli;
 
+import static io.minidote.cli.Released.THIRD;
+import static org.awaitility.Awaitility.await;
+import io.minidote.local.Reply;
+import io.minidote.local.FreePorts;
+import java.time.Duration;
+import org.junit.jupiter.params.provider.EnumSource;
 import static io.minidote.cli.Released.FIRST;
 import static io.minidote.cli.Released.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -37,24 +43,66 @@ class ReleasedDataTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"killed", "clean"})
+    void dataOfTheThirdReleaseKeepsItsStrongKeys(String archive) throws IOException {
+        try (var node = open(THIRD.unpack(archive, folder), Map.of());
+                var connection = node.connect()) {
+            check(node, Transcript.of(THIRD, "reads"));
+            var at = Integer.toString(node.port());
+            assertThat(Said.by("strong", "list", "--at", at).out()).contains("lock:*");
+            // A copied directory has no vote.
+            var restarted = Said.by("strong", "restart", "--force", "--at", at);
+            assertThat(restarted.exitCode()).as(restarted.err()).isZero();
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> connection.call("DEL", "lock:none") instanceof Reply.Number);
+            check(node, Transcript.of(THIRD, "updates"));
+        }
+    }
+
     @Test
-    void concurrentUpdatesThatAreNotStableAreRead() throws IOException {
+    void dataOfAShardIsRead() throws IOException {
+        // The node connects to the other shard, so that gets an unused port in place of the recorded one.
+        var other = FreePorts.find(1).getFirst();
+        var settings = Map.of("shard.name", "s1", "shard.map", "s1@127.0.0.1:26001,s2@127.0.0.1:" + other);
+        try (var node = open(THIRD.unpack("shard", folder), settings)) {
+            var recorded = Transcript.of(THIRD, "shard");
+            var output = recorded.output().stream().map(line -> line.replace(":26002", ":" + other));
+            check(node, new Transcript(recorded.commands(), output.toList()));
+        }
+    }
+
+    @Test
+    void backupOfTheThirdReleaseIsRestored() throws IOException {
+        try (var node = open(folder.resolve("data"), Map.of())) {
+            restore(THIRD, node);
+            check(node, Transcript.of(THIRD, "reads"));
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = "FIRST", mode = EnumSource.Mode.EXCLUDE)
+    void concurrentUpdatesThatAreNotStableAreRead(Released release) throws IOException {
         var settings = Map.of("node.name", "a", "found", "true");
-        try (var node = open(SECOND.unpack("concurrent", folder), settings)) {
-            check(node, Transcript.of(SECOND, "concurrent"));
+        try (var node = open(release.unpack("concurrent", folder), settings)) {
+            check(node, Transcript.of(release, "concurrent"));
         }
     }
 
     @Test
     void backupAndDumpsAreRestored() throws IOException {
         try (var node = open(folder.resolve("data"), Map.of())) {
-            var backup = SECOND.sample("all.backup").toString();
-            var restored = Said.by("restore", "--at", Integer.toString(node.port()), backup);
-            assertThat(restored.exitCode()).as(restored.err()).isZero();
+            restore(SECOND, node);
             // This backup has no users.
             check(node, Transcript.of(SECOND, "reads").before("users"));
             check(node, Transcript.of(SECOND, "dumps"));
         }
+    }
+
+    private static void restore(Released release, NodeInTest node) {
+        var backup = release.sample("all.backup").toString();
+        var restored = Said.by("restore", "--at", Integer.toString(node.port()), backup);
+        assertThat(restored.exitCode()).as(restored.err()).isZero();
     }
 
     private static NodeInTest open(Path data, Map<String, String> settings) throws IOException {

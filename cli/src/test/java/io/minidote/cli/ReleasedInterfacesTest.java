@@ -23,7 +23,6 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -51,6 +50,9 @@ class ReleasedInterfacesTest {
         nodes.add(NodeInTest.serving(folder.resolve("a"), first));
         var second = Map.of("node.name", "b", "join", NodePlace.HOST + ":" + peerPort);
         nodes.add(NodeInTest.serving(folder.resolve("b"), second));
+        // Some fields appear only with strong keys.
+        await().atMost(SOON)
+                .until(() -> call("MINIDOTE.ADMIN", "strong", "add", "lock:*") instanceof Reply.Text);
     }
 
     @AfterAll
@@ -88,20 +90,23 @@ class ReleasedInterfacesTest {
                                 fields, paths(call("MINIDOTE.ADMIN", "status", "--json").text())));
     }
 
-    @Test
-    void httpRequestsKeepTheirParametersAndFields() throws IOException {
-        var released = paths(Files.readString(Released.SECOND.sample("openapi.json")));
+    @ParameterizedTest
+    @EnumSource(names = "FIRST", mode = EnumSource.Mode.EXCLUDE)
+    void httpRequestsKeepTheirParametersAndFields(Released release) throws IOException {
+        var released = paths(Files.readString(release.sample("openapi.json")));
         assertRemain(released, paths(get("/openapi.json")));
     }
 
-    @Test
-    void metricsKeepTheirTypesAndLabels() throws IOException {
+    @ParameterizedTest
+    @EnumSource(names = "FIRST", mode = EnumSource.Mode.EXCLUDE)
+    void metricsKeepTheirTypesAndLabels(Released release) throws IOException {
         // Some metrics appear only after an update, an error or a snapshot.
         call("SET", "key", "text");
         call("INCR", "key");
         call("SAVE");
+        get("/livez");
         // A name without a type is a metric that only a node in trouble has.
-        var released = Released.SECOND.lines("metrics.txt");
+        var released = release.lines("metrics.txt");
         var typed = released.stream().filter(line -> line.contains(" ")).toList();
         await().atMost(SOON).untilAsserted(() -> assertRemain(typed, metrics()));
         assertThat(Files.readString(Path.of("../docs/monitoring.md")))
