@@ -30,13 +30,20 @@ final class BackupSelection {
         if (entry.bucket().equals(IMPORT)) {
             return false;
         }
-        var first =
-                saved.computeIfAbsent(entry.name(), _ -> new Saved(shard, entry.data().hashCode()));
-        if (!entry.continues() && first.checksum() != entry.data().hashCode()) {
+        var checksum = comparable(entry).hashCode();
+        var first = saved.computeIfAbsent(entry.name(), _ -> new Saved(shard, checksum));
+        if (!entry.continues() && first.checksum() != checksum) {
             err.println(
                     "%s differs between shards; the backup has the first version%s"
                             .formatted(entry.name(), first.shard().place()));
         }
         return first.shard().equals(shard);
+    }
+
+    /// Each shard salts passwords differently, so only their number can be compared.
+    private static String comparable(BackupFile.Entry entry) {
+        return entry.bucket().equals(BackupFile.USERS)
+                ? entry.data().replaceAll("(?<= )#\\S+", "#")
+                : entry.data();
     }
 }

@@ -6,6 +6,10 @@ import io.minidote.node.Configuration;
 import io.minidote.node.Setting;
 import io.minidote.node.WrongConfiguration;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -93,6 +97,38 @@ record ConfiguredNode(Configuration configuration) {
 
     int port() {
         return configuration.get(Setting.REDIS_PORT);
+    }
+
+    /// Whether an address leads to this node, under any name of this machine.
+    boolean listensAt(String host, int port) {
+        if (port != port()) {
+            return false;
+        }
+        if (host.equals(host())) {
+            return true;
+        }
+        var named = new InetSocketAddress(host, port).getAddress();
+        return named != null
+                && Arrays.stream(configuration.get(Setting.REDIS_HOST).strip().split("[ ,]+"))
+                        .map(own -> own.replaceFirst("^-", ""))
+                        .anyMatch(own ->
+                                own.matches("[0.:*]+")
+                                        ? isOfThisMachine(named)
+                                        : named.equals(
+                                                new InetSocketAddress(own, port).getAddress()));
+    }
+
+    private static boolean isOfThisMachine(InetAddress address) {
+        try {
+            return address.isLoopbackAddress()
+                    || NetworkInterface.getByInetAddress(address) != null;
+        } catch (SocketException unknown) {
+            return false;
+        }
+    }
+
+    boolean hasTls() {
+        return configuration.get(Setting.REDIS_TLS_CERTIFICATE).isPresent();
     }
 
     /// Trusts only the certificate of this node. Presents it too if clients need one.

@@ -65,7 +65,8 @@ final class ExportCommand implements Callable<Integer> {
             names = "--also",
             paramLabel = "[HOST:]PORT",
             split = ",",
-            description = "With --switch: the Redis ports of all other members.")
+            description =
+                    "With --switch: the Redis ports of all other members. They get the login of the node.")
     private List<String> others = new ArrayList<>();
 
     @Option(names = Shards.ONE_SHARD, description = "Export or switch only the shard of the node.")
@@ -100,7 +101,7 @@ final class ExportCommand implements Callable<Integer> {
                                 target,
                                 others,
                                 password == null
-                                        ? target.at(follower)
+                                        ? target.atFollower(follower)
                                         : target.at(follower, password));
                 out.println(
                         "%s is the primary now, after %d ms without writes; the nodes answer writes with READONLY"

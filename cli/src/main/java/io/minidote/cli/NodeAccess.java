@@ -71,6 +71,14 @@ final class NodeAccess {
         return other;
     }
 
+    /// The same user and password for a server without TLS.
+    NodeAccess withoutTls() {
+        var other = new NodeAccess();
+        other.user = user;
+        other.passwordFile = passwordFile;
+        return other;
+    }
+
     Optional<String> user() {
         return Optional.of(user).filter(each -> !each.isEmpty());
     }

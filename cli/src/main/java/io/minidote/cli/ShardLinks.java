@@ -2,6 +2,7 @@ package io.minidote.cli;
 
 import io.minidote.base.Bytes;
 import io.minidote.doors.redis.RedisDoor;
+import io.minidote.local.ConnectionFailure;
 import io.minidote.local.Reply;
 import io.minidote.local.RespConnection;
 import io.minidote.node.OwnShard;

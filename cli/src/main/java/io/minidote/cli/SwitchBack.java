@@ -25,7 +25,7 @@ final class SwitchBack implements AutoCloseable {
     Duration run(Target followed, List<String> others, Target follower)
             throws InterruptedException {
         connections.add(followed.connect());
-        others.forEach(address -> connections.add(followed.at(address).connect()));
+        others.forEach(address -> connections.add(followed.atMember(address).connect()));
         var nodes = List.copyOf(connections);
         var redis = follower.connect();
         connections.add(redis);

@@ -1,8 +1,8 @@
 package io.minidote.cli;
 
+import io.minidote.local.ConnectionFailure;
 import io.minidote.local.Reply;
 import io.minidote.local.RespConnection;
-import java.io.EOFException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Model.CommandSpec;
@@ -127,6 +128,12 @@ final class Target {
     /// The address of a shard, in place of [#at].
     private @Nullable Address shard;
 
+    /// The node whose login counts at [#at], too.
+    private @Nullable Address fellow;
+
+    /// The password for a server that demands one, if the options have none.
+    private Supplier<Optional<String>> fallback = Optional::empty;
+
     @Spec(Spec.Target.MIXEE)
     private @Nullable CommandSpec command;
 
@@ -148,8 +155,25 @@ final class Target {
         return other;
     }
 
-    /// Another server, with the same login.
-    Target at(String address) {
+    /// Another member of the cluster that was reached, with the same user, password and TLS.
+    Target atMember(String address) {
+        var other = at(address);
+        other.fellow = Objects.requireNonNull(reached);
+        other.typed = typed;
+        return other;
+    }
+
+    /// A Redis that follows the node that was reached, with the node's password if it wants one.
+    Target atFollower(String address) {
+        var other = at(address);
+        other.access = address.startsWith(Address.PLAIN) ? access.withoutTls() : access;
+        var configured = Objects.requireNonNull(reached).configured();
+        other.fallback = () -> configured.flatMap(ConfiguredNode::password);
+        return other;
+    }
+
+    /// Another server, with the same options for the login.
+    private Target at(String address) {
         var other = new Target(patience);
         other.at = address;
         other.access = access;
@@ -220,7 +244,7 @@ final class Target {
         var failures = new ArrayList<String>();
         var hint =
                 shard == null
-                        ? "--at has another address"
+                        ? option() + " has another address"
                         : "the command needs every shard at its address in shard.map";
         for (var address : addresses(environment(), isReport)) {
             try {
@@ -234,15 +258,29 @@ final class Target {
                 reached = address;
                 return use.apply(address, connection);
             } catch (IOException failed) {
-                failures.add("%s (%s)".formatted(address, failed.getMessage()));
-                if (failed instanceof EOFException && shard == null) {
-                    hint = "--at takes the port for Redis clients, not one for peers";
+                var failure = new ConnectionFailure(failed);
+                var ofTls = failure.ofTls("--tls-ca", "--tls-certificate and --tls-key");
+                if (ofTls.isPresent()) {
+                    throw new CommandFailed(
+                            ExitCode.UNREACHABLE,
+                            "no TLS with %s: %s".formatted(address, ofTls.get()),
+                            failed);
+                }
+                failures.add("%s (%s)".formatted(address, failure.text()));
+                if (shard == null && failure.isClosed()) {
+                    hint =
+                            option()
+                                    + " takes the port for Redis clients, not one for peers; a load balancer needs a node that is ready";
                 }
             }
         }
         throw new CommandFailed(
                 ExitCode.UNREACHABLE,
                 "no answer from %s; %s".formatted(String.join(", nor from ", failures), hint));
+    }
+
+    private String option() {
+        return fellow == null ? "--at" : "--also";
     }
 
     /// The addresses to try, in their order. Only a report may come from another node than the
@@ -257,11 +295,22 @@ final class Target {
         var configured = ConfiguredNode.find(environment).map(Address::of);
         if (!at.isEmpty()) {
             var named = Address.parse(at);
+            var own =
+                    named.user().isEmpty()
+                            ? configured
+                                    .flatMap(Address::configured)
+                                    .filter(node -> node.listensAt(named.host(), named.port()))
+                            : Optional.<ConfiguredNode>empty();
             return List.of(
-                    configured
-                            .filter(_ -> named.user().isEmpty())
-                            .filter(own -> own.toString().equals(named.toString()))
-                            .orElse(named));
+                    fellow == null
+                            ? new Address(
+                                    named.host(), named.port(), named.user(), named.tls(), own)
+                            : new Address(
+                                    named.host(),
+                                    named.port(),
+                                    named.user().or(fellow::user),
+                                    named.tls() || fellow.tls(),
+                                    fellow.configured().or(() -> own)));
         }
         if (!isReport && ConfiguredNode.hasSettings(environment)) {
             return List.of(Address.of(ConfiguredNode.demand(environment)));
@@ -274,9 +323,10 @@ final class Target {
     }
 
     private RespConnection open(Address address) throws IOException {
-        var tls = access.tls(address.tls());
+        var hasSettings = address.configured().filter(ConfiguredNode::hasTls).isPresent();
+        var tls = access.tls(address.tls() && !hasSettings);
         if (tls.isEmpty() && address.configured().isPresent()) {
-            if (shard != null) {
+            if (shard != null || fellow != null) {
                 return new ShardLogin(address.configured().get().configuration())
                         .connect(address.host(), address.port());
             }
@@ -305,8 +355,10 @@ final class Target {
         if (password.isEmpty() && user.isEmpty()) {
             password = address.configured().flatMap(ConfiguredNode::password);
         }
-        if (password.isEmpty() && (user.isPresent() || needsPassword(connection))) {
-            typed = typed.or(() -> NodeAccess.ask(user.orElse("default"), address.toString()));
+        if (password.isEmpty() && (user.isPresent() || needsPassword(address, connection))) {
+            typed =
+                    typed.or(fallback)
+                            .or(() -> NodeAccess.ask(user.orElse("default"), address.toString()));
             password = typed;
             if (password.isEmpty()) {
                 throw new CommandFailed(
@@ -316,7 +368,7 @@ final class Target {
             }
         }
         if (password.isPresent()) {
-            var reply = connection.call("AUTH", user.orElse("default"), password.get());
+            var reply = greet(address, connection, "AUTH", user.orElse("default"), password.get());
             if (reply instanceof Reply.Failure(var error)) {
                 throw new CommandFailed(
                         ExitCode.FAILED, "%s answered: %s".formatted(address, error));
@@ -324,8 +376,23 @@ final class Target {
         }
     }
 
-    private static boolean needsPassword(RespConnection connection) throws IOException {
-        return connection.call("PING") instanceof Reply.Failure(var error)
+    /// Sends the first request. A port with TLS refuses it in plain text, and closes the
+    /// connection.
+    private static Reply greet(Address address, RespConnection connection, String... words)
+            throws IOException {
+        var reply = connection.call(words);
+        if (reply.failsWith("ERR this port speaks TLS")) {
+            throw new CommandFailed(
+                    ExitCode.UNREACHABLE,
+                    "%s speaks TLS: add --tls-ca FILE with its authority, or use rediss://%s for a public one"
+                            .formatted(address, address));
+        }
+        return reply;
+    }
+
+    private static boolean needsPassword(Address address, RespConnection connection)
+            throws IOException {
+        return greet(address, connection, "PING") instanceof Reply.Failure(var error)
                 && error.startsWith("NOAUTH");
     }
 
@@ -340,8 +407,7 @@ final class Target {
         } catch (IOException broken) {
             throw new CommandFailed(
                     ExitCode.UNREACHABLE,
-                    ("no answer from %s (%s), which has been asked. --at takes the port for Redis"
-                                    + " clients, not one for peers")
+                    "no answer from %s (%s), which has been asked"
                             .formatted(address, broken.getMessage()),
                     broken);
         }

@@ -1,22 +1,22 @@
 package io.minidote.cli;
 
-import static io.minidote.cli.Released.THIRD;
-import static org.awaitility.Awaitility.await;
-import io.minidote.local.Reply;
-import io.minidote.local.FreePorts;
-import java.time.Duration;
-import org.junit.jupiter.params.provider.EnumSource;
 import static io.minidote.cli.Released.FIRST;
 import static io.minidote.cli.Released.SECOND;
+import static io.minidote.cli.Released.THIRD;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import io.minidote.local.FreePorts;
+import io.minidote.local.Reply;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Data directories, backups and dumps of the releases, with every data type, are read whole.
@@ -62,12 +62,15 @@ class ReleasedDataTest {
 
     @Test
     void dataOfAShardIsRead() throws IOException {
-        // The node connects to the other shard, so that gets an unused port in place of the recorded one.
+        // The node connects to the other shard, so that gets an unused port in place of the
+        // recorded one.
         var other = FreePorts.find(1).getFirst();
-        var settings = Map.of("shard.name", "s1", "shard.map", "s1@127.0.0.1:26001,s2@127.0.0.1:" + other);
+        var settings =
+                Map.of("shard.name", "s1", "shard.map", "s1@127.0.0.1:26001,s2@127.0.0.1:" + other);
         try (var node = open(THIRD.unpack("shard", folder), settings)) {
             var recorded = Transcript.of(THIRD, "shard");
-            var output = recorded.output().stream().map(line -> line.replace(":26002", ":" + other));
+            var output =
+                    recorded.output().stream().map(line -> line.replace(":26002", ":" + other));
             check(node, new Transcript(recorded.commands(), output.toList()));
         }
     }

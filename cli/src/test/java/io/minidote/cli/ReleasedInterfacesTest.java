@@ -52,7 +52,8 @@ class ReleasedInterfacesTest {
         nodes.add(NodeInTest.serving(folder.resolve("b"), second));
         // Some fields appear only with strong keys.
         await().atMost(SOON)
-                .until(() -> call("MINIDOTE.ADMIN", "strong", "add", "lock:*") instanceof Reply.Text);
+                .until(() ->
+                        call("MINIDOTE.ADMIN", "strong", "add", "lock:*") instanceof Reply.Text);
     }
 
     @AfterAll

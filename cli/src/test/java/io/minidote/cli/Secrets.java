@@ -49,6 +49,16 @@ record Secrets(Path folder) {
         return settings;
     }
 
+    /// The command that creates the user `shop` in docs/security.md.
+    static String[] exampleUser() throws IOException {
+        return Files.readAllLines(Path.of("../docs/security.md")).stream()
+                .map(String::strip)
+                .filter(line -> line.startsWith("ACL SETUSER shop "))
+                .findFirst()
+                .orElseThrow()
+                .split(" ");
+    }
+
     /// The environment of a command on the machine of a node.
     static Map<String, String> environment(Map<String, String> settings) {
         var variables = new TreeMap<String, String>();

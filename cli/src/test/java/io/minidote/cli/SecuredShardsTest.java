@@ -3,7 +3,9 @@ package io.minidote.cli;
 import static io.minidote.cli.ShardsInTest.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.minidote.local.FreePorts;
 import io.minidote.local.Reply;
+import io.minidote.node.Configuration;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Proxy;
@@ -12,7 +14,9 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Base64;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLContext;
@@ -102,6 +106,104 @@ class SecuredShardsTest {
         } finally {
             shards.start(1, 0, settings(1));
             shards.awaitServing();
+        }
+    }
+
+    @Test
+    void theExampleUserFindsTheShards() throws IOException {
+        for (var shard = 0; shard < 2; shard++) {
+            assertThat(call(shard, Secrets.exampleUser()).text()).isEqualTo("OK");
+        }
+        try (var client = Secrets.logIn(shards.port(0, 0), tls)) {
+            assertThat(client.call("AUTH", "shop", "s3cret").text()).isEqualTo("OK");
+            for (var request :
+                    List.of(
+                            "CLUSTER SLOTS",
+                            "CLUSTER SHARDS",
+                            "CLUSTER NODES",
+                            "CLUSTER INFO",
+                            "CLUSTER MYID",
+                            "COMMAND COUNT",
+                            "READONLY",
+                            "PUBLISH orders 1",
+                            "MULTI",
+                            "EXEC")) {
+                assertThat(client.call(request.split(" ")))
+                        .as(request)
+                        .isNotInstanceOf(Reply.Failure.class);
+            }
+            assertThat(client.call("MINIDOTE.ADMIN", "status").toString()).contains("NOPERM");
+            call(0, "ACL", "SETUSER", "shop", "-cluster", "+cluster|slots");
+            assertThat(client.call("CLUSTER", "SLOTS").many()).hasSize(2);
+            call(0, "ACL", "DELUSER", "shop");
+            call(1, "ACL", "DELUSER", "shop");
+        }
+    }
+
+    @Test
+    void aBackupWarnsOnlyOfRealDifferences(@TempDir Path folder) throws IOException {
+        var library = "#!lua name=same\nredis.register_function('one', function() return 1 end)";
+        for (var shard = 0; shard < 2; shard++) {
+            // The versions are reached in different ways.
+            if (shard == 1) {
+                call(shard, "FUNCTION", "LOAD", library + " ");
+                call(shard, "ACL", "SETUSER", "same", "off");
+            }
+            call(shard, "FUNCTION", "LOAD", "REPLACE", library);
+            call(shard, "SCRIPT", "LOAD", "return 1");
+            call(shard, "ACL", "SETUSER", "same", "on", ">secret", "~a:*", "+get");
+        }
+        var file = folder.resolve("all.backup").toString();
+        var same = says("backup", "--users", file);
+        assertThat(same.exitCode()).as(same.err()).isZero();
+        assertThat(same.err()).doesNotContain("differs");
+
+        call(1, "ACL", "SETUSER", "same", "+set");
+        assertThat(says("backup", "--users", file).err())
+                .containsOnlyOnce("differs")
+                .contains("same");
+    }
+
+    @Test
+    void aFailedConnectionNamesTheAddressAndTheCause(@TempDir Path folder) throws Exception {
+        var at = "127.0.0.1:" + shards.port(1, 0);
+        var password = secrets.file("s1-a", "password").toString();
+        var ca = secrets.authority().toString();
+        var stranger = Secrets.make(folder, "x").authority().toString();
+        var https = "127.0.0.1:" + shards.httpPort(1, 0);
+        fails(says("status", "--at", at), at, "speaks TLS", "--tls-ca");
+        fails(Said.by("members", "--at", at, "--password-file", password), at, "speaks TLS");
+        fails(Said.by("backup", "--at", at, folder + "/backup"), at, "speaks TLS");
+        fails(Said.by("status", "--at", "rediss://" + at), at, "unknown authority", "--tls-ca");
+        fails(Said.by("status", "--at", at, "--tls-ca", stranger), at, "unknown authority");
+        fails(Said.by("status", "--at", https), https, "HTTP port");
+        fails(Said.by("status", "--at", https, "--tls-ca", ca), https, "HTTP port");
+        try (var plain = NodeInTest.serving(folder.resolve("plain"), Map.of())) {
+            var port = "" + plain.port();
+            fails(Said.by("status", "--at", port, "--tls-ca", ca), port, "speaks no TLS");
+        }
+        var demanding = new TreeMap<>(secrets.settings("s1-a"));
+        demanding.keySet().removeIf(key -> key.startsWith("peer."));
+        demanding.putAll(Map.of("redis.tls.ca", ca, "redis.port", "0", "http.port", "off"));
+        demanding.put("data.dir", folder + "/demanding");
+        demanding.put("peer.port", "" + FreePorts.find(1).getFirst());
+        try (var server =
+                Server.open(Configuration.load(folder, Optional.empty(), Map.of(), demanding))) {
+            var port = "" + server.redis().getPort();
+            fails(Said.by("status", "--at", port, "--tls-ca", ca), port, "client certificate");
+        }
+    }
+
+    private static void fails(Said said, String... causes) {
+        assertThat(said.err()).contains(causes).doesNotContain("peers", "PKIX");
+        assertThat(said.exitCode()).isEqualTo(ExitCode.UNREACHABLE.number());
+    }
+
+    @Test
+    void theConfiguredLoginCountsUnderAnyNameOfTheNode() {
+        for (var host : List.of("localhost:", "rediss://localhost:", "")) {
+            var said = says("status", "--at", host + shards.port(0, 0));
+            assertThat(said.out()).as(said.err()).contains("serves");
         }
     }
 

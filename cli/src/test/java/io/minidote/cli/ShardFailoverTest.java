@@ -12,7 +12,6 @@ import io.minidote.local.Surroundings;
 import io.minidote.programs.Program;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -40,7 +39,7 @@ class ShardFailoverTest {
 
     @TempDir Path folder;
     private ShardsInTest shards;
-    private Process proxy;
+    private Balancer proxy;
 
     @BeforeEach
     void startProxy() throws IOException {
@@ -48,7 +47,7 @@ class ShardFailoverTest {
         shards =
                 new ShardsInTest(
                         folder, 3, 2, Map.of("test.faults", "true", "memory.max", "" + MEMORY_MAX));
-        var text = Files.readString(Path.of("../deploy/haproxy/haproxy.cfg"));
+        var text = Balancer.shipped();
         for (var shard = 0; shard < 3; shard++) {
             text = text.replace(":" + (7001 + shard), ":" + proxyPort(shard));
             for (var site = 0; site < 2; site++) {
@@ -61,19 +60,13 @@ class ShardFailoverTest {
                                                 shards.httpPort(shard, site)));
             }
         }
-        assertThat(text).doesNotContain(".example");
-        var file = Files.writeString(folder.resolve("haproxy.cfg"), text);
-        proxy =
-                new ProcessBuilder("/usr/sbin/haproxy", "-db", "-n", "200", "-f", file.toString())
-                        .redirectErrorStream(true)
-                        .redirectOutput(folder.resolve("haproxy.log").toFile())
-                        .start();
+        proxy = Balancer.start(folder, text);
     }
 
     @AfterEach
     void stop() throws IOException {
         if (proxy != null) {
-            proxy.destroyForcibly();
+            proxy.close();
             shards.close();
         }
     }

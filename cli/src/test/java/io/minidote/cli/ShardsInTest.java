@@ -121,6 +121,13 @@ final class ShardsInTest implements AutoCloseable {
         Objects.requireNonNull(running.remove(name(shard, site))).close();
     }
 
+    void stopAll() {
+        try (var closing = Executors.newCachedThreadPool()) {
+            running.values().forEach(server -> closing.execute(server::close));
+        }
+        running.clear();
+    }
+
     Node node(int shard, int site) {
         return Objects.requireNonNull(running.get(name(shard, site))).node();
     }
@@ -171,9 +178,8 @@ final class ShardsInTest implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        try (block;
-                var closing = Executors.newCachedThreadPool()) {
-            running.values().forEach(server -> closing.execute(server::close));
+        try (block) {
+            stopAll();
         }
     }
 }

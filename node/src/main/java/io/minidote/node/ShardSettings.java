@@ -44,5 +44,5 @@ interface ShardSettings {
                     "shard.tls.ca",
                     SettingType.FILE,
                     Optional.empty(),
-                    "PEM file with the private authority of the other shards' Redis ports; default: the certificates in `redis.tls.certificate`");
+                    "PEM file with the private authority of the other shards' Redis ports; default: `peer.tls.ca` if it has signed `redis.tls.certificate`, else the certificates in that file");
 }

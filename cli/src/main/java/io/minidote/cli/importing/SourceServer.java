@@ -1,6 +1,7 @@
 package io.minidote.cli.importing;
 
 import io.minidote.doors.redis.rdb.BadInput;
+import io.minidote.local.ConnectionFailure;
 import io.minidote.local.Reply;
 import io.minidote.local.RespConnection;
 import java.io.EOFException;
@@ -80,7 +81,12 @@ public record SourceServer(
     ImportFailed unreachable(IOException cause) {
         return new ImportFailed(
                 ImportFailed.Reason.UNREACHABLE,
-                "the connection to %s failed: %s".formatted(this, why(cause)));
+                "the connection to %s failed: %s"
+                        .formatted(
+                                this,
+                                new ConnectionFailure(cause)
+                                        .ofTls("--source-tls-ca", "--source-tls-certificate")
+                                        .orElseGet(() -> why(cause))));
     }
 
     static String why(IOException cause) {

@@ -1,6 +1,7 @@
-package io.minidote.cli;
+package io.minidote.local;
 
 import java.io.EOFException;
+import java.io.StreamCorruptedException;
 import java.net.SocketException;
 import java.net.UnknownHostException;
 import java.security.cert.CertPathBuilderException;
@@ -11,19 +12,19 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 
 /// The cause of a failed connection to a Redis port, in words for operators.
-record ConnectionFailure(Exception failed) {
+public record ConnectionFailure(Exception failed) {
 
     /// Whether no server took part. A load balancer without a server accepts a connection and
     /// closes it, which also ends a TLS handshake.
-    boolean isUnreachable() {
-        return has(SocketException.class) || has(EOFException.class);
+    public boolean isUnreachable() {
+        return has(SocketException.class) || isClosed();
     }
 
     /// The reason why TLS failed; empty for other failures.
     ///
     /// @param ca the setting or option that names the trusted authority
     /// @param certificate the one that names the client's certificate
-    Optional<String> ofTls(String ca, String certificate) {
+    public Optional<String> ofTls(String ca, String certificate) {
         if (!(failed instanceof SSLException) || isUnreachable()) {
             return Optional.empty();
         }
@@ -39,7 +40,7 @@ record ConnectionFailure(Exception failed) {
         }
         if (said.matches(".*fatal alert: (\\w*certificate\\w*|unknown_ca).*")) {
             return Optional.of(
-                    "it wants a client certificate that its redis.tls.ca has signed; see "
+                    "it wants a client certificate of an authority that it trusts; see "
                             + certificate);
         }
         return Optional.of(
@@ -48,10 +49,19 @@ record ConnectionFailure(Exception failed) {
                         : "TLS failed: " + said);
     }
 
-    String text() {
-        return failed instanceof UnknownHostException
-                ? "there is no host of that name"
-                : String.valueOf(failed.getMessage());
+    public String text() {
+        var said = String.valueOf(failed.getMessage());
+        return switch (failed) {
+            case UnknownHostException _ -> "there is no host of that name";
+            case StreamCorruptedException _ when said.contains("'HTTP/") -> "it is an HTTP port";
+            case SSLException _ when isClosed() -> "the connection was closed";
+            default -> said;
+        };
+    }
+
+    /// Whether the other side has accepted the connection, and ended it.
+    public boolean isClosed() {
+        return has(EOFException.class);
     }
 
     private boolean has(Class<? extends Exception> kind) {
