@@ -49,7 +49,7 @@ final class FrameWords implements Function<Frame, String> {
 
     private static String what(Transaction transaction) {
         return switch (transaction) {
-            case Transaction.Changes(var effects, _, var announced) ->
+            case Transaction.Changes(var effects, _, var announced, _) ->
                     Stream.concat(
                                     effects.stream().map(FrameWords::words),
                                     announced.stream().map(FrameWords::words))

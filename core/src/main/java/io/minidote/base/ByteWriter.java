@@ -118,17 +118,26 @@ public class ByteWriter {
         return Bytes.owning(toArray());
     }
 
-    /// The written bytes with a number inserted at a position, as [#writeVarint] writes it.
-    public Bytes toBytes(int at, long number) {
-        if (number >>> 7 == 0 && large.isEmpty()) { // nearly always
-            var all = Arrays.copyOf(buffer, length + 1);
-            all[at] = (byte) number;
-            System.arraycopy(buffer, at, all, at + 1, length - at);
+    /// The written bytes with others inserted at a position.
+    public Bytes toBytes(int at, Bytes inserted) {
+        if (large.isEmpty()) { // nearly always
+            var all = new byte[length + inserted.length()];
+            System.arraycopy(buffer, 0, all, 0, at);
+            inserted.copyTo(all, at);
+            System.arraycopy(buffer, at, all, at + inserted.length(), length - at);
             return Bytes.owning(all);
         }
-        var digits = new ByteWriter(10);
-        digits.writeVarint(number);
-        return Bytes.owning(join(with(at, digits.toBytes())));
+        return Bytes.owning(join(with(at, inserted)));
+    }
+
+    /// The number of bytes that [#writeVarint] writes.
+    public static int length(long value) {
+        return (Long.SIZE + 6 - Long.numberOfLeadingZeros(value | 1)) / 7;
+    }
+
+    /// The number of bytes that [#writeSigned] writes.
+    public static int signedLength(long value) {
+        return length(value << 1 ^ value >> 63);
     }
 
     /// The large values, and another one at a position of the whole.

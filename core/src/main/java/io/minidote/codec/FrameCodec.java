@@ -1,5 +1,6 @@
 package io.minidote.codec;
 
+import io.minidote.transaction.Sections;
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
@@ -35,7 +36,7 @@ import java.util.TreeMap;
 /// origin encodes a transaction once; all logs and messages have the same bytes.
 public final class FrameCodec {
 
-    static final int CHANGES = 0;
+    private static final int CHANGES = 0;
     private static final int FOUNDED = 1;
     private static final int JOINED = 2;
     private static final int FORGOTTEN = 3;
@@ -52,6 +53,9 @@ public final class FrameCodec {
     private static final int DESTROYED = 9;
     private static final int ASSEMBLED = 10;
 
+/// Changes with several sections. They have no request id.
+private static final int SECTIONS = 11;
+
     /// Maximum length of a transaction in parts: it is decoded from one array.
     public static final int MOST_IN_PARTS = 2_000 << 20;
 
@@ -61,7 +65,8 @@ public final class FrameCodec {
     public static Frame write(Tagged<Transaction> tagged, Head before) {
         var out = new CausalWriter(128);
         var self = tagged.first().replica();
-        writeClocks(self, tagged.after(), tagged.seen(), tagged.time(), before, out);
+        writeClocks(self, tagged.after(), tagged.seen(), before, out);
+out.writeSigned(tagged.time().packed() - before.time().packed());
         writePayload(tagged.payload(), out);
         return new Frame(tagged.first(), tagged.dots(), out.toBytes());
     }
@@ -69,18 +74,15 @@ public final class FrameCodec {
     static void writeClocks(
             ReplicaId self,
             VectorClock after,
-            VectorClock seen,
-            HybridTime time,
-            Head before,
+            VectorClock seen, Head before,
             CausalWriter out) {
         out.writeClockSince(before.after(), after, self);
         out.writeClockWithin(after, seen);
-        out.writeSigned(time.packed() - before.time().packed());
     }
 
     /// Writes the parts that precede the kind of a transaction.
     static void writeExtras(
-            Optional<RequestRecord> once, List<Announcement> announced, CausalWriter out) {
+            Optional<RequestRecord> once, List<Announcement> announced, ByteWriter out) {
         if (once.isPresent()) {
             out.writeByte(ONCE);
             out.writeBytes(once.get().request());
@@ -96,11 +98,17 @@ public final class FrameCodec {
         }
     }
 
-    static void writePayload(Transaction payload, CausalWriter out) {
+    static void writeKindOfChanges(Sections sections, ByteWriter out) {
+ if (sections.size() == 1) { out.writeByte(CHANGES); return; }
+ out.writeByte(SECTIONS);
+ out.writeVarint(sections.size() - 1);
+ for (var i = 1; i < sections.size(); i++) { out.writeVarint(sections.start(i) - sections.start(i - 1)); }
+}
+
+static void writePayload(Transaction payload, CausalWriter out) {
         writeExtras(payload.once(), payload.announced(), out);
         switch (payload) {
-            case Transaction.Changes(var effects, _, _) -> {
-                out.writeByte(CHANGES);
+            case Transaction.Changes(var effects, _, _, var sections) -> { writeKindOfChanges(sections, out);
                 writeEffects(effects, out);
             }
             case Transaction.Founded(var cluster) -> {
@@ -244,6 +252,7 @@ public final class FrameCodec {
                 };
             }
             case ANNOUNCED -> readAnnouncing(Optional.empty(), in, dots);
+case SECTIONS -> readSections(List.of(), in, dots);
             case FOUNDED -> {
                 var cluster = in.readLong();
                 if (cluster == 0) {
@@ -276,13 +285,28 @@ public final class FrameCodec {
         }
         var what = in.position();
         var inner = in.readByte();
-        if (inner != CHANGES) {
+        if (inner == SECTIONS && once.isEmpty()) { return readSections(announced, in, dots); }
+if (inner != CHANGES) {
             throw in.malformed(what, "a kind that announces something", "kind " + inner);
         }
         return new Transaction.Changes(readEffects(in, dots), once, announced);
     }
 
-    private static Transaction readEffects(
+    private static Transaction readSections(List<Announcement> announced, CausalReader in, int dots) {
+ var start = in.position();
+ var starts = new int[in.readCount("sections")];
+ if (starts.length == 0) { throw in.malformed(start, "further sections", "none"); }
+ var place = 0L;
+ for (var i = 0; i < starts.length; i++) {
+   var length = in.readVarint(dots, "the dots of a section");
+   place += length;
+   if (length == 0 || place >= dots) { throw in.malformed(start, "ascending places below " + dots, Long.toString(place)); }
+   starts[i] = (int) place;
+ }
+ return new Transaction.Changes(readEffects(in, dots), Optional.empty(), announced, Sections.beginningAt(starts, starts.length));
+}
+
+private static Transaction readEffects(
             int kind, Optional<RequestRecord> once, CausalReader in, int dots) {
         return kind == CHANGES
                 ? new Transaction.Changes(readEffects(in, dots), once)
@@ -334,7 +358,8 @@ public final class FrameCodec {
         var effects = new ArrayList<Effect<?, ?, ?>>(Math.min(count, 1024));
         var next = 0;
         var bucket = Bytes.EMPTY;
-        for (var i = 0; i < count; i++) {
+var key = Bytes.EMPTY;
+for (var i = 0; i < count; i++) {
             var offset = next + (int) in.readVarint(dots, "a place among the dots");
             if (offset >= dots) {
                 throw in.malformed(
@@ -342,7 +367,8 @@ public final class FrameCodec {
             }
             var type = readType(in);
             bucket = in.readBytes(bucket);
-            effects.add(readEffect(in, offset, bucket, type));
+            key = in.readBytes(key);
+effects.add(readEffect(in, offset, bucket, key, type));
             next = offset + 1;
         }
         return effects;
@@ -386,8 +412,6 @@ public final class FrameCodec {
     }
 
     private static <S extends Crdt<S, O, E>, O, E> Effect<S, O, E> readEffect(
-            CausalReader in, int offset, Bytes bucket, DataType<S, O, E> type) {
-        var key = new Key<>(bucket, in.readBytes(), type);
-        return new Effect<>(offset, key, type.readEffect(in));
+            CausalReader in, int offset, Bytes bucket, Bytes key, DataType<S, O, E> type) { return new Effect<>(offset, new Key<>(bucket, key, type), type.readEffect(in));
     }
 }

@@ -202,10 +202,7 @@ public final class AddWinsSet
             return !(effect instanceof Operation.Add);
         }
 
-        @Override
-        public boolean mayFollow(Operation operation) {
-            return true;
-        }
+
 
         @Override
         public boolean leavesAsItIs(Supplier<AddWinsSet> state, Operation effect) {

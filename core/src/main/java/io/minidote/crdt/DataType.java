@@ -52,11 +52,7 @@ public interface DataType<S extends Crdt<S, O, E>, O, E> {
     /// the removal.
     boolean removes(E effect);
 
-    /// Whether an operation has the same result behind other changes of its transaction as in a
-    /// transaction of its own. It then need not [undo][Crdt#undoes] them, nor have a later time.
-    default boolean mayFollow(O operation) {
-        return false;
-    }
+
 
     /// The operations that replace one whose effect later ones can't [undo][Crdt#undoes], though
     /// they could undo its parts. Empty for all others.

@@ -72,10 +72,7 @@ final class ExpiryType implements DataType<Expiry, Operation, Operation> {
         return effect instanceof Operation.Reset || effect instanceof Operation.Leave;
     }
 
-    @Override
-    public boolean mayFollow(Operation operation) {
-        return operation instanceof Operation.ExpireAt;
-    }
+
 
     @Override
     public void writeEffect(Operation effect, CausalWriter out) {

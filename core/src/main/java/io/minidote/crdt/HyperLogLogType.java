@@ -39,10 +39,7 @@ final class HyperLogLogType implements DataType<HyperLogLog, Operation, Effect> 
         return effect instanceof Effect.Reset;
     }
 
-    @Override
-    public boolean mayFollow(Operation operation) {
-        return !(operation instanceof Operation.Reset);
-    }
+
 
     @Override
     public void writeEffect(Effect effect, CausalWriter out) {

@@ -57,12 +57,7 @@ final class RecursiveResetMapType implements DataType<RecursiveResetMap, Operati
         };
     }
 
-    @Override
-    public boolean mayFollow(Operation operation) {
-        return operation instanceof Operation.Update(var change)
-                && change.operation() instanceof StringValue.Operation inner
-                && StringValue.TYPE.mayFollow(inner);
-    }
+
 
     @Override
     public List<Operation> split(Operation operation) {

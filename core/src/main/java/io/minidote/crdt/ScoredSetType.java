@@ -150,10 +150,7 @@ final class ScoredSetType implements DataType<ScoredSet, Operation, Effect> {
                 || effect instanceof Effect.Retain;
     }
 
-    @Override
-    public boolean mayFollow(Operation operation) {
-        return operation instanceof Operation.Increase;
-    }
+
 
     @Override
     public boolean isEarlierEffect(Effect effect) {

@@ -179,12 +179,7 @@ final class SequenceType implements DataType<Sequence, Operation, Effect> {
                 || effect instanceof Effect.Clear;
     }
 
-    @Override
-    public boolean mayFollow(Operation operation) {
-        return operation instanceof Operation.Insert
-                || operation instanceof Operation.Delete
-                || operation instanceof Operation.DeleteEach;
-    }
+
 
     @Override
     public boolean isEarlierEffect(Effect effect) {

@@ -5,7 +5,8 @@ import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.VectorClock;
 
-/// The part of its transaction's tag that an effect can read.
+/// The part of its transaction's tag that an effect can read. A section of a shared transaction
+/// counts as a transaction here.
 ///
 /// @param dot the name of this effect
 /// @param first the dot of the transaction's first change
@@ -19,6 +20,11 @@ public record Stamp(Dot dot, Dot first, VectorClock seen, HybridTime time) {
                 "%s is not in a transaction that begins with %s",
                 dot,
                 first);
+    }
+
+    /// The stamp of a later effect of the same transaction.
+    public Stamp plus(int places) {
+        return places == 0 ? this : new Stamp(dot.plus(places), first, seen, time);
     }
 
     /// Whether this effect's issuer had seen `other`: it is in the view, or precedes this effect in

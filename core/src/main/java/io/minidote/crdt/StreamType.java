@@ -240,10 +240,7 @@ final class StreamType implements DataType<EntryStream, StreamOperation, StreamE
         };
     }
 
-    @Override
-    public boolean mayFollow(StreamOperation operation) {
-        return !(operation instanceof StreamOperation.Reset);
-    }
+
 
     // --- effects as bytes
 

@@ -199,10 +199,7 @@ final class StringValueType implements DataType<StringValue, Operation, Effect> 
         return effect instanceof Effect.Reset;
     }
 
-    @Override
-    public boolean mayFollow(Operation operation) {
-        return !(operation instanceof Operation.Assign || operation instanceof Operation.Reset);
-    }
+
 
     @Override
     public boolean isEarlierEffect(Effect effect) {

@@ -1,5 +1,6 @@
 package io.minidote.engine;
 
+import io.minidote.execution.ChangeListener;
 import io.minidote.base.Bytes;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.HybridTime;
@@ -225,7 +226,7 @@ final class Evictor {
     }
 
     /// Applies the transaction of a peer, and notes its uses, remains and fragments.
-    void apply(Tagged<Transaction> tagged) {
+    void apply(Tagged<Transaction> tagged, ChangeListener changed) {
         var known = fragments.size();
         for (var message : tagged.payload().announced()) {
             var onlyExpiring = EvictedKeys.onlyExpiring(message);
@@ -236,10 +237,10 @@ final class Evictor {
             }
         }
         if (fragments.size() > known) {
-            context.state.applyEviction(tagged);
+            context.state.applyEviction(tagged, changed);
             fragments.subList(known, fragments.size()).removeIf(key -> !isFragment(key));
         } else {
-            context.state.apply(tagged);
+            context.state.apply(tagged, changed);
         }
         if (eviction.isOn()) {
             var isNearlyFull = isNearlyFull(weight());

@@ -215,8 +215,7 @@ final class RemoteApplier {
             removalHandler.admitted(context.membership().excusedBy(donor), tagged.after());
         }
         context.hybridClock.follow(tagged.time(), context.machineClocks.now());
-        context.beforeApply(tagged);
-        evictor.apply(tagged);
+        context.apply(tagged, evictor::apply);
         context.heldOrigins.checkPoison(tagged);
         context.applied(tagged, delivery.frame());
     }

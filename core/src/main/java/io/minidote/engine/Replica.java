@@ -10,7 +10,7 @@ import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.codec.FrameCodec;
 import io.minidote.execution.Parts;
-import io.minidote.execution.UnchangedObjects;
+
 import io.minidote.membership.JoinDecision;
 import io.minidote.replica.Action;
 import io.minidote.replica.Batch;
@@ -143,9 +143,8 @@ public final class Replica {
         Invariant.check(
                 !context.hasBegun(), "%s was replayed after the first step", tagged.first());
         context.broadcast.deliver(tagged);
-        var alike = UnchangedObjects.of(context.state, tagged);
-        context.state.apply(tagged);
-        context.watches.replayed(tagged, alike);
+        context.state.apply(tagged, context.changedObjects);
+context.watches.replayed(tagged, context.changedObjects.build());
         if (tagged.first().replica().equals(context.self)) {
             context.directDependencies.issued();
             context.hybridClock.follow(tagged.time(), tagged.time().instant());

@@ -1,5 +1,8 @@
 package io.minidote.engine;
 
+import io.minidote.transaction.Sections;
+import io.minidote.execution.ChangeListener;
+import java.util.function.BiConsumer;
 import io.minidote.base.Durations;
 import io.minidote.base.Invariant;
 import io.minidote.broadcast.AntiEntropy;
@@ -18,7 +21,7 @@ import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Key;
-import io.minidote.execution.UnchangedObjects;
+
 import io.minidote.execution.WorkingState;
 import io.minidote.membership.JoinDecision;
 import io.minidote.membership.Membership;
@@ -120,8 +123,8 @@ final class ReplicaContext {
     /// The members whose clocks are compared.
     private Membership timed = Membership.NONE;
 
-    /// The objects that look unchanged to clients after the current transaction.
-    private List<Key<?, ?, ?>> alike = List.of();
+    /// The objects that the current transaction has changed.
+final ChangedObjects.Builder changedObjects = new ChangedObjects.Builder();
 
     private String progress = "starting";
 
@@ -337,17 +340,23 @@ final class ReplicaContext {
 
     // --- applied transactions
 
-    /// A transaction is about to be applied.
-    void beforeApply(Tagged<Transaction> tagged) {
-        alike = UnchangedObjects.of(state, tagged);
-        keyChangeFeed.before(tagged);
-    }
+/// Applies a transaction. Listeners get the changes of each section, as at its origin.
+void apply(Tagged<Transaction> tagged, BiConsumer<Tagged<Transaction>, ChangeListener> applier) {
+ if (keyChangeFeed.isWanted()) {
+   for (var section : Sections.split(tagged)) {
+     keyChangeFeed.before(section);
+     applier.accept(section, changedObjects);
+     keyChangeFeed.after(section);
+   }
+ } else {
+   applier.accept(tagged, changedObjects);
+ }
+ blockedUpdates.delivered(tagged.payload().effects());
+}
 
     /// A transaction of another replica has been applied.
     void applied(Tagged<Transaction> tagged, Frame frame) {
-        watches.delivered(tagged, alike);
-        keyChangeFeed.after(tagged);
-        blockedUpdates.delivered(tagged.payload().effects());
+        watches.delivered(tagged, changedObjects.build());
         directDependencies.delivered(tagged);
         lender.delivered(tagged);
         strong().applied(tagged);
@@ -357,19 +366,7 @@ final class ReplicaContext {
 
     /// A transaction of this replica has been applied.
     void applied(Tagged<Transaction> tagged, OwnFrame own) {
-        watches.delivered(tagged, alike);
-        keyChangeFeed.after(tagged);
-        blockedUpdates.delivered(tagged.payload().effects());
-        appendOwn(own);
-    }
-
-    /// The requests of a [SharedTransaction] have been applied.
-    void applied(Tagged<Transaction> tagged, OwnFrame own, ChangedObjects objects) {
-        watches.delivered(tagged, objects);
-        appendOwn(own);
-    }
-
-    private void appendOwn(OwnFrame own) {
+        watches.delivered(tagged, changedObjects.build());
         directDependencies.issued();
         outbox.append(own);
         changed = true;

@@ -2,6 +2,7 @@ package io.minidote.engine;
 
 import static java.util.Objects.requireNonNull;
 
+import io.minidote.transaction.Sections;
 import io.minidote.base.Bytes;
 import io.minidote.broadcast.OwnFrame;
 import io.minidote.broadcast.Tagged;
@@ -31,12 +32,13 @@ import org.jspecify.annotations.Nullable;
 /// The open transaction of this replica, which the requests of a step share.
 ///
 /// Much of what a small update costs is its transaction: clocks, a frame in the log and in the
-/// messages to peers, an entry in the history of changes. So requests share one as long as none
-/// changes a key that an earlier one has used. Each then has the result that it has alone, and the
-/// clock of its reply covers no later change of its keys. All become visible together, as a step is
-/// published as a whole anyway. The updates of a batch have one reply. So at a replica without
-/// peers they share it at one key too, if their type [allows
-/// that][io.minidote.crdt.DataType#mayFollow].
+/// messages to peers, an entry in the history of changes. So requests share one, each with a
+/// [section][Sections] in which it has the result that it has alone. All become visible together,
+/// as a step is published as a whole anyway.
+///
+/// The clock of a reply covers no later change of its keys, so such a change begins the next
+/// transaction. The updates of a batch have one reply, and may follow each other at one key. Below
+/// the format level of sections, only changes of different keys share a transaction.
 ///
 /// [#add] applies a request to the working state at once. The broadcast learns of the transaction
 /// only in [#end], so code that reads the delivered clock calls that first.
@@ -68,7 +70,7 @@ final class SharedTransaction implements TransactionBuilder.Sharing {
     private final Supplier<Seat> seat;
     private @Nullable Open open;
     private final UsedKeys used = new UsedKeys(ENOUGH_KEYS);
-    private final ChangedObjects.Builder changed = new ChangedObjects.Builder();
+    
 
     /// The bytes of its frame so far.
     private CausalWriter out = new CausalWriter();
@@ -103,7 +105,7 @@ final class SharedTransaction implements TransactionBuilder.Sharing {
             builder.allowParts();
         }
         if (isShared) {
-            builder.share(this);
+            builder.share(this, at.frame().dots());
         }
         return builder;
     }
@@ -119,7 +121,7 @@ final class SharedTransaction implements TransactionBuilder.Sharing {
         out.limit(context.settings.limits().transactionBytes() + BEYOND);
         open =
                 new Open(
-                        new GrowingFrame(start, after, context.broadcast.head(context.self), out),
+                        new GrowingFrame(start, after, context.broadcast.head(context.self), context.state.level() >= Sections.LEVEL, out),
                         now,
                         isSettled ? after.with(context.self, Long.MAX_VALUE) : VectorClock.EMPTY,
                         new ArrayList<>());
@@ -127,13 +129,7 @@ final class SharedTransaction implements TransactionBuilder.Sharing {
     }
 
     @Override
-    public boolean isUsed(Bytes key) {
-        return used.contains(key);
-    }
-
-    @Override
-    public boolean isAnswered(Bytes key) {
-        return used.isAnswered(key);
+    public boolean isClosed(Bytes key) { return used.isClosed(key);
     }
 
     @Override
@@ -148,7 +144,7 @@ final class SharedTransaction implements TransactionBuilder.Sharing {
     /// @return the length of the frame with the request
     int add(TransactionBuilder request, Optional<RequestRecord> once, long most) {
         var frame = requireNonNull(open).frame();
-        var first = frame.next().first();
+        var first = frame.first();
         var limit = frame.isEmpty() ? most : Math.min(most, MOST_BYTES);
         var length = frame.add(request.effects(), once, request.announced(), limit);
         isLarge |= length > MOST_BYTES;
@@ -168,7 +164,8 @@ final class SharedTransaction implements TransactionBuilder.Sharing {
     private void commit(Tagged<Transaction> tagged, OwnFrame own, boolean isSettled) {
         context.broadcast.deliver(tagged);
         context.state.remember(tagged);
-        context.applied(tagged, own, changed.build());
+        context.hybridClock.follow(tagged.time(), tagged.time().instant());
+context.applied(tagged, own);
         if (isSettled) {
             context.settledUpTo = own.whole().last();
             context.settledAfter = tagged.after();
@@ -178,7 +175,7 @@ final class SharedTransaction implements TransactionBuilder.Sharing {
     private void apply(TransactionBuilder request, Dot first) {
         var effects = request.effects();
         for (var i = 0; i < effects.size(); i++) {
-            changed.add(effects.get(i).key(), request.leavesAsItIs(effects.get(i)));
+            context.changedObjects.add(effects.get(i).key(), request.leavesAsItIs(effects.get(i)));
         }
         context.keyChangeFeed.before(first);
         request.install(context.state);
@@ -191,8 +188,9 @@ final class SharedTransaction implements TransactionBuilder.Sharing {
         return open != null && !open.frame().isEmpty();
     }
 
-    int length() {
-        return open == null ? 0 : out.length();
+    boolean hasSections() { return open != null && open.frame().hasSections(); }
+
+int length() { return open == null ? 0 : open.frame().length();
     }
 
     /// Notes the keys of a request, and commits the transaction if no other can follow in it.
@@ -207,13 +205,8 @@ final class SharedTransaction implements TransactionBuilder.Sharing {
                 used.add(key.location().key());
             }
         }
-        if (isAnswered) {
-            used.answered();
-        }
-        if (used.isFull()
-                || out.length() >= ENOUGH_BYTES
-                || !request.namesAllKeys()
-                || !request.announced().isEmpty()) {
+        if (isAnswered || !hasSections()) { used.close(); }
+if (used.isFull() || length() >= ENOUGH_BYTES || !request.mayBeFollowed()) {
             end();
         }
     }
@@ -225,7 +218,7 @@ final class SharedTransaction implements TransactionBuilder.Sharing {
         if (open == null) {
             context.reply(id, response.apply(clock()));
         } else {
-            used.answered();
+            used.close();
             open.answers().add(new Answer(id, response));
         }
     }
@@ -244,7 +237,7 @@ final class SharedTransaction implements TransactionBuilder.Sharing {
         used.clear();
         if (!at.frame().isEmpty()) {
             var tagged = at.frame().transaction();
-            commit(tagged, writer.own(tagged, at.frame().end()), !at.settled().isEmpty());
+            commit(tagged, writer.own(tagged, at.frame().end(tagged)), !at.settled().isEmpty());
         }
         if (isLarge) {
             isLarge = false;

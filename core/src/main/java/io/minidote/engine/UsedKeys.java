@@ -3,8 +3,8 @@ package io.minidote.engine;
 import io.minidote.base.Bytes;
 import io.minidote.base.PersistentMap;
 
-/// The keys that the updates of a [SharedTransaction] have used. Keys with the same
-/// [place][PersistentMap#place] count as one.
+/// The keys that the requests of a [SharedTransaction] have used. A key that is _closed_ must not
+/// change again in that transaction. Keys with the same [place][PersistentMap#place] count as one.
 ///
 /// Nearly every key is new, and one bit tells that. A hash table would have to probe, and the
 /// processor can't predict how often.
@@ -12,14 +12,14 @@ final class UsedKeys {
 
     private static final int BITS = 1 << 16;
 
-    /// A bit for the lower half of each place.
+    /// A bit for the lower half of each closed place.
     private final long[] bits = new long[BITS / Long.SIZE];
 
     private final int[] places;
     private int count;
 
-    /// The number of [#places] whose requests have a reply.
-    private int answered;
+    /// The number of closed [#places].
+    private int closed;
 
     UsedKeys(int most) {
         places = new int[most];
@@ -29,23 +29,20 @@ final class UsedKeys {
         return count == places.length;
     }
 
-    /// The requests of all keys so far have a reply.
-    void answered() {
-        answered = count;
+    /// Closes all keys so far.
+    void close() {
+        for (; closed < count; closed++) {
+            bits[word(places[closed])] |= 1L << places[closed];
+        }
     }
 
-    boolean isAnswered(Bytes key) {
-        return contains(key, answered);
-    }
-
-    boolean contains(Bytes key) {
-        return contains(key, count);
-    }
-
-    private boolean contains(Bytes key, int first) {
+    boolean isClosed(Bytes key) {
+        if (closed == 0) {
+            return false;
+        }
         var place = place(key);
         if ((bits[word(place)] & 1L << place) != 0) {
-            for (var i = 0; i < first; i++) {
+            for (var i = 0; i < closed; i++) {
                 if (places[i] == place) {
                     return true;
                 }
@@ -56,15 +53,13 @@ final class UsedKeys {
 
     /// It must not be [full][#isFull].
     void add(Bytes key) {
-        var place = place(key);
-        places[count++] = place;
-        bits[word(place)] |= 1L << place;
+        places[count++] = place(key);
     }
 
     void clear() {
-        answered = 0;
-        while (count > 0) {
-            bits[word(places[--count])] = 0;
+        count = 0;
+        while (closed > 0) {
+            bits[word(places[--closed])] = 0;
         }
     }
 

@@ -391,8 +391,8 @@ final class Writer {
             return NEEDS_PARTS;
         }
         var removes = builder.removes();
-        // If this replica is forgotten, a transaction with a removal can't be reissued.
-        var isApart = removes && !context.state.isAlone();
+        // If this replica is forgotten, a section with a removal can't be reissued.
+var isApart = removes && !shared.hasSections() && !context.state.isAlone();
         var most = limit.mostBytes(removes);
         var length =
                 isApart && shared.hasChanges()
@@ -571,8 +571,7 @@ final class Writer {
     /// Applies and logs an own transaction by its effects.
     void deliver(Tagged<Transaction> tagged, OwnFrame own) {
         context.broadcast.deliver(tagged);
-        context.beforeApply(tagged);
-        context.state.apply(tagged);
+        context.apply(tagged, context.state::apply);
         context.applied(tagged, own);
     }
 }

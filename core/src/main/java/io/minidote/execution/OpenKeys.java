@@ -1,5 +1,6 @@
 package io.minidote.execution;
 
+import io.minidote.clock.Dot;
 import io.minidote.base.Bytes;
 import io.minidote.broadcast.Frame;
 import io.minidote.clock.VectorClock;
@@ -47,6 +48,9 @@ final class OpenKeys implements IntFunction<Stamp> {
 
     private Stamp start;
 
+/// The place of the first change in the transaction.
+private int offset;
+
     /// See [Crdt#applySettled]; empty if there may be concurrent events.
     VectorClock settled = VectorClock.EMPTY;
 
@@ -73,8 +77,14 @@ final class OpenKeys implements IntFunction<Stamp> {
         this.base = base;
         this.view = view;
         this.start = start;
-        next = offset(start);
-    }
+beginAt(offset(start));
+}
+
+/// Sets the place of the first change, before there is one.
+void beginAt(int place) {
+offset = place;
+next = place;
+}
 
     private static int offset(Stamp stamp) {
         return (int) (stamp.dot().counter() - stamp.first().counter());
@@ -89,22 +99,19 @@ final class OpenKeys implements IntFunction<Stamp> {
     }
 
     /// Drops all drafts, and continues in another transaction.
-    void restart(Stamp start) {
-        this.start = start;
-        next = offset(start);
+    void restart(Stamp start) { this.start = start; beginAt(offset(start));
         for (var key = first; key != null; key = key.next) {
             key.drafts = null;
             key.isBegun = false;
         }
     }
 
-    /// The stamp of a place.
-    @Override
-    public Stamp apply(int offset) {
-        return offset == offset(start)
-                ? start
-                : new Stamp(start.first().plus(offset), start.first(), start.seen(), start.time());
-    }
+/// The stamp of a place.
+@Override
+public Stamp apply(int place) { return start.plus(place - offset); }
+
+/// The dot of the next change.
+Dot nextDot() { return start.dot().plus(next - offset); }
 
     OpenKey open(Bytes bucket, Bytes name) {
         var key = latest;
@@ -233,7 +240,7 @@ final class OpenKeys implements IntFunction<Stamp> {
 
     /// Closes the keys, and returns their effects in the order of places.
     List<Effect<?, ?, ?>> close() {
-        var effects = new ArrayList<Effect<?, ?, ?>>(next - offset(start));
+        var effects = new ArrayList<Effect<?, ?, ?>>(next - offset);
         for (var key = first; key != null; key = key.next) {
             key.close(settled);
             key.addEffects(effects);

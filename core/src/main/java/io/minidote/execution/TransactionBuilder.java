@@ -50,11 +50,8 @@ public final class TransactionBuilder implements Writing {
     /// The earlier requests in the same transaction.
     public interface Sharing {
 
-        /// Whether one of them may have used a key.
-        boolean isUsed(Bytes key);
-
-        /// The same for those whose reply must not cover a later change of the key.
-        boolean isAnswered(Bytes key);
+        /// Whether a change of a key has to wait for the next transaction.
+boolean isClosed(Bytes key);
 
         /// Commits them.
         ///
@@ -102,8 +99,8 @@ public final class TransactionBuilder implements Writing {
     /// Whether it deletes a key by a deletion that wins over concurrent updates.
     private boolean deletes;
 
-    /// Whether it has read a whole bucket.
-    private boolean scans;
+    /// Whether it has read a whole bucket, or changed the reserved one.
+private boolean isLast;
 
     /// Made at its first use.
     private @Nullable StrongWrites strongWrites;
@@ -143,7 +140,10 @@ public final class TransactionBuilder implements Writing {
     }
 
     /// Makes it a part of a transaction that has earlier requests.
-    public void share(Sharing earlier) {
+    ///
+/// @param place that of its first change
+public void share(Sharing earlier, int place) {
+keys.beginAt(place);
         sharing = earlier;
     }
 
@@ -231,7 +231,7 @@ public final class TransactionBuilder implements Writing {
 
     @Override
     public Bucket bucket(Bytes bucket) {
-        scans = true;
+        isLast = true;
         var drafted = new LinkedHashSet<Bytes>();
         for (var key = keys.first; key != null; key = key.next) {
             if (key.drafts != null && key.location.bucket().equals(bucket)) {
@@ -318,7 +318,7 @@ public final class TransactionBuilder implements Writing {
     @Override
     public Dot next() {
         rules.keepLife();
-        return keys.start().first().plus(keys.next);
+        return keys.nextDot();
     }
 
     @Override
@@ -350,8 +350,7 @@ public final class TransactionBuilder implements Writing {
     @Override
     public void announce(Announcement announcement) {
         if (announced.isEmpty()) {
-            separate(); // a frame has its messages before its effects
-            announced = new ArrayList<>();
+            announced = new ArrayList<>(1);
         }
         announced.add(announcement);
     }
@@ -377,15 +376,9 @@ public final class TransactionBuilder implements Writing {
         }
         var open = keys.open(key.bucket(), key.key());
         if (sharing != null) {
-            // Peers report one event of a kind for each key of a transaction.
-            var mayFollow =
-                    !keys.settled.isEmpty()
-                            && key.type().mayFollow(operation)
-                            && !rules.isOver(open)
-                            && !open.newest.fieldsLive();
             var count = steps == null ? 1 : steps.count + 1;
             if (count > MOST_SHARED
-                    || (mayFollow ? sharing.isAnswered(key.key()) : sharing.isUsed(key.key()))) {
+                    || sharing.isClosed(key.key())) {
                 separate();
             } else {
                 steps = new Step<>(key, operation, count, steps);
@@ -428,7 +421,8 @@ public final class TransactionBuilder implements Writing {
     public <S extends Crdt<S, O, E>, O, E> Prepared<E> updateReserved(
             Key<S, O, E> key, O operation) {
         separate();
-        return rules.update(keys.open(key.bucket(), key.key()), key.type(), operation);
+isLast = true;
+return rules.update(keys.open(key.bucket(), key.key()), key.type(), operation);
     }
 
     /// Whether a winning deletion should replace a reset. Without concurrent updates they mean the
@@ -567,10 +561,8 @@ public final class TransactionBuilder implements Writing {
         return keys.first;
     }
 
-    /// Whether [#firstKey] leads to all keys that it has read. It always leads to the changed ones.
-    public boolean namesAllKeys() {
-        return !scans && keys.keepsAll();
-    }
+/// Whether other requests may follow in its transaction. [#firstKey] then leads to all keys that it has read. It always leads to the changed ones.
+public boolean mayBeFollowed() { return !isLast && keys.keepsAll(); }
 
     /// Whether one of its effects certainly leaves the value of its object as it was before the
     /// request.
@@ -610,7 +602,7 @@ public final class TransactionBuilder implements Writing {
     public void install(WorkingState state) {
         var differs = deletes || view != null;
         if (differs) {
-            state.apply(effects, keys.start().first(), keys.start().seen(), keys.start().time());
+            state.apply(effects, keys, ChangeListener.NONE);
         }
         for (var key = keys.first; key != null; key = key.next) {
             if (differs) {

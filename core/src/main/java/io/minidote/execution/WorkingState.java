@@ -1,5 +1,6 @@
 package io.minidote.execution;
 
+import java.util.function.IntFunction;
 import io.minidote.base.Bytes;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.Dot;
@@ -285,19 +286,20 @@ public final class WorkingState implements BaseState {
 
     /// Applies a delivered transaction that evicts keys. It lists no lost writes: the search for
     /// them would read each element of a large key.
-    public void applyEviction(Tagged<Transaction> tagged) {
+    public void applyEviction(Tagged<Transaction> tagged, ChangeListener changed) {
         var listed = lostWrites;
         lostWrites = Optional.empty();
-        apply(tagged);
-        lostWrites = listed;
+        apply(tagged, changed); lostWrites = listed;
     }
 
     /// Applies a delivered transaction.
-    public void apply(Tagged<Transaction> tagged) {
+    public void apply(Tagged<Transaction> tagged) { apply(tagged, ChangeListener.NONE); }
+
+public void apply(Tagged<Transaction> tagged, ChangeListener changed) {
         var origin = tagged.first().replica();
         var before = membership;
         switch (tagged.payload()) {
-            case Transaction.Changes(var effects, _, _) -> apply(effects, tagged, tagged.time());
+            case Transaction.Changes changes -> apply(changes.effects(), stamps(tagged, tagged.time()), changed);
             case Transaction.Founded(var cluster) ->
                     membership = membership.founded(cluster, origin);
             case Transaction.Joined(var replica, _) ->
@@ -316,7 +318,7 @@ public final class WorkingState implements BaseState {
             }
             case Transaction.Reissued(var of, var upTo, var time, var effects, _) -> {
                 membership = membership.reissued(of, upTo);
-                apply(effects, tagged, time);
+                apply(effects, stamps(tagged, time), changed);
             }
         }
         if (membership != before) {
@@ -344,15 +346,14 @@ public final class WorkingState implements BaseState {
         return with(once, first, time).weight() - answers.weight();
     }
 
-    private void apply(List<Effect<?, ?, ?>> effects, Tagged<Transaction> tagged, HybridTime time) {
+    private IntFunction<Stamp> stamps(Tagged<Transaction> tagged, HybridTime time) {
         var origin = tagged.first().replica();
         var first = new Dot(names.computeIfAbsent(origin, name -> name), tagged.first().counter());
-
-        apply(effects, first, tagged.seen(), time);
+return tagged.payload().sections().stamps(first, tagged.seen(), time);
     }
 
     /// Applies effects. Those that follow each other at one key read and write its record once.
-    void apply(List<Effect<?, ?, ?>> effects, Dot first, VectorClock seen, HybridTime time) {
+    void apply(List<Effect<?, ?, ?>> effects, IntFunction<Stamp> stamps, ChangeListener changed) {
         var next = 0;
         while (next < effects.size()) {
             var location = Location.of(effects.get(next).key());
@@ -363,11 +364,8 @@ public final class WorkingState implements BaseState {
                 if (!location.is(effect.key().bucket(), effect.key().key())) {
                     break;
                 }
-                after =
-                        apply(
-                                after,
-                                effect,
-                                new Stamp(first.plus(effect.offset()), first, seen, time));
+                changed.add(effect.key(), after.isLeftBy(effect));
+after = apply(after, effect, stamps.apply(effect.offset()));
             }
             put(location, before, after);
         }

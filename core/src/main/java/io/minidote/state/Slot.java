@@ -1,5 +1,6 @@
 package io.minidote.state;
 
+import io.minidote.transaction.Effect;
 import io.minidote.base.Bytes;
 import io.minidote.base.PersistentMap;
 import io.minidote.base.Weighed;
@@ -146,6 +147,14 @@ public final class Slot implements Weighed {
 
     public <S extends Crdt<S, O, E>, O, E> Slot without(DataType<S, O, E> type) {
         return with(type, type.empty());
+    }
+
+    /// Whether an effect certainly leaves the value of its object as it is. Only cheap checks are
+    /// made.
+    public <S extends Crdt<S, O, E>, O, E> boolean isLeftBy(Effect<S, O, E> effect) {
+        var type = effect.key().type();
+        // Strings are most frequent, and need not pay for the function.
+        return type != StringValue.TYPE && type.leavesAsItIs(() -> get(type), effect.effect());
     }
 
     /// Passes each object to `action`, and an empty one for each type that only `before` has.

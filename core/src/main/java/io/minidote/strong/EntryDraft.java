@@ -151,7 +151,7 @@ final class EntryDraft {
         var once = request.map(named -> named.record(remembered((Bytes) result, builder)));
         var out = new CausalWriter(128);
         out.limit(mostBytes(host));
-        var frame = new GrowingFrame(builder.start(), builder.start().seen(), head, out);
+        var frame = new GrowingFrame(builder.start(), builder.start().seen(), head, false, out);
         var length = frame.add(effects, once, builder.announced(), mostBytes(host));
         if (!fits((long) length + Answers.length(result))) {
             return exceeds();
@@ -161,7 +161,7 @@ final class EntryDraft {
         if (refusal != null) {
             return refusal;
         }
-        frames.add(frame.end());
+        frames.add(frame.end(frame.transaction()));
         head = Head.of(frame.transaction());
         state.add(builder);
         bytes += length;

@@ -13,6 +13,10 @@ public record Effect<S extends Crdt<S, O, E>, O, E>(int offset, Key<S, O, E> key
         return key.type().effectLevel(effect);
     }
 
+    Effect<S, O, E> movedBy(int places) {
+        return new Effect<>(offset + places, key, effect);
+    }
+
     /// Whether it only removes content.
     public boolean removes() {
         return key.type().removes(effect);

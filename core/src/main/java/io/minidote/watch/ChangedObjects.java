@@ -1,5 +1,6 @@
 package io.minidote.watch;
 
+import io.minidote.execution.ChangeListener;
 import io.minidote.base.ByteReader;
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
@@ -77,7 +78,7 @@ public record ChangedObjects(Bytes bytes) {
     }
 
     /// Collects the objects of one transaction after the other.
-    public static final class Builder {
+    public static final class Builder implements ChangeListener {
 
         /// A longer buffer is not kept for the next transaction.
         private static final int LONGEST_KEPT = 64 << 10;
@@ -85,8 +86,8 @@ public record ChangedObjects(Bytes bytes) {
         private ByteWriter out = new ByteWriter();
         private Bytes bucket = Bytes.EMPTY;
 
-        /// @param isAlike whether the object looks unchanged to clients
-        public void add(Key<?, ?, ?> object, boolean isAlike) {
+        @Override
+public void add(Key<?, ?, ?> object, boolean isAlike) {
             var head = DataTypes.number(object.type()) << FLAG_BITS | (isAlike ? ALIKE : 0);
             if (out.length() > 0 && object.bucket().equals(bucket)) {
                 out.writeVarint(head | SAME_BUCKET);

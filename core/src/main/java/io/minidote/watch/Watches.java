@@ -65,7 +65,7 @@ public final class Watches {
     /// Null after a change of the watches.
     private @Nullable IntPredicate keyHashes;
 
-    private final ChangedObjects.Builder changed = new ChangedObjects.Builder();
+    
 
     /// Changes that are not published yet.
     private final Deque<WatchStep> coming = new ArrayDeque<>();
@@ -95,13 +95,11 @@ public final class Watches {
 
     // --- changes
 
-    /// @param alike the objects that look unchanged to clients
-    public void delivered(Tagged<Transaction> tagged, List<Key<?, ?, ?>> alike) {
-        delivered(tagged, step(tagged, alike).objects());
-    }
 
-    public void delivered(Tagged<Transaction> tagged, ChangedObjects objects) {
-        coming.add(new WatchStep.Delivered(tagged.last(), tagged.first().counter() - 1, objects));
+
+    /// A transaction has been applied.
+public void delivered(Tagged<Transaction> tagged, ChangedObjects objects) {
+        coming.add(step(tagged, objects));
         var announced = tagged.payload().announced();
         if (!announced.isEmpty() && !StrongKeys.hasAnswers(tagged.payload())) {
             coming.add(new WatchStep.Announced(tagged.last(), announced));
@@ -109,29 +107,15 @@ public final class Watches {
     }
 
     /// A transaction was replayed from the log, when there are no watches.
-    public void replayed(Tagged<Transaction> tagged, List<Key<?, ?, ?>> alike) {
-        past.add(step(tagged, alike));
+    public void replayed(Tagged<Transaction> tagged, ChangedObjects objects) { past.add(step(tagged, objects)); }
+
+private static WatchStep.Delivered step(Tagged<Transaction> tagged, ChangedObjects objects) {
+return new WatchStep.Delivered(tagged.last(), tagged.first().counter() - 1, objects);
     }
 
-    private WatchStep.Delivered step(Tagged<Transaction> tagged, List<Key<?, ?, ?>> alike) {
-        var unchanged =
-                alike.isEmpty()
-                        ? Collections.<Key<?, ?, ?>>emptySet()
-                        : new HashSet<>(alike); // never iterated
-        var effects = tagged.payload().effects();
-        for (var i = 0; i < effects.size(); i++) {
-            var object = effects.get(i).key();
-            if (i == 0 || !isSame(effects.get(i - 1).key(), object)) {
-                changed.add(object, !alike.isEmpty() && unchanged.contains(object));
-            }
-        }
-        return new WatchStep.Delivered(
-                tagged.last(), tagged.first().counter() - 1, changed.build());
-    }
 
-    private static boolean isSame(Key<?, ?, ?> one, Key<?, ?, ?> other) {
-        return one.key().equals(other.key()) && one.equals(other);
-    }
+
+
 
     /// @param clock the clock after the merge
     public void merged(VectorClock clock) {

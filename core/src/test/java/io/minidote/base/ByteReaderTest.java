@@ -80,7 +80,7 @@ class ByteReaderTest {
         assertThat(in.readBytes()).isEqualTo(last);
         in.end();
 
-        assertThat(new ByteReader(out.toBytes(4, 300)))
+        assertThat(new ByteReader(out.toBytes(4, Bytes.owning(new byte[] {(byte) 0xAC, 2}))))
                 .satisfies(numbered -> {
                     assertThat(numbered.readInt()).isEqualTo(1);
                     assertThat(numbered.readVarint()).isEqualTo(300);

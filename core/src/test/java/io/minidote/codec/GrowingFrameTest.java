@@ -2,6 +2,13 @@ package io.minidote.codec;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import java.util.Random;
+import io.minidote.base.Decoded;
+import io.minidote.transaction.RequestRecord;
+import io.minidote.transaction.Announcement;
+import io.minidote.transaction.Sections;
 import io.minidote.base.Bytes;
 import io.minidote.broadcast.Head;
 import io.minidote.broadcast.Tagged;
@@ -31,14 +38,14 @@ class GrowingFrameTest {
 
     private final CausalWriter out = new CausalWriter(16);
 
-    private GrowingFrame begin() {
+    private GrowingFrame begin(boolean hasSections) {
         return new GrowingFrame(
-                new Stamp(new Dot(A, 5), new Dot(A, 5), AFTER, TIME), AFTER, BEFORE, out);
+                new Stamp(new Dot(A, 5), new Dot(A, 5), AFTER, TIME), AFTER, BEFORE, hasSections, out);
     }
 
     private static boolean add(GrowingFrame frame, Effect<?, ?, ?> effect, int most) {
         var length = frame.add(List.of(effect), Optional.empty(), List.of(), most);
-        return length <= most && length == frame.end().bytes().length();
+        return length <= most && length == frame.end(frame.transaction()).bytes().length();
     }
 
     /// An assignment that names a replica which other effects don't name.
@@ -58,25 +65,62 @@ class GrowingFrameTest {
     @Test
     void hasTheBytesOfTheWholeTransaction() {
         for (var count : List.of(1, 2, 200)) {
-            var frame = begin();
+            var frame = begin(false);
             var effects = new ArrayList<Effect<?, ?, ?>>();
             for (var i = 0; i < count; i++) {
                 effects.add(assign(i, i));
                 assertThat(add(frame, effects.getLast(), 1 << 20)).isTrue();
             }
-            assertThat(frame.end().bytes()).isEqualTo(whole(effects));
+            assertThat(frame.end(frame.transaction()).bytes()).isEqualTo(whole(effects));
         }
     }
 
     @Test
     void isAsBeforeWhereAChangeDidNotFit() {
-        var frame = begin();
+        var frame = begin(false);
         var effects = new ArrayList<Effect<?, ?, ?>>();
         for (var i = 0; i < 20; i++) {
             assertThat(add(frame, assign(i, 2_000), 2_000)).isFalse();
             effects.add(assign(i, 3));
             assertThat(add(frame, effects.getLast(), 2_000)).isTrue();
         }
-        assertThat(frame.end().bytes()).isEqualTo(whole(effects));
+        assertThat(frame.end(frame.transaction()).bytes()).isEqualTo(whole(effects));
     }
+
+@ParameterizedTest
+@ValueSource(booleans = {false, true})
+void knowsItsLengthWithMessagesAndSections(boolean hasSections) {
+  var random = new Random(1);
+  for (var round = 0; round < 20; round++) {
+    var frame = begin(hasSections);
+    for (var i = 0; i < 10 * round + 1; i++) {
+      var message = new Announcement(Bytes.of("channel"), Bytes.of("x".repeat(random.nextInt(200))));
+      var kind = random.nextInt(3);
+      var length = frame.add(kind == 0 ? List.of() : List.of(assign(frame.dots() + random.nextInt(150), 3)),
+          round == 0 ? Optional.of(new RequestRecord(Bytes.of("id"), Bytes.of("answer"))) : Optional.empty(),
+          kind == 1 ? List.of() : List.of(message), 1 << 20);
+      assertThat(frame.end(frame.transaction()).bytes().length()).isEqualTo(length);
+    }
+    var whole = frame.transaction();
+    assertThat(frame.end(whole)).isEqualTo(FrameCodec.write(whole, BEFORE));
+    assertThat(FrameCodec.read(frame.end(whole), BEFORE)).isEqualTo(new Decoded.Value<>(whole));
+  }
+}
+
+@Test
+void peersGiveEachSectionTheStampOfItsRequest() {
+  var frame = begin(true);
+  var stamps = new ArrayList<Stamp>();
+  for (var i = 0; i < 5; i++) {
+    stamps.add(frame.next().plus(i));
+    assertThat(add(frame, assign(frame.dots() + i, 3), 1 << 20)).isTrue();
+  }
+  var whole = frame.transaction();
+
+  var atPeers = whole.payload().sections().stamps(whole.first(), whole.seen(), whole.time());
+  assertThat(whole.payload().effects()).map(effect -> atPeers.apply(effect.offset())).isEqualTo(stamps);
+  assertThat(Sections.split(whole)).map(each -> new Stamp(each.last(), each.first(), each.seen(), each.time())).isEqualTo(stamps);
+  assertThat(stamps).map(Stamp::time).doesNotHaveDuplicates().isSorted().endsWith(whole.time());
+  assertThat(whole.payload().level()).isEqualTo(3);
+}
 }

@@ -20,8 +20,10 @@ class UsedKeysTest {
             assertThat(used.isFull()).isFalse();
             IntStream.range(from, from + MOST).forEach(i -> used.add(Bytes.of(i)));
 
-            assertThat(used.isFull()).isTrue();
-            assertThat(IntStream.range(0, KEYS).filter(i -> used.contains(Bytes.of(i))).toArray())
+            assertThat(used.isClosed(Bytes.of(from))).isFalse();
+used.close();
+assertThat(used.isFull()).isTrue();
+            assertThat(IntStream.range(0, KEYS).filter(i -> used.isClosed(Bytes.of(i))).toArray())
                     .isEqualTo(IntStream.range(from, from + MOST).toArray());
             used.clear();
         }

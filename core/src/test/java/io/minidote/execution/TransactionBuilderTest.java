@@ -180,20 +180,15 @@ class TransactionBuilderTest {
             change.share(
                     new TransactionBuilder.Sharing() {
                         @Override
-                        public boolean isUsed(Bytes key) {
+                        public boolean isClosed(Bytes key) {
                             return key.equals(Bytes.of("k0"));
                         }
 
-                        @Override
-                        public boolean isAnswered(Bytes key) {
-                            return isUsed(key);
-                        }
+
 
                         @Override
                         public Stamp next() {
-                            return stamp;
-                        }
-                    });
+                            return stamp; } }, (int) (next().counter() - 1));
             var _ = run(change, steps);
             var _ = run(general, steps);
             change.separate();

@@ -1,5 +1,6 @@
 package io.minidote.node;
 
+import io.minidote.transaction.Sections;
 import io.minidote.base.Decoded;
 import io.minidote.broadcast.Frame;
 import io.minidote.broadcast.Head;
@@ -266,14 +267,13 @@ final class UpdateReissuer implements Runnable {
                     && parts > 0) {
                 skipIncomplete(frame);
             }
-            var update =
-                    whole.with(
-                            whole.payload().only(effect -> !Upgrade.isAnnouncement(effect.key())));
-            var changes = update.payload().effects().size();
-            if (frame.first().counter() <= cut || changes == 0) {
-                return;
-            }
-            try {
+            if (frame.first().counter() > cut) { Sections.split(whole).forEach(this::next); } }
+
+private void next(Tagged<Transaction> section) {
+ var update = section.with(section.payload().only(effect -> !Upgrade.isAnnouncement(effect.key())));
+ var changes = update.payload().effects().size();
+ if (changes == 0) { return; }
+ try {
                 var reissued =
                         reissue(
                                 by,

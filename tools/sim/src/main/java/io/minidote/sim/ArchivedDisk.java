@@ -1,5 +1,6 @@
 package io.minidote.sim;
 
+import io.minidote.transaction.Sections;
 import io.minidote.base.Decoded;
 import io.minidote.broadcast.Frame;
 import io.minidote.broadcast.Tagged;
@@ -109,7 +110,7 @@ final class ArchivedDisk {
         var unshared = new ArrayDeque<Tagged<Transaction>>();
         try {
             disk.restart();
-            OperationLog.salvage(disk, replica, cut + 1, frame -> unshared.add(decode(frame)));
+            OperationLog.salvage(disk, replica, cut + 1, frame -> unshared.addAll(Sections.split(decode(frame))));
         } catch (IOException failed) {
             throw new PromiseBroken(
                     "P10 identity",

@@ -1,5 +1,6 @@
 package io.minidote.sim;
 
+import io.minidote.transaction.Sections;
 import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
 import io.minidote.broadcast.AntiEntropy;
@@ -150,7 +151,7 @@ final class NodeDisk {
             check(each.payload().level(), each);
             trace("appends", each, each.time().packed());
             run.groups.beforeAppend(each);
-            run.tell(new Event.Appended(self, each));
+            Sections.split(each).forEach(section -> run.tell(new Event.Appended(self, section)));
             each.payload().effects().forEach(effect -> count(effect, each.first().replica()));
         }
         unsynced.addAll(group);

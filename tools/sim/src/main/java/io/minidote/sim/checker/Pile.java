@@ -55,7 +55,7 @@ public final class Pile {
 
     /// What a transaction has taken, if that is what it did.
     static Optional<Taken> taken(Tagged<Transaction> tagged) {
-        if (!(tagged.payload() instanceof Transaction.Changes(var effects, _, _))) {
+        if (!(tagged.payload() instanceof Transaction.Changes(var effects, _, _, _))) {
             return Optional.empty();
         }
         var element = Optional.<Bytes>empty();
