@@ -1,10 +1,10 @@
 package io.minidote.clock;
 
+import io.minidote.base.FewElements;
 import io.minidote.base.Weighed;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /// A set of events with gaps: some dots.
@@ -77,7 +77,7 @@ public sealed interface DotSet extends Weighed permits Dot, DotSet.Several {
     default boolean anyMatch(Predicate<Dot> condition) {
         return switch (this) {
             case Dot dot -> condition.test(dot);
-            case Several(var dots) -> dots.stream().anyMatch(condition);
+            case Several(var dots) -> FewElements.anyMatch(dots, condition);
         };
     }
 
@@ -89,21 +89,25 @@ public sealed interface DotSet extends Weighed permits Dot, DotSet.Several {
         if (isEmpty()) {
             return dot;
         }
-        if (contains(dot)) {
-            return this;
+        var dots = list();
+        var at = 0;
+        while (at < dots.size() && dots.get(at).compareTo(dot) < 0) {
+            at++;
         }
-        var more = new TreeSet<>(list());
-        more.add(dot);
-        return of(List.copyOf(more));
+        return at < dots.size() && dots.get(at).equals(dot)
+                ? this
+                : of(FewElements.replace(dots, at, at, dot));
     }
 
     default DotSet with(DotSet others) {
         if (isEmpty() || others.isEmpty()) {
             return isEmpty() ? others : this;
         }
-        var more = new TreeSet<>(list());
-        more.addAll(others.list());
-        return of(List.copyOf(more));
+        var both = this;
+        for (var dot : others.list()) {
+            both = both.with(dot);
+        }
+        return both;
     }
 
     /// Of each replica the dot that came first.
@@ -123,10 +127,7 @@ public sealed interface DotSet extends Weighed permits Dot, DotSet.Several {
     default DotSet without(Predicate<Dot> gone) {
         return switch (this) {
             case Dot dot -> gone.test(dot) ? EMPTY : dot;
-            case Several(var dots) ->
-                    dots.stream().noneMatch(gone)
-                            ? this
-                            : of(dots.stream().filter(gone.negate()).toList());
+            case Several(var dots) -> anyMatch(gone) ? of(FewElements.without(dots, gone)) : this;
         };
     }
 

@@ -1,6 +1,5 @@
 package io.minidote.codec;
 
-import io.minidote.transaction.Sections;
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
@@ -20,6 +19,7 @@ import io.minidote.replica.RequestId;
 import io.minidote.transaction.Announcement;
 import io.minidote.transaction.Effect;
 import io.minidote.transaction.RequestRecord;
+import io.minidote.transaction.Sections;
 import io.minidote.transaction.Transaction;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -53,8 +53,8 @@ public final class FrameCodec {
     private static final int DESTROYED = 9;
     private static final int ASSEMBLED = 10;
 
-/// Changes with several sections. They have no request id.
-private static final int SECTIONS = 11;
+    /// Changes with several sections. They have no request id.
+    private static final int SECTIONS = 11;
 
     /// Maximum length of a transaction in parts: it is decoded from one array.
     public static final int MOST_IN_PARTS = 2_000 << 20;
@@ -66,16 +66,13 @@ private static final int SECTIONS = 11;
         var out = new CausalWriter(128);
         var self = tagged.first().replica();
         writeClocks(self, tagged.after(), tagged.seen(), before, out);
-out.writeSigned(tagged.time().packed() - before.time().packed());
+        out.writeSigned(tagged.time().packed() - before.time().packed());
         writePayload(tagged.payload(), out);
         return new Frame(tagged.first(), tagged.dots(), out.toBytes());
     }
 
     static void writeClocks(
-            ReplicaId self,
-            VectorClock after,
-            VectorClock seen, Head before,
-            CausalWriter out) {
+            ReplicaId self, VectorClock after, VectorClock seen, Head before, CausalWriter out) {
         out.writeClockSince(before.after(), after, self);
         out.writeClockWithin(after, seen);
     }
@@ -99,16 +96,22 @@ out.writeSigned(tagged.time().packed() - before.time().packed());
     }
 
     static void writeKindOfChanges(Sections sections, ByteWriter out) {
- if (sections.size() == 1) { out.writeByte(CHANGES); return; }
- out.writeByte(SECTIONS);
- out.writeVarint(sections.size() - 1);
- for (var i = 1; i < sections.size(); i++) { out.writeVarint(sections.start(i) - sections.start(i - 1)); }
-}
+        if (sections.size() == 1) {
+            out.writeByte(CHANGES);
+            return;
+        }
+        out.writeByte(SECTIONS);
+        out.writeVarint(sections.size() - 1);
+        for (var i = 1; i < sections.size(); i++) {
+            out.writeVarint(sections.start(i) - sections.start(i - 1));
+        }
+    }
 
-static void writePayload(Transaction payload, CausalWriter out) {
+    static void writePayload(Transaction payload, CausalWriter out) {
         writeExtras(payload.once(), payload.announced(), out);
         switch (payload) {
-            case Transaction.Changes(var effects, _, _, var sections) -> { writeKindOfChanges(sections, out);
+            case Transaction.Changes(var effects, _, _, var sections) -> {
+                writeKindOfChanges(sections, out);
                 writeEffects(effects, out);
             }
             case Transaction.Founded(var cluster) -> {
@@ -252,7 +255,7 @@ static void writePayload(Transaction payload, CausalWriter out) {
                 };
             }
             case ANNOUNCED -> readAnnouncing(Optional.empty(), in, dots);
-case SECTIONS -> readSections(List.of(), in, dots);
+            case SECTIONS -> readSections(List.of(), in, dots);
             case FOUNDED -> {
                 var cluster = in.readLong();
                 if (cluster == 0) {
@@ -285,28 +288,39 @@ case SECTIONS -> readSections(List.of(), in, dots);
         }
         var what = in.position();
         var inner = in.readByte();
-        if (inner == SECTIONS && once.isEmpty()) { return readSections(announced, in, dots); }
-if (inner != CHANGES) {
+        if (inner == SECTIONS && once.isEmpty()) {
+            return readSections(announced, in, dots);
+        }
+        if (inner != CHANGES) {
             throw in.malformed(what, "a kind that announces something", "kind " + inner);
         }
         return new Transaction.Changes(readEffects(in, dots), once, announced);
     }
 
-    private static Transaction readSections(List<Announcement> announced, CausalReader in, int dots) {
- var start = in.position();
- var starts = new int[in.readCount("sections")];
- if (starts.length == 0) { throw in.malformed(start, "further sections", "none"); }
- var place = 0L;
- for (var i = 0; i < starts.length; i++) {
-   var length = in.readVarint(dots, "the dots of a section");
-   place += length;
-   if (length == 0 || place >= dots) { throw in.malformed(start, "ascending places below " + dots, Long.toString(place)); }
-   starts[i] = (int) place;
- }
- return new Transaction.Changes(readEffects(in, dots), Optional.empty(), announced, Sections.beginningAt(starts, starts.length));
-}
+    private static Transaction readSections(
+            List<Announcement> announced, CausalReader in, int dots) {
+        var start = in.position();
+        var starts = new int[in.readCount("sections")];
+        if (starts.length == 0) {
+            throw in.malformed(start, "further sections", "none");
+        }
+        var place = 0L;
+        for (var i = 0; i < starts.length; i++) {
+            var length = in.readVarint(dots, "the dots of a section");
+            place += length;
+            if (length == 0 || place >= dots) {
+                throw in.malformed(start, "ascending places below " + dots, Long.toString(place));
+            }
+            starts[i] = (int) place;
+        }
+        return new Transaction.Changes(
+                readEffects(in, dots),
+                Optional.empty(),
+                announced,
+                Sections.beginningAt(starts, starts.length));
+    }
 
-private static Transaction readEffects(
+    private static Transaction readEffects(
             int kind, Optional<RequestRecord> once, CausalReader in, int dots) {
         return kind == CHANGES
                 ? new Transaction.Changes(readEffects(in, dots), once)
@@ -358,8 +372,8 @@ private static Transaction readEffects(
         var effects = new ArrayList<Effect<?, ?, ?>>(Math.min(count, 1024));
         var next = 0;
         var bucket = Bytes.EMPTY;
-var key = Bytes.EMPTY;
-for (var i = 0; i < count; i++) {
+        var key = Bytes.EMPTY;
+        for (var i = 0; i < count; i++) {
             var offset = next + (int) in.readVarint(dots, "a place among the dots");
             if (offset >= dots) {
                 throw in.malformed(
@@ -368,7 +382,7 @@ for (var i = 0; i < count; i++) {
             var type = readType(in);
             bucket = in.readBytes(bucket);
             key = in.readBytes(key);
-effects.add(readEffect(in, offset, bucket, key, type));
+            effects.add(readEffect(in, offset, bucket, key, type));
             next = offset + 1;
         }
         return effects;
@@ -412,6 +426,7 @@ effects.add(readEffect(in, offset, bucket, key, type));
     }
 
     private static <S extends Crdt<S, O, E>, O, E> Effect<S, O, E> readEffect(
-            CausalReader in, int offset, Bytes bucket, Bytes key, DataType<S, O, E> type) { return new Effect<>(offset, new Key<>(bucket, key, type), type.readEffect(in));
+            CausalReader in, int offset, Bytes bucket, Bytes key, DataType<S, O, E> type) {
+        return new Effect<>(offset, new Key<>(bucket, key, type), type.readEffect(in));
     }
 }

@@ -202,8 +202,6 @@ public final class AddWinsSet
             return !(effect instanceof Operation.Add);
         }
 
-
-
         @Override
         public boolean leavesAsItIs(Supplier<AddWinsSet> state, Operation effect) {
             if (!(effect instanceof Operation.Add(var elements))) {

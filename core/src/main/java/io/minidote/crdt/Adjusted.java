@@ -79,9 +79,12 @@ record Adjusted<V extends Weighed>(DotFun<Adjusted.Assigned<V>> assigned, Origin
     }
 
     private static List<OriginTotals.Base> bases(List<OriginTotals.Seen> seen, VectorClock clock) {
-        return seen.stream()
-                .map(of -> new OriginTotals.Base(of.origin(), clock.get(of.origin()), of.total()))
-                .toList();
+        var bases = new OriginTotals.Base[seen.size()];
+        for (var i = 0; i < bases.length; i++) {
+            var of = seen.get(i);
+            bases[i] = new OriginTotals.Base(of.origin(), clock.get(of.origin()), of.total());
+        }
+        return List.of(bases);
     }
 
     /// @param begins whether a frame begins with it: see [OriginTotals]
@@ -114,6 +117,12 @@ record Adjusted<V extends Weighed>(DotFun<Adjusted.Assigned<V>> assigned, Origin
     Adjusted<V> withoutUndone(Set<ReplicaId> origins, VectorClock known) {
         var rest = totals.withoutUndone(origins, known);
         return rest == totals ? this : of(assigned, rest);
+    }
+
+    /// Of several assignments all but one are beaten.
+    boolean isUnstable() {
+        return !(assigned instanceof DotFun.Entry || assigned.isEmpty())
+                || !totals.isEmpty() && !totals.awaitsStability().isEmpty();
     }
 
     DotSet awaitsStability() {

@@ -3,6 +3,7 @@ package io.minidote.crdt;
 import io.minidote.base.Bytes;
 import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 
@@ -31,16 +32,20 @@ public record Beaten(Bytes part, Dot dot, HybridTime time, Bytes value, Dot by, 
     static <V extends DotFun.Timed> List<Beaten> of(
             DotFun<V> store, DotFun.Entry<V> shown, Function<V, Bytes> value) {
         var seen = value.apply(shown.value());
-        return store.entries().stream()
-                .filter(entry -> !value.apply(entry.value()).equals(seen))
-                .map(entry ->
+        var beaten = new ArrayList<Beaten>(0);
+        for (var entry : store.entries()) {
+            var hidden = entry == shown ? seen : value.apply(entry.value());
+            if (!hidden.equals(seen)) {
+                beaten.add(
                         new Beaten(
                                 Bytes.EMPTY,
                                 entry.dot(),
                                 entry.value().time(),
-                                value.apply(entry.value()),
+                                hidden,
                                 shown.dot(),
-                                shown.value().time()))
-                .toList();
+                                shown.value().time()));
+            }
+        }
+        return beaten;
     }
 }

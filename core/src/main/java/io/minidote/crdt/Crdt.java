@@ -172,4 +172,10 @@ public interface Crdt<S extends Crdt<S, O, E>, O, E> extends Weighed {
     default DotSet awaitsStability() {
         return DotSet.EMPTY;
     }
+
+    /// Whether there is such a dot. Each write asks this, so a type whose dots take long to find
+    /// has a shorter way.
+    default boolean isUnstable() {
+        return !awaitsStability().isEmpty();
+    }
 }

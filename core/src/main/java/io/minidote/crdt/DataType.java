@@ -52,8 +52,6 @@ public interface DataType<S extends Crdt<S, O, E>, O, E> {
     /// the removal.
     boolean removes(E effect);
 
-
-
     /// The operations that replace one whose effect later ones can't [undo][Crdt#undoes], though
     /// they could undo its parts. Empty for all others.
     default List<O> split(O operation) {

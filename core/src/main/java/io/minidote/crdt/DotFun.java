@@ -1,5 +1,6 @@
 package io.minidote.crdt;
 
+import io.minidote.base.FewElements;
 import io.minidote.base.Weighed;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
@@ -9,7 +10,6 @@ import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -41,6 +41,11 @@ public sealed interface DotFun<V extends Weighed> extends Weighed {
 
         public Dot dot() {
             return new Dot(replica, counter);
+        }
+
+        int compareDots(Entry<?> other) {
+            var order = replica.compareTo(other.replica);
+            return order != 0 ? order : Long.compare(counter, other.counter);
         }
 
         @Override
@@ -92,8 +97,7 @@ public sealed interface DotFun<V extends Weighed> extends Weighed {
     default boolean anyMatch(Predicate<Entry<V>> condition) {
         return switch (this) {
             case Entry<V> entry -> condition.test(entry);
-            case Several<V>(var entries) ->
-                    !entries.isEmpty() && entries.stream().anyMatch(condition);
+            case Several<V>(var entries) -> FewElements.anyMatch(entries, condition);
         };
     }
 
@@ -102,21 +106,26 @@ public sealed interface DotFun<V extends Weighed> extends Weighed {
         if (isEmpty()) {
             return added;
         }
-        var more = new ArrayList<>(entries());
-        more.removeIf(entry -> entry.dot().equals(dot));
-        more.add(added);
-        more.sort(Comparator.comparing(Entry::dot));
-        return of(more);
+        var entries = entries();
+        var at = 0;
+        while (at < entries.size() && entries.get(at).compareDots(added) < 0) {
+            at++;
+        }
+        var replaces = at < entries.size() && entries.get(at).compareDots(added) == 0;
+        return of(FewElements.replace(entries, at, replaces ? at + 1 : at, added));
     }
 
     /// Silences the dots that `saw` names.
     default DotFun<V> without(Predicate<Dot> saw) {
         return switch (this) {
             case Entry<V> entry -> saw.test(entry.dot()) ? empty() : this;
-            case Several<V>(var entries) ->
-                    anyMatch(entry -> saw.test(entry.dot()))
-                            ? of(entries.stream().filter(entry -> !saw.test(entry.dot())).toList())
-                            : this;
+            case Several<V>(var entries) -> {
+                var left =
+                        entries.isEmpty()
+                                ? entries
+                                : FewElements.without(entries, entry -> saw.test(entry.dot()));
+                yield left == entries ? this : of(left);
+            }
         };
     }
 
@@ -180,9 +189,15 @@ public sealed interface DotFun<V extends Weighed> extends Weighed {
         if (store instanceof Entry<V> entry) {
             return Optional.of(entry);
         }
-        return store.isEmpty()
-                ? Optional.empty()
-                : Optional.of(Collections.max(store.entries(), order()));
+        var entries = store.entries();
+        Entry<V> newest = null;
+        for (var i = 0; i < entries.size(); i++) {
+            if (newest == null
+                    || entries.get(i).value().time().compareTo(newest.value().time()) >= 0) {
+                newest = entries.get(i);
+            }
+        }
+        return Optional.ofNullable(newest);
     }
 
     /// The time of the newest value here that `origin` has brought.
@@ -213,14 +228,14 @@ public sealed interface DotFun<V extends Weighed> extends Weighed {
         if (!(store instanceof Several<V>(var entries)) || entries.isEmpty()) {
             return DotSet.EMPTY; // nearly always
         }
-        var best = Collections.max(entries, order()).dot();
-        return DotSet.of(
-                entries.stream().map(Entry::dot).filter(dot -> !dot.equals(best)).toList());
-    }
-
-    private static <V extends Timed> Comparator<Entry<V>> order() {
-        return Comparator.<Entry<V>, HybridTime>comparing(entry -> entry.value().time())
-                .thenComparing(Entry::dot);
+        var best = newest(store).orElseThrow();
+        var dots = new ArrayList<Dot>(entries.size() - 1);
+        for (var entry : entries) {
+            if (entry != best) {
+                dots.add(entry.dot());
+            }
+        }
+        return DotSet.of(dots);
     }
 
     default void write(CausalWriter out, BiConsumer<CausalWriter, V> writeValue) {

@@ -1,12 +1,13 @@
 package io.minidote.crdt;
 
+import io.minidote.base.FewElements;
 import io.minidote.base.Weighed;
 import io.minidote.clock.Dot;
 import io.minidote.clock.DotSet;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
-import java.util.Comparator;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -164,16 +165,23 @@ public record Expiry(DotFun<Expiry.Life> lives)
         if (lives instanceof DotFun.Entry<Life> only) { // nearly always, at each read of a key
             return counts(only, since, beside) ? only : null;
         }
-        return lives.entries().stream()
-                .filter(entry -> counts(entry, since, beside))
-                .max(STRENGTH)
-                .orElse(null);
+        DotFun.Entry<Life> strongest = null;
+        for (var entry : lives.entries()) {
+            if (counts(entry, since, beside)
+                    && (strongest == null || isStronger(entry, strongest))) {
+                strongest = entry;
+            }
+        }
+        return strongest;
     }
 
-    private static final Comparator<DotFun.Entry<Life>> STRENGTH =
-            Comparator.<DotFun.Entry<Life>, Kind>comparing(entry -> entry.value().kind())
-                    .thenComparingLong(entry -> entry.value().until())
-                    .thenComparing(DotFun.Entry::dot);
+    private static boolean isStronger(DotFun.Entry<Life> one, DotFun.Entry<Life> other) {
+        var order = one.value().kind().compareTo(other.value().kind());
+        if (order == 0) {
+            order = Long.compare(one.value().until(), other.value().until());
+        }
+        return (order == 0 ? one.compareDots(other) : order) > 0;
+    }
 
     /// The least time of a life that counts for an assignment.
     private long since(DotFun.Entry<? extends DotFun.Timed> assignment) {
@@ -351,9 +359,11 @@ public record Expiry(DotFun<Expiry.Life> lives)
             var next =
                     left.without(dot ->
                             stable.test(dot)
-                                    && entries.stream()
-                                            .filter(entry -> entry.dot().equals(dot))
-                                            .anyMatch(entry -> isBeaten(entry, entries)));
+                                    && FewElements.anyMatch(
+                                            entries,
+                                            entry ->
+                                                    entry.dot().equals(dot)
+                                                            && isBeaten(entry, entries)));
             if (next == left) {
                 break;
             }
@@ -365,16 +375,16 @@ public record Expiry(DotFun<Expiry.Life> lives)
     /// The life of an assignment that keeps the time to live is needed while there are older lives,
     /// because these count for the assignment only through it.
     private static boolean isBeaten(DotFun.Entry<Life> life, List<DotFun.Entry<Life>> all) {
-        return all.stream().anyMatch(other -> other != life && beats(other, life))
+        return FewElements.anyMatch(all, other -> other != life && beats(other, life))
                 && !(life.value().keeps()
-                        && all.stream()
-                                .anyMatch(other -> other.value().given() < life.value().given()));
+                        && FewElements.anyMatch(
+                                all, other -> other.value().given() < life.value().given()));
     }
 
     /// Whether `one` counts in every case in which `other` does, and is then the stronger one.
     private static boolean beats(DotFun.Entry<Life> one, DotFun.Entry<Life> other) {
         var newer = Long.compare(one.value().given(), other.value().given());
-        return STRENGTH.compare(one, other) > 0
+        return isStronger(one, other)
                 && (other.value().kind() != Kind.GIVEN
                         || newer > 0
                         || newer == 0
@@ -390,13 +400,23 @@ public record Expiry(DotFun<Expiry.Life> lives)
                 if (entries.isEmpty()) {
                     yield DotSet.EMPTY; // nearly always
                 }
-                yield DotSet.of(
-                                entries.stream()
-                                        .filter(entry -> isBeaten(entry, entries))
-                                        .map(DotFun.Entry::dot)
-                                        .toList())
-                        .firsts();
+                var beaten = new ArrayList<Dot>(entries.size());
+                for (var entry : entries) {
+                    if (isBeaten(entry, entries)) {
+                        beaten.add(entry.dot());
+                    }
+                }
+                yield DotSet.of(beaten).firsts();
             }
+        };
+    }
+
+    @Override
+    public boolean isUnstable() {
+        return switch (lives) {
+            case DotFun.Entry<Life> only -> only.value().isEndless();
+            case DotFun.Several<Life>(var entries) ->
+                    FewElements.anyMatch(entries, entry -> isBeaten(entry, entries));
         };
     }
 }

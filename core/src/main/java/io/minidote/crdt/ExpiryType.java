@@ -72,8 +72,6 @@ final class ExpiryType implements DataType<Expiry, Operation, Operation> {
         return effect instanceof Operation.Reset || effect instanceof Operation.Leave;
     }
 
-
-
     @Override
     public void writeEffect(Operation effect, CausalWriter out) {
         switch (effect) {

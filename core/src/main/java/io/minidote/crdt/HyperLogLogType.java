@@ -39,8 +39,6 @@ final class HyperLogLogType implements DataType<HyperLogLog, Operation, Effect> 
         return effect instanceof Effect.Reset;
     }
 
-
-
     @Override
     public void writeEffect(Effect effect, CausalWriter out) {
         switch (effect) {

@@ -1,5 +1,6 @@
 package io.minidote.crdt;
 
+import io.minidote.base.FewElements;
 import io.minidote.base.Weighed;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
@@ -224,9 +225,7 @@ public sealed interface OriginTotals extends Weighed {
         if (this instanceof Entry) {
             return entry;
         }
-        var changed = entries().toArray(Entry[]::new);
-        changed[index] = entry;
-        return new Several(List.of(changed));
+        return new Several(FewElements.replace(entries(), index, index + 1, entry));
     }
 
     /// Whether some increment is not undone.
@@ -403,9 +402,11 @@ public sealed interface OriginTotals extends Weighed {
         if (this instanceof Entry only) {
             return only.forgettable(stable) ? NONE : this;
         }
-        return !isEmpty() && entries().stream().anyMatch(entry -> entry.forgettable(stable))
-                ? of(entries().stream().filter(entry -> !entry.forgettable(stable)).toList())
-                : this;
+        if (isEmpty()) {
+            return this;
+        }
+        var left = FewElements.without(entries(), entry -> entry.forgettable(stable));
+        return left == entries() ? this : of(left);
     }
 
     /// See [Crdt#withoutUndone].
@@ -455,14 +456,12 @@ public sealed interface OriginTotals extends Weighed {
         if (bases.isEmpty()) {
             return bases;
         }
-        var relevant =
-                bases.stream()
-                        .filter(base -> {
-                            var index = index(base.origin());
-                            return index >= 0 && counts(base, entries().get(index));
-                        })
-                        .toList();
-        return relevant.size() == bases.size() ? bases : relevant;
+        return FewElements.without(
+                bases,
+                base -> {
+                    var index = index(base.origin());
+                    return index < 0 || !counts(base, entries().get(index));
+                });
     }
 
     private static boolean counts(Base base, Entry entry) {

@@ -57,8 +57,6 @@ final class RecursiveResetMapType implements DataType<RecursiveResetMap, Operati
         };
     }
 
-
-
     @Override
     public List<Operation> split(Operation operation) {
         return operation instanceof Operation.Assign assign

@@ -150,8 +150,6 @@ final class ScoredSetType implements DataType<ScoredSet, Operation, Effect> {
                 || effect instanceof Effect.Retain;
     }
 
-
-
     @Override
     public boolean isEarlierEffect(Effect effect) {
         return effectLevel(effect) == 0;

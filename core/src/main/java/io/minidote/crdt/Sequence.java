@@ -498,6 +498,11 @@ public final class Sequence implements Crdt<Sequence, Sequence.Operation, Sequen
     }
 
     @Override
+    public boolean isUnstable() {
+        return !runs.isStable();
+    }
+
+    @Override
     public Optional<List<Operation>> anew() {
         return Optional.of(
                 List.of(

@@ -179,8 +179,6 @@ final class SequenceType implements DataType<Sequence, Operation, Effect> {
                 || effect instanceof Effect.Clear;
     }
 
-
-
     @Override
     public boolean isEarlierEffect(Effect effect) {
         return effectLevel(effect) == 0;

@@ -240,8 +240,6 @@ final class StreamType implements DataType<EntryStream, StreamOperation, StreamE
         };
     }
 
-
-
     // --- effects as bytes
 
     @Override

@@ -455,6 +455,11 @@ public record StringValue(Adjusted<Bytes> adjusted, Edits edits)
         return edits.isEmpty() ? awaited : awaited.with(edits.awaits(on(adjusted))).firsts();
     }
 
+    @Override
+    public boolean isUnstable() {
+        return adjusted.isUnstable() || !edits.isEmpty() && !edits.awaits(on(adjusted)).isEmpty();
+    }
+
     /// Skips a plain string of a replica that has a number, in bytes that may be malformed.
     ///
     /// @return false if it is another or a longer string; the position is then anywhere in it

@@ -199,8 +199,6 @@ final class StringValueType implements DataType<StringValue, Operation, Effect> 
         return effect instanceof Effect.Reset;
     }
 
-
-
     @Override
     public boolean isEarlierEffect(Effect effect) {
         return switch (effect) {

@@ -1,6 +1,5 @@
 package io.minidote.engine;
 
-import io.minidote.execution.ChangeListener;
 import io.minidote.base.Bytes;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.HybridTime;
@@ -11,6 +10,7 @@ import io.minidote.eviction.EvictedKeys;
 import io.minidote.eviction.Eviction;
 import io.minidote.eviction.Fragments;
 import io.minidote.eviction.Victims;
+import io.minidote.execution.ChangeListener;
 import io.minidote.execution.TransactionBuilder;
 import io.minidote.execution.WorkingState;
 import io.minidote.replica.Response;

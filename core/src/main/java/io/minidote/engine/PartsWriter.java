@@ -115,7 +115,7 @@ final class PartsWriter {
         var tagged = context.broadcast.tag(context.self, dots, context.delivered(), time, part);
         var own = writer.encode(tagged);
         context.broadcast.deliver(tagged);
-        
+
         context.applied(tagged, own);
     }
 

@@ -58,7 +58,7 @@ final class Remains {
 
     private long weight(Location key) {
         var slot = context.state.slot(key);
-        return slot.awaitsStability() && !slot.showsAny(false, HybridTime.ZERO)
+        return slot.isUnstable() && !slot.showsAny(false, HybridTime.ZERO)
                 ? slot.weight(key.key())
                 : 0;
     }

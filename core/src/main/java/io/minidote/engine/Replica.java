@@ -10,7 +10,6 @@ import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.codec.FrameCodec;
 import io.minidote.execution.Parts;
-
 import io.minidote.membership.JoinDecision;
 import io.minidote.replica.Action;
 import io.minidote.replica.Batch;
@@ -144,7 +143,7 @@ public final class Replica {
                 !context.hasBegun(), "%s was replayed after the first step", tagged.first());
         context.broadcast.deliver(tagged);
         context.state.apply(tagged, context.changedObjects);
-context.watches.replayed(tagged, context.changedObjects.build());
+        context.watches.replayed(tagged, context.changedObjects.build());
         if (tagged.first().replica().equals(context.self)) {
             context.directDependencies.issued();
             context.hybridClock.follow(tagged.time(), tagged.time().instant());
@@ -349,6 +348,7 @@ context.watches.replayed(tagged, context.changedObjects.build());
                 && postponed.isEmpty()
                 && !writer.isInterrupted()
                 && context.outbox.isEmpty()
+                && !context.state.awaitsSweep()
                 && context.rightsDemand.isEmpty()
                 && !context.donor.isBusy()
                 && !context.stateFetcher.isBusy()
@@ -477,7 +477,7 @@ context.watches.replayed(tagged, context.changedObjects.build());
                 "%s is stable, but only %s is delivered",
                 stable,
                 context.delivered());
-        context.changed |= context.state.stabilize(stable);
+        context.changed |= context.state.stabilize(stable, context.delivered(), context.steadyTime);
         context.changed |= context.state.forgetAnswers(context.hybridClock.last());
         if (context.changed || expiryCollector.wantsView()) {
             context.changed = false;

@@ -1,8 +1,5 @@
 package io.minidote.engine;
 
-import io.minidote.transaction.Sections;
-import io.minidote.execution.ChangeListener;
-import java.util.function.BiConsumer;
 import io.minidote.base.Durations;
 import io.minidote.base.Invariant;
 import io.minidote.broadcast.AntiEntropy;
@@ -20,8 +17,7 @@ import io.minidote.clock.HybridClock;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
-import io.minidote.crdt.Key;
-
+import io.minidote.execution.ChangeListener;
 import io.minidote.execution.WorkingState;
 import io.minidote.membership.JoinDecision;
 import io.minidote.membership.Membership;
@@ -35,6 +31,7 @@ import io.minidote.replica.Settings;
 import io.minidote.state.LostWrites;
 import io.minidote.state.SavedState;
 import io.minidote.state.View;
+import io.minidote.transaction.Sections;
 import io.minidote.transaction.Transaction;
 import io.minidote.transfer.Donor;
 import io.minidote.transfer.StateFetcher;
@@ -45,9 +42,9 @@ import io.minidote.watch.KeyChangeFeed;
 import io.minidote.watch.Watches;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 
 /// The context that the parts of one replica share: its identity, data, progress and time.
 final class ReplicaContext {
@@ -124,7 +121,7 @@ final class ReplicaContext {
     private Membership timed = Membership.NONE;
 
     /// The objects that the current transaction has changed.
-final ChangedObjects.Builder changedObjects = new ChangedObjects.Builder();
+    final ChangedObjects.Builder changedObjects = new ChangedObjects.Builder();
 
     private String progress = "starting";
 
@@ -340,19 +337,20 @@ final ChangedObjects.Builder changedObjects = new ChangedObjects.Builder();
 
     // --- applied transactions
 
-/// Applies a transaction. Listeners get the changes of each section, as at its origin.
-void apply(Tagged<Transaction> tagged, BiConsumer<Tagged<Transaction>, ChangeListener> applier) {
- if (keyChangeFeed.isWanted()) {
-   for (var section : Sections.split(tagged)) {
-     keyChangeFeed.before(section);
-     applier.accept(section, changedObjects);
-     keyChangeFeed.after(section);
-   }
- } else {
-   applier.accept(tagged, changedObjects);
- }
- blockedUpdates.delivered(tagged.payload().effects());
-}
+    /// Applies a transaction. Listeners get the changes of each section, as at its origin.
+    void apply(
+            Tagged<Transaction> tagged, BiConsumer<Tagged<Transaction>, ChangeListener> applier) {
+        if (keyChangeFeed.isWanted()) {
+            for (var section : Sections.split(tagged)) {
+                keyChangeFeed.before(section);
+                applier.accept(section, changedObjects);
+                keyChangeFeed.after(section);
+            }
+        } else {
+            applier.accept(tagged, changedObjects);
+        }
+        blockedUpdates.delivered(tagged.payload().effects());
+    }
 
     /// A transaction of another replica has been applied.
     void applied(Tagged<Transaction> tagged, Frame frame) {

@@ -2,7 +2,6 @@ package io.minidote.engine;
 
 import static java.util.Objects.requireNonNull;
 
-import io.minidote.transaction.Sections;
 import io.minidote.base.Bytes;
 import io.minidote.broadcast.OwnFrame;
 import io.minidote.broadcast.Tagged;
@@ -19,8 +18,8 @@ import io.minidote.replica.ReadMark;
 import io.minidote.replica.Response;
 import io.minidote.state.View;
 import io.minidote.transaction.RequestRecord;
+import io.minidote.transaction.Sections;
 import io.minidote.transaction.Transaction;
-import io.minidote.watch.ChangedObjects;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -70,7 +69,6 @@ final class SharedTransaction implements TransactionBuilder.Sharing {
     private final Supplier<Seat> seat;
     private @Nullable Open open;
     private final UsedKeys used = new UsedKeys(ENOUGH_KEYS);
-    
 
     /// The bytes of its frame so far.
     private CausalWriter out = new CausalWriter();
@@ -121,7 +119,12 @@ final class SharedTransaction implements TransactionBuilder.Sharing {
         out.limit(context.settings.limits().transactionBytes() + BEYOND);
         open =
                 new Open(
-                        new GrowingFrame(start, after, context.broadcast.head(context.self), context.state.level() >= Sections.LEVEL, out),
+                        new GrowingFrame(
+                                start,
+                                after,
+                                context.broadcast.head(context.self),
+                                context.state.level() >= Sections.LEVEL,
+                                out),
                         now,
                         isSettled ? after.with(context.self, Long.MAX_VALUE) : VectorClock.EMPTY,
                         new ArrayList<>());
@@ -129,7 +132,8 @@ final class SharedTransaction implements TransactionBuilder.Sharing {
     }
 
     @Override
-    public boolean isClosed(Bytes key) { return used.isClosed(key);
+    public boolean isClosed(Bytes key) {
+        return used.isClosed(key);
     }
 
     @Override
@@ -165,7 +169,7 @@ final class SharedTransaction implements TransactionBuilder.Sharing {
         context.broadcast.deliver(tagged);
         context.state.remember(tagged);
         context.hybridClock.follow(tagged.time(), tagged.time().instant());
-context.applied(tagged, own);
+        context.applied(tagged, own);
         if (isSettled) {
             context.settledUpTo = own.whole().last();
             context.settledAfter = tagged.after();
@@ -188,9 +192,12 @@ context.applied(tagged, own);
         return open != null && !open.frame().isEmpty();
     }
 
-    boolean hasSections() { return open != null && open.frame().hasSections(); }
+    boolean hasSections() {
+        return open != null && open.frame().hasSections();
+    }
 
-int length() { return open == null ? 0 : open.frame().length();
+    int length() {
+        return open == null ? 0 : open.frame().length();
     }
 
     /// Notes the keys of a request, and commits the transaction if no other can follow in it.
@@ -205,8 +212,10 @@ int length() { return open == null ? 0 : open.frame().length();
                 used.add(key.location().key());
             }
         }
-        if (isAnswered || !hasSections()) { used.close(); }
-if (used.isFull() || length() >= ENOUGH_BYTES || !request.mayBeFollowed()) {
+        if (isAnswered || !hasSections()) {
+            used.close();
+        }
+        if (used.isFull() || length() >= ENOUGH_BYTES || !request.mayBeFollowed()) {
             end();
         }
     }

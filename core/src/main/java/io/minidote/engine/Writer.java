@@ -392,7 +392,7 @@ final class Writer {
         }
         var removes = builder.removes();
         // If this replica is forgotten, a section with a removal can't be reissued.
-var isApart = removes && !shared.hasSections() && !context.state.isAlone();
+        var isApart = removes && !shared.hasSections() && !context.state.isAlone();
         var most = limit.mostBytes(removes);
         var length =
                 isApart && shared.hasChanges()

@@ -40,9 +40,7 @@ public final class OpenKey {
             var state = draft.state();
             return slot.with(
                     key.type(),
-                    settled.isEmpty() || state.awaitsStability().isEmpty()
-                            ? state
-                            : state.stabilize(settled));
+                    settled.isEmpty() || !state.isUnstable() ? state : state.stabilize(settled));
         }
 
         private void noteFields(WorkingState state) {

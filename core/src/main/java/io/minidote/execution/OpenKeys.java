@@ -1,8 +1,8 @@
 package io.minidote.execution;
 
-import io.minidote.clock.Dot;
 import io.minidote.base.Bytes;
 import io.minidote.broadcast.Frame;
+import io.minidote.clock.Dot;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.BoundedCounter;
 import io.minidote.crdt.Crdt;
@@ -48,8 +48,8 @@ final class OpenKeys implements IntFunction<Stamp> {
 
     private Stamp start;
 
-/// The place of the first change in the transaction.
-private int offset;
+    /// The place of the first change in the transaction.
+    private int offset;
 
     /// See [Crdt#applySettled]; empty if there may be concurrent events.
     VectorClock settled = VectorClock.EMPTY;
@@ -77,14 +77,14 @@ private int offset;
         this.base = base;
         this.view = view;
         this.start = start;
-beginAt(offset(start));
-}
+        beginAt(offset(start));
+    }
 
-/// Sets the place of the first change, before there is one.
-void beginAt(int place) {
-offset = place;
-next = place;
-}
+    /// Sets the place of the first change, before there is one.
+    void beginAt(int place) {
+        offset = place;
+        next = place;
+    }
 
     private static int offset(Stamp stamp) {
         return (int) (stamp.dot().counter() - stamp.first().counter());
@@ -99,19 +99,25 @@ next = place;
     }
 
     /// Drops all drafts, and continues in another transaction.
-    void restart(Stamp start) { this.start = start; beginAt(offset(start));
+    void restart(Stamp start) {
+        this.start = start;
+        beginAt(offset(start));
         for (var key = first; key != null; key = key.next) {
             key.drafts = null;
             key.isBegun = false;
         }
     }
 
-/// The stamp of a place.
-@Override
-public Stamp apply(int place) { return start.plus(place - offset); }
+    /// The stamp of a place.
+    @Override
+    public Stamp apply(int place) {
+        return start.plus(place - offset);
+    }
 
-/// The dot of the next change.
-Dot nextDot() { return start.dot().plus(next - offset); }
+    /// The dot of the next change.
+    Dot nextDot() {
+        return start.dot().plus(next - offset);
+    }
 
     OpenKey open(Bytes bucket, Bytes name) {
         var key = latest;

@@ -51,7 +51,7 @@ public final class TransactionBuilder implements Writing {
     public interface Sharing {
 
         /// Whether a change of a key has to wait for the next transaction.
-boolean isClosed(Bytes key);
+        boolean isClosed(Bytes key);
 
         /// Commits them.
         ///
@@ -100,7 +100,7 @@ boolean isClosed(Bytes key);
     private boolean deletes;
 
     /// Whether it has read a whole bucket, or changed the reserved one.
-private boolean isLast;
+    private boolean isLast;
 
     /// Made at its first use.
     private @Nullable StrongWrites strongWrites;
@@ -141,9 +141,9 @@ private boolean isLast;
 
     /// Makes it a part of a transaction that has earlier requests.
     ///
-/// @param place that of its first change
-public void share(Sharing earlier, int place) {
-keys.beginAt(place);
+    /// @param place that of its first change
+    public void share(Sharing earlier, int place) {
+        keys.beginAt(place);
         sharing = earlier;
     }
 
@@ -377,8 +377,7 @@ keys.beginAt(place);
         var open = keys.open(key.bucket(), key.key());
         if (sharing != null) {
             var count = steps == null ? 1 : steps.count + 1;
-            if (count > MOST_SHARED
-                    || sharing.isClosed(key.key())) {
+            if (count > MOST_SHARED || sharing.isClosed(key.key())) {
                 separate();
             } else {
                 steps = new Step<>(key, operation, count, steps);
@@ -421,8 +420,8 @@ keys.beginAt(place);
     public <S extends Crdt<S, O, E>, O, E> Prepared<E> updateReserved(
             Key<S, O, E> key, O operation) {
         separate();
-isLast = true;
-return rules.update(keys.open(key.bucket(), key.key()), key.type(), operation);
+        isLast = true;
+        return rules.update(keys.open(key.bucket(), key.key()), key.type(), operation);
     }
 
     /// Whether a winning deletion should replace a reset. Without concurrent updates they mean the
@@ -561,8 +560,11 @@ return rules.update(keys.open(key.bucket(), key.key()), key.type(), operation);
         return keys.first;
     }
 
-/// Whether other requests may follow in its transaction. [#firstKey] then leads to all keys that it has read. It always leads to the changed ones.
-public boolean mayBeFollowed() { return !isLast && keys.keepsAll(); }
+    /// Whether other requests may follow in its transaction. [#firstKey] then leads to all keys
+    /// that it has read. It always leads to the changed ones.
+    public boolean mayBeFollowed() {
+        return !isLast && keys.keepsAll();
+    }
 
     /// Whether one of its effects certainly leaves the value of its object as it was before the
     /// request.

@@ -35,15 +35,16 @@ public final class UnstableObjects {
         }
     }
 
-    /// Updates the index after the change of a key.
-    void changed(Location location, Slot before, Slot after) {
-        for (var i = 0; i < before.size(); i++) {
-            if (after.get(before.type(i)) == before.type(i).empty()) {
-                await(Optional.empty(), location.object(before.type(i)));
-            }
+    /// Adds the unstable objects at a key.
+    void add(Location location, Slot slot) {
+        for (var i = 0; i < slot.size(); i++) {
+            await(slot.state(i).awaitsStability().first(), location.object(slot.type(i)));
         }
-        for (var i = 0; i < after.size(); i++) {
-            await(after.state(i).awaitsStability().first(), location.object(after.type(i)));
+    }
+
+    void remove(Location location, Slot slot) {
+        for (var i = 0; i < slot.size(); i++) {
+            await(Optional.empty(), location.object(slot.type(i)));
         }
     }
 

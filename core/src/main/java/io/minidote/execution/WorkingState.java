@@ -1,6 +1,5 @@
 package io.minidote.execution;
 
-import java.util.function.IntFunction;
 import io.minidote.base.Bytes;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.Dot;
@@ -34,6 +33,7 @@ import io.minidote.state.View;
 import io.minidote.transaction.Effect;
 import io.minidote.transaction.RequestRecord;
 import io.minidote.transaction.Transaction;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,18 +42,15 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /// The working state: everything that this replica has applied, persisted or not. Only the thread
 /// that steps the replica uses it; clients read a [View] of it once that is on disk.
 public final class WorkingState implements BaseState {
 
-    /// The number of objects fetched at a time: they stay in the processor's cache until their
-    /// turn.
-    private static final int TOGETHER = 64;
-
     private ObjectsBuilder objects;
-    private UnstableObjects unstable = new UnstableObjects();
+    private Stabilizer stabilizer = new Stabilizer();
     private ExpiryIndex expiryIndex = new ExpiryIndex(this::builder);
 
     /// Receives each changed key while a [StateMerge] is in progress.
@@ -272,14 +269,20 @@ public final class WorkingState implements BaseState {
 
     private void index(Objects all) {
         for (var bucket : all.buckets()) {
-            all.forEachIndexed(
-                    bucket, (key, slot) -> index(new Location(bucket, key), Slot.EMPTY, slot));
+            all.forEachIndexed(bucket, (key, slot) -> index(new Location(bucket, key), slot));
         }
     }
 
+    private void index(Location location, Slot slot) {
+        if (slot.isUnstable()) {
+            stabilizer.enter(location, slot);
+        }
+        expiryIndex.changed(location, Slot.EMPTY, slot);
+    }
+
     private void index(Location location, Slot before, Slot after) {
-        if (before.awaitsStability() || after.awaitsStability()) {
-            unstable.changed(location, before, after);
+        if (before.isUnstable() || after.isUnstable()) {
+            stabilizer.changed(location, before, after);
         }
         expiryIndex.changed(location, before, after);
     }
@@ -289,17 +292,21 @@ public final class WorkingState implements BaseState {
     public void applyEviction(Tagged<Transaction> tagged, ChangeListener changed) {
         var listed = lostWrites;
         lostWrites = Optional.empty();
-        apply(tagged, changed); lostWrites = listed;
+        apply(tagged, changed);
+        lostWrites = listed;
     }
 
     /// Applies a delivered transaction.
-    public void apply(Tagged<Transaction> tagged) { apply(tagged, ChangeListener.NONE); }
+    public void apply(Tagged<Transaction> tagged) {
+        apply(tagged, ChangeListener.NONE);
+    }
 
-public void apply(Tagged<Transaction> tagged, ChangeListener changed) {
+    public void apply(Tagged<Transaction> tagged, ChangeListener changed) {
         var origin = tagged.first().replica();
         var before = membership;
         switch (tagged.payload()) {
-            case Transaction.Changes changes -> apply(changes.effects(), stamps(tagged, tagged.time()), changed);
+            case Transaction.Changes changes ->
+                    apply(changes.effects(), stamps(tagged, tagged.time()), changed);
             case Transaction.Founded(var cluster) ->
                     membership = membership.founded(cluster, origin);
             case Transaction.Joined(var replica, _) ->
@@ -349,7 +356,7 @@ public void apply(Tagged<Transaction> tagged, ChangeListener changed) {
     private IntFunction<Stamp> stamps(Tagged<Transaction> tagged, HybridTime time) {
         var origin = tagged.first().replica();
         var first = new Dot(names.computeIfAbsent(origin, name -> name), tagged.first().counter());
-return tagged.payload().sections().stamps(first, tagged.seen(), time);
+        return tagged.payload().sections().stamps(first, tagged.seen(), time);
     }
 
     /// Applies effects. Those that follow each other at one key read and write its record once.
@@ -365,7 +372,7 @@ return tagged.payload().sections().stamps(first, tagged.seen(), time);
                     break;
                 }
                 changed.add(effect.key(), after.isLeftBy(effect));
-after = apply(after, effect, stamps.apply(effect.offset()));
+                after = apply(after, effect, stamps.apply(effect.offset()));
             }
             put(location, before, after);
         }
@@ -475,7 +482,7 @@ after = apply(after, effect, stamps.apply(effect.offset()));
     void enter(Location location, Slot slot, HybridTime counted) {
         if (slot.isIndexed()) {
             objects.recount(location.bucket(), slot, counted);
-            index(location, Slot.EMPTY, slot);
+            index(location, slot);
         }
     }
 
@@ -487,7 +494,7 @@ after = apply(after, effect, stamps.apply(effect.offset()));
             return OptionalLong.of(weight);
         }
         objects = result.objects;
-        unstable = result.unstable;
+        stabilizer = result.stabilizer;
         expiryIndex = result.expiryIndex;
         answers = together;
         membership = membership.merge(theirs.membership());
@@ -495,20 +502,26 @@ after = apply(after, effect, stamps.apply(effect.offset()));
         return OptionalLong.empty();
     }
 
-    /// Drops metadata that only effects concurrent with stable ones would need.
+    /// Drops all metadata that only effects concurrent with stable ones would need.
+    public void stabilize(VectorClock stable) {
+        newNames.forget(stable);
+        stabilizer.sweepAll(this, stable);
+        newNames.endTransaction();
+    }
+
+    /// Drops the part of it that is due at the end of a step: see [Stabilizer].
     ///
     /// @return whether anything was dropped
-    public boolean stabilize(VectorClock stable) {
+    public boolean stabilize(VectorClock stable, VectorClock delivered, Instant now) {
         newNames.forget(stable);
-        var due = unstable.due(stable);
-        for (var from = 0; from < due.size(); from += TOGETHER) {
-            var some = due.subList(from, Math.min(from + TOGETHER, due.size()));
-            some.forEach(key -> expect(key.bucket(), key.key()));
-            fetch();
-            some.forEach(key -> stabilize(key, stable));
-        }
+        var hasDropped = stabilizer.step(this, stable, delivered, now);
         newNames.endTransaction();
-        return !due.isEmpty();
+        return hasDropped;
+    }
+
+    /// Whether the passing of time makes more of it due.
+    public boolean awaitsSweep() {
+        return !stabilizer.isIdle();
     }
 
     /// Drops totals of counters that a reset has undone, before the reset is stable.
@@ -518,7 +531,7 @@ after = apply(after, effect, stamps.apply(effect.offset()));
     /// @return whether anything was dropped
     public boolean forgetUndone(Set<ReplicaId> origins, VectorClock from, VectorClock known) {
         var before = objects.weight();
-        unstable.between(from, known).forEach(key -> forgetUndone(key, origins, known));
+        stabilizer.between(this, from, known).forEach(key -> forgetUndone(key, origins, known));
         newNames.endTransaction();
         return objects.weight() != before;
     }
@@ -549,14 +562,6 @@ after = apply(after, effect, stamps.apply(effect.offset()));
         var before = answers;
         answers = answers.since(now.instant().minus(window.time()));
         return answers != before;
-    }
-
-    private <S extends Crdt<S, O, E>, O, E> void stabilize(Key<S, O, E> key, VectorClock stable) {
-        var before = slot(Location.of(key));
-        put(
-                Location.of(key),
-                before,
-                before.with(key.type(), before.get(key.type()).stabilize(stable)));
     }
 
     /// Updates the number of keys that have not expired at a time.

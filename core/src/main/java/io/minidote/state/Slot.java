@@ -1,10 +1,10 @@
 package io.minidote.state;
 
-import io.minidote.transaction.Effect;
 import io.minidote.base.Bytes;
 import io.minidote.base.PersistentMap;
 import io.minidote.base.Weighed;
 import io.minidote.clock.HybridTime;
+import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.DataTypes;
@@ -13,6 +13,7 @@ import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.RecursiveResetMap;
 import io.minidote.crdt.StringValue;
+import io.minidote.transaction.Effect;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -279,12 +280,28 @@ public final class Slot implements Weighed {
     // --- indexes and weight
 
     /// Whether an object waits for a dot to become stable.
-    public boolean awaitsStability() {
+    public boolean isUnstable() {
         return (indexes() & UNSTABLE) != 0;
     }
 
+    /// See [Crdt#stabilize].
+    public Slot stabilize(VectorClock stable) {
+        var left = this;
+        for (var i = 0; i < size() && isUnstable(); i++) {
+            left = left.stabilize(type(i), stable);
+        }
+        return left;
+    }
+
+    private <S extends Crdt<S, O, E>, O, E> Slot stabilize(
+            DataType<S, O, E> type, VectorClock stable) {
+        var before = get(type);
+        var after = before.isUnstable() ? before.stabilize(stable) : before;
+        return after == before ? this : with(type, after);
+    }
+
     public boolean hasDeletions() {
-        return (indexes() & DELETED) != 0;
+        return has(Deletions.TYPE);
     }
 
     /// Whether a field of its map has an expiry.
@@ -310,7 +327,7 @@ public final class Slot implements Weighed {
     }
 
     private static int indexes(Crdt<?, ?, ?> state) {
-        return (state.awaitsStability().isEmpty() ? 0 : UNSTABLE)
+        return (state.isUnstable() ? UNSTABLE : 0)
                 | (state instanceof Expiry ? EXPIRING : 0)
                 | (state instanceof Deletions ? DELETED : 0)
                 | (state instanceof RecursiveResetMap map && map.expires() ? EXPIRING_FIELDS : 0);

@@ -40,14 +40,17 @@ public sealed interface Transaction {
 
     /// The lowest format level that has its effects and sections.
     default int level() {
-        return Math.max(sections().size() > 1 ? Sections.LEVEL : 0, effects().stream().mapToInt(Effect::level).max().orElse(0));
+        return Math.max(
+                sections().size() > 1 ? Sections.LEVEL : 0,
+                effects().stream().mapToInt(Effect::level).max().orElse(0));
     }
 
     /// The same transaction with the effects that `which` accepts, and without messages.
     default Transaction only(Predicate<Effect<?, ?, ?>> which) {
         var kept = effects().stream().filter(which).toList();
         return switch (this) {
-            case Changes(_, var once, _, var sections) -> new Changes(kept, once, List.of(), sections);
+            case Changes(_, var once, _, var sections) ->
+                    new Changes(kept, once, List.of(), sections);
             case Reissued(var of, var upTo, var time, _, var once) ->
                     new Reissued(of, upTo, time, kept, once);
             case Founded _, Joined _, Forgotten _, Destroyed _, Ceased _, Retired _, Assembled _ ->
@@ -60,17 +63,22 @@ public sealed interface Transaction {
     record Changes(
             List<Effect<?, ?, ?>> effects,
             Optional<RequestRecord> once,
-            List<Announcement> announced, Sections sections) implements Transaction {
+            List<Announcement> announced,
+            Sections sections)
+            implements Transaction {
         public Changes {
             effects = List.copyOf(effects);
             announced = List.copyOf(announced);
         }
 
-        public Changes(List<Effect<?, ?, ?>> effects, Optional<RequestRecord> once, List<Announcement> announced) {
- this(effects, once, announced, Sections.ONE);
-}
+        public Changes(
+                List<Effect<?, ?, ?>> effects,
+                Optional<RequestRecord> once,
+                List<Announcement> announced) {
+            this(effects, once, announced, Sections.ONE);
+        }
 
-public Changes(List<Effect<?, ?, ?>> effects, Optional<RequestRecord> once) {
+        public Changes(List<Effect<?, ?, ?>> effects, Optional<RequestRecord> once) {
             this(effects, once, List.of());
         }
 

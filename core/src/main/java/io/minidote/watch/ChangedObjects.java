@@ -1,6 +1,5 @@
 package io.minidote.watch;
 
-import io.minidote.execution.ChangeListener;
 import io.minidote.base.ByteReader;
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
@@ -8,6 +7,7 @@ import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.DataTypes;
 import io.minidote.crdt.Key;
+import io.minidote.execution.ChangeListener;
 import io.minidote.state.Location;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -87,7 +87,7 @@ public record ChangedObjects(Bytes bytes) {
         private Bytes bucket = Bytes.EMPTY;
 
         @Override
-public void add(Key<?, ?, ?> object, boolean isAlike) {
+        public void add(Key<?, ?, ?> object, boolean isAlike) {
             var head = DataTypes.number(object.type()) << FLAG_BITS | (isAlike ? ALIKE : 0);
             if (out.length() > 0 && object.bucket().equals(bucket)) {
                 out.writeVarint(head | SAME_BUCKET);

@@ -18,10 +18,8 @@ import io.minidote.state.View;
 import io.minidote.transaction.Transaction;
 import java.util.ArrayDeque;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -65,8 +63,6 @@ public final class Watches {
     /// Null after a change of the watches.
     private @Nullable IntPredicate keyHashes;
 
-    
-
     /// Changes that are not published yet.
     private final Deque<WatchStep> coming = new ArrayDeque<>();
 
@@ -95,10 +91,8 @@ public final class Watches {
 
     // --- changes
 
-
-
     /// A transaction has been applied.
-public void delivered(Tagged<Transaction> tagged, ChangedObjects objects) {
+    public void delivered(Tagged<Transaction> tagged, ChangedObjects objects) {
         coming.add(step(tagged, objects));
         var announced = tagged.payload().announced();
         if (!announced.isEmpty() && !StrongKeys.hasAnswers(tagged.payload())) {
@@ -107,15 +101,13 @@ public void delivered(Tagged<Transaction> tagged, ChangedObjects objects) {
     }
 
     /// A transaction was replayed from the log, when there are no watches.
-    public void replayed(Tagged<Transaction> tagged, ChangedObjects objects) { past.add(step(tagged, objects)); }
-
-private static WatchStep.Delivered step(Tagged<Transaction> tagged, ChangedObjects objects) {
-return new WatchStep.Delivered(tagged.last(), tagged.first().counter() - 1, objects);
+    public void replayed(Tagged<Transaction> tagged, ChangedObjects objects) {
+        past.add(step(tagged, objects));
     }
 
-
-
-
+    private static WatchStep.Delivered step(Tagged<Transaction> tagged, ChangedObjects objects) {
+        return new WatchStep.Delivered(tagged.last(), tagged.first().counter() - 1, objects);
+    }
 
     /// @param clock the clock after the merge
     public void merged(VectorClock clock) {

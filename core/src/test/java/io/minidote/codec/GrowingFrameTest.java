@@ -2,14 +2,8 @@ package io.minidote.codec;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.Random;
-import io.minidote.base.Decoded;
-import io.minidote.transaction.RequestRecord;
-import io.minidote.transaction.Announcement;
-import io.minidote.transaction.Sections;
 import io.minidote.base.Bytes;
+import io.minidote.base.Decoded;
 import io.minidote.broadcast.Head;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.CausalWriter;
@@ -21,12 +15,18 @@ import io.minidote.crdt.Key;
 import io.minidote.crdt.OriginTotals;
 import io.minidote.crdt.Stamp;
 import io.minidote.crdt.StringValue;
+import io.minidote.transaction.Announcement;
 import io.minidote.transaction.Effect;
+import io.minidote.transaction.RequestRecord;
+import io.minidote.transaction.Sections;
 import io.minidote.transaction.Transaction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class GrowingFrameTest {
 
@@ -40,7 +40,11 @@ class GrowingFrameTest {
 
     private GrowingFrame begin(boolean hasSections) {
         return new GrowingFrame(
-                new Stamp(new Dot(A, 5), new Dot(A, 5), AFTER, TIME), AFTER, BEFORE, hasSections, out);
+                new Stamp(new Dot(A, 5), new Dot(A, 5), AFTER, TIME),
+                AFTER,
+                BEFORE,
+                hasSections,
+                out);
     }
 
     private static boolean add(GrowingFrame frame, Effect<?, ?, ?> effect, int most) {
@@ -87,40 +91,60 @@ class GrowingFrameTest {
         assertThat(frame.end(frame.transaction()).bytes()).isEqualTo(whole(effects));
     }
 
-@ParameterizedTest
-@ValueSource(booleans = {false, true})
-void knowsItsLengthWithMessagesAndSections(boolean hasSections) {
-  var random = new Random(1);
-  for (var round = 0; round < 20; round++) {
-    var frame = begin(hasSections);
-    for (var i = 0; i < 10 * round + 1; i++) {
-      var message = new Announcement(Bytes.of("channel"), Bytes.of("x".repeat(random.nextInt(200))));
-      var kind = random.nextInt(3);
-      var length = frame.add(kind == 0 ? List.of() : List.of(assign(frame.dots() + random.nextInt(150), 3)),
-          round == 0 ? Optional.of(new RequestRecord(Bytes.of("id"), Bytes.of("answer"))) : Optional.empty(),
-          kind == 1 ? List.of() : List.of(message), 1 << 20);
-      assertThat(frame.end(frame.transaction()).bytes().length()).isEqualTo(length);
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void knowsItsLengthWithMessagesAndSections(boolean hasSections) {
+        var random = new Random(1);
+        for (var round = 0; round < 20; round++) {
+            var frame = begin(hasSections);
+            for (var i = 0; i < 10 * round + 1; i++) {
+                var message =
+                        new Announcement(
+                                Bytes.of("channel"), Bytes.of("x".repeat(random.nextInt(200))));
+                var kind = random.nextInt(3);
+                var length =
+                        frame.add(
+                                kind == 0
+                                        ? List.of()
+                                        : List.of(assign(frame.dots() + random.nextInt(150), 3)),
+                                round == 0
+                                        ? Optional.of(
+                                                new RequestRecord(
+                                                        Bytes.of("id"), Bytes.of("answer")))
+                                        : Optional.empty(),
+                                kind == 1 ? List.of() : List.of(message),
+                                1 << 20);
+                assertThat(frame.end(frame.transaction()).bytes().length()).isEqualTo(length);
+            }
+            var whole = frame.transaction();
+            assertThat(frame.end(whole)).isEqualTo(FrameCodec.write(whole, BEFORE));
+            assertThat(FrameCodec.read(frame.end(whole), BEFORE))
+                    .isEqualTo(new Decoded.Value<>(whole));
+        }
     }
-    var whole = frame.transaction();
-    assertThat(frame.end(whole)).isEqualTo(FrameCodec.write(whole, BEFORE));
-    assertThat(FrameCodec.read(frame.end(whole), BEFORE)).isEqualTo(new Decoded.Value<>(whole));
-  }
-}
 
-@Test
-void peersGiveEachSectionTheStampOfItsRequest() {
-  var frame = begin(true);
-  var stamps = new ArrayList<Stamp>();
-  for (var i = 0; i < 5; i++) {
-    stamps.add(frame.next().plus(i));
-    assertThat(add(frame, assign(frame.dots() + i, 3), 1 << 20)).isTrue();
-  }
-  var whole = frame.transaction();
+    @Test
+    void peersGiveEachSectionTheStampOfItsRequest() {
+        var frame = begin(true);
+        var stamps = new ArrayList<Stamp>();
+        for (var i = 0; i < 5; i++) {
+            stamps.add(frame.next().plus(i));
+            assertThat(add(frame, assign(frame.dots() + i, 3), 1 << 20)).isTrue();
+        }
+        var whole = frame.transaction();
 
-  var atPeers = whole.payload().sections().stamps(whole.first(), whole.seen(), whole.time());
-  assertThat(whole.payload().effects()).map(effect -> atPeers.apply(effect.offset())).isEqualTo(stamps);
-  assertThat(Sections.split(whole)).map(each -> new Stamp(each.last(), each.first(), each.seen(), each.time())).isEqualTo(stamps);
-  assertThat(stamps).map(Stamp::time).doesNotHaveDuplicates().isSorted().endsWith(whole.time());
-  assertThat(whole.payload().level()).isEqualTo(3);
-}
+        var atPeers = whole.payload().sections().stamps(whole.first(), whole.seen(), whole.time());
+        assertThat(whole.payload().effects())
+                .map(effect -> atPeers.apply(effect.offset()))
+                .isEqualTo(stamps);
+        assertThat(Sections.split(whole))
+                .map(each -> new Stamp(each.last(), each.first(), each.seen(), each.time()))
+                .isEqualTo(stamps);
+        assertThat(stamps)
+                .map(Stamp::time)
+                .doesNotHaveDuplicates()
+                .isSorted()
+                .endsWith(whole.time());
+        assertThat(whole.payload().level()).isEqualTo(3);
+    }
 }

@@ -2,9 +2,6 @@ package io.minidote.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.minidote.replica.KeyChange;
-import io.minidote.transaction.Announcement;
-import io.minidote.membership.Release;
 import io.minidote.base.Bytes;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.AddWinsSet;
@@ -26,15 +23,18 @@ import io.minidote.crdt.StreamOperation;
 import io.minidote.crdt.StringValue;
 import io.minidote.engine.Cluster.Asked;
 import io.minidote.engine.Cluster.Machine;
+import io.minidote.membership.Release;
 import io.minidote.replica.Batch;
 import io.minidote.replica.Change;
 import io.minidote.replica.Input;
 import io.minidote.replica.Intent;
+import io.minidote.replica.KeyChange;
 import io.minidote.replica.Response;
 import io.minidote.replica.Watched;
 import io.minidote.replica.Writing;
 import io.minidote.state.Digest;
 import io.minidote.state.Location;
+import io.minidote.transaction.Announcement;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -306,12 +306,21 @@ class SharedTransactionTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"a, ANNOUNCED, 2", "a b, ANNOUNCED, 2", "a b c d e, ANNOUNCED, 2", "a b, LEVEL_TWO, 6"})
-void aBatchSharesATransactionAtOneListIfAllMembersReadSections(String names, Release release, int expected) {
-var cluster = Cluster.running(names.split(" ", -1));
-for (var name : names.split(" ", -1)) { cluster.releases.put(name, name.equals("a") ? Release.ANNOUNCED : release); cluster.machine(name).restart(); }
-cluster.settle();
-var a = cluster.machine("a");
+    @CsvSource({
+        "a, ANNOUNCED, 2",
+        "a b, ANNOUNCED, 2",
+        "a b c d e, ANNOUNCED, 2",
+        "a b, LEVEL_TWO, 6"
+    })
+    void aBatchSharesATransactionAtOneListIfAllMembersReadSections(
+            String names, Release release, int expected) {
+        var cluster = Cluster.running(names.split(" ", -1));
+        for (var name : names.split(" ", -1)) {
+            cluster.releases.put(name, name.equals("a") ? Release.ANNOUNCED : release);
+            cluster.machine(name).restart();
+        }
+        cluster.settle();
+        var a = cluster.machine("a");
         var list = new Key<>(BUCKET, Bytes.of("list"), Sequence.TYPE);
         var batch =
                 Batch.of(
@@ -335,8 +344,11 @@ var a = cluster.machine("a");
                 .isEqualTo(a.view.clock().get(a.id) - 3);
         assertThat(a.value(list)).isEqualTo(List.of(Bytes.of("y"), Bytes.of("x")));
         cluster.settle();
-for (var name : names.split(" ", -1)) { assertThat(cluster.machine(name).value(list)).isEqualTo(a.value(list)); }
-var before = a.view; a.restart();
+        for (var name : names.split(" ", -1)) {
+            assertThat(cluster.machine(name).value(list)).isEqualTo(a.value(list));
+        }
+        var before = a.view;
+        a.restart();
         assertThat(Digest.of(a.view, before.clock())).isEqualTo(Digest.of(before, before.clock()));
     }
 
@@ -452,72 +464,108 @@ var before = a.view; a.restart();
     }
 
     private static Input batch(String id, List<? extends Change<?, ?, ?>> changes) {
- return new Input.Updates(new Asked(id), VectorClock.EMPTY, Instant.MAX, Batch.of(changes.stream().map(each -> Change.all(List.of(each))).toList()));
-}
+        return new Input.Updates(
+                new Asked(id),
+                VectorClock.EMPTY,
+                Instant.MAX,
+                Batch.of(changes.stream().map(each -> Change.all(List.of(each))).toList()));
+    }
 
-/// Three sites write the same few keys concurrently. In one cluster each batch is one transaction, in the other each update.
-@ParameterizedTest
-@ValueSource(ints = {1, 2, 3})
-void sectionsMergeWithConcurrentUpdatesLikeTransactions(int seed) {
- var names = List.of("a", "b", "c");
- var together = Cluster.running("a", "b", "c");
- var alone = Cluster.running("a", "b", "c");
- var random = new Random(seed);
- for (var round = 0; round < 40; round++) {
-   var all = new ArrayList<Change<?, ?, ?>>();
-   for (var name : names) {
-     var changes = Stream.<Change<?, ?, ?>>generate(() -> atFewKeys(random)).limit(12).toList();
-     all.addAll(changes);
-     // Times of different sites then have the same order in both clusters.
-     together.now = together.now.plusMillis(1);
-     alone.now = alone.now.plusMillis(1);
-     together.machine(name).step(batch("all " + round, changes));
-     for (var i = 0; i < changes.size(); i++) { alone.machine(name).step(update(alone, round + " " + i, changes.get(i))); }
-   }
-   together.settle();
-   alone.settle();
-   var a = together.machine("a").view;
-   for (var name : names) {
-     assertThat(Digest.of(together.machine(name).view, a.clock())).isEqualTo(Digest.of(a, a.clock()));
-   }
-   for (var change : all) {
-     assertThat(together.machine("b").value(change.key())).as("round %d, %s", round, change.key()).isEqualTo(alone.machine("b").value(change.key()));
-   }
- }
- assertThat(together.machine("b").log.size()).isLessThan(alone.machine("b").log.size() / 4);
-}
+    /// Three sites write the same few keys concurrently. In one cluster each batch is one
+    /// transaction, in the other each update.
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3})
+    void sectionsMergeWithConcurrentUpdatesLikeTransactions(int seed) {
+        var names = List.of("a", "b", "c");
+        var together = Cluster.running("a", "b", "c");
+        var alone = Cluster.running("a", "b", "c");
+        var random = new Random(seed);
+        for (var round = 0; round < 40; round++) {
+            var all = new ArrayList<Change<?, ?, ?>>();
+            for (var name : names) {
+                var changes =
+                        Stream.<Change<?, ?, ?>>generate(() -> atFewKeys(random))
+                                .limit(12)
+                                .toList();
+                all.addAll(changes);
+                // Times of different sites then have the same order in both clusters.
+                together.now = together.now.plusMillis(1);
+                alone.now = alone.now.plusMillis(1);
+                together.machine(name).step(batch("all " + round, changes));
+                for (var i = 0; i < changes.size(); i++) {
+                    alone.machine(name).step(update(alone, round + " " + i, changes.get(i)));
+                }
+            }
+            together.settle();
+            alone.settle();
+            var a = together.machine("a").view;
+            for (var name : names) {
+                assertThat(Digest.of(together.machine(name).view, a.clock()))
+                        .isEqualTo(Digest.of(a, a.clock()));
+            }
+            for (var change : all) {
+                assertThat(together.machine("b").value(change.key()))
+                        .as("round %d, %s", round, change.key())
+                        .isEqualTo(alone.machine("b").value(change.key()));
+            }
+        }
+        assertThat(together.machine("b").log.size()).isLessThan(alone.machine("b").log.size() / 4);
+    }
 
-@Test
-void aPeerReportsEachRequestOfABatch() {
- var cluster = Cluster.running("a", "b");
- var b = cluster.machine("b");
- b.step(new Input.Notify(true));
- var delete = new Change<>(string("x"), new StringValue.Operation.Reset());
+    @Test
+    void aPeerReportsEachRequestOfABatch() {
+        var cluster = Cluster.running("a", "b");
+        var b = cluster.machine("b");
+        b.step(new Input.Notify(true));
+        var delete = new Change<>(string("x"), new StringValue.Operation.Reset());
 
- assertThat(transactions(cluster.machine("a"), batch("all", List.of(assign("x", "1"), increment("x"), delete, assign("x", "2"))))).containsExactly(4);
- cluster.settle();
+        assertThat(
+                        transactions(
+                                cluster.machine("a"),
+                                batch(
+                                        "all",
+                                        List.of(
+                                                assign("x", "1"),
+                                                increment("x"),
+                                                delete,
+                                                assign("x", "2")))))
+                .containsExactly(4);
+        cluster.settle();
 
- assertThat(b.notices).map(KeyChange.Changed.class::cast).map(change -> change.before() + " " + change.after())
-    .containsExactly("false true", "true true", "true false", "false true");
-}
+        assertThat(b.notices)
+                .map(KeyChange.Changed.class::cast)
+                .map(change -> change.before() + " " + change.after())
+                .containsExactly("false true", "true true", "true false", "false true");
+    }
 
-@Test
-void messagesShareATransaction() {
- var cluster = Cluster.running("a", "b");
- var inputs = new ArrayList<Input>();
- for (var i = 0; i < 3; i++) {
-   var message = new Announcement(Bytes.of("news"), Bytes.of(i));
-   inputs.add(new Input.Update(new Asked("message " + i), VectorClock.EMPTY, Instant.MAX, writing -> { writing.announce(message); return new Intent.Outcome.Done(0); }));
-   inputs.add(update(cluster, "update " + i, increment("k" + i)));
- }
+    @Test
+    void messagesShareATransaction() {
+        var cluster = Cluster.running("a", "b");
+        var inputs = new ArrayList<Input>();
+        for (var i = 0; i < 3; i++) {
+            var message = new Announcement(Bytes.of("news"), Bytes.of(i));
+            inputs.add(
+                    new Input.Update(
+                            new Asked("message " + i),
+                            VectorClock.EMPTY,
+                            Instant.MAX,
+                            writing -> {
+                                writing.announce(message);
+                                return new Intent.Outcome.Done(0);
+                            }));
+            inputs.add(update(cluster, "update " + i, increment("k" + i)));
+        }
 
- assertThat(transactions(cluster.machine("a"), inputs.toArray(Input[]::new))).containsExactly(4);
- cluster.settle();
+        assertThat(transactions(cluster.machine("a"), inputs.toArray(Input[]::new)))
+                .containsExactly(4);
+        cluster.settle();
 
- assertThat(cluster.machine("b").announced).map(Announcement::text).containsExactly(Bytes.of(0), Bytes.of(1), Bytes.of(2));
-}
+        assertThat(cluster.machine("b").announced)
+                .map(Announcement::text)
+                .containsExactly(Bytes.of(0), Bytes.of(1), Bytes.of(2));
+    }
 
-/// Updates that come as one request have the results of single ones.
+    /// Updates that come as one request have the results of single ones.
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3})
     void updatesThatComeTogetherHaveTheSameResults(int seed) {

@@ -21,8 +21,8 @@ class UsedKeysTest {
             IntStream.range(from, from + MOST).forEach(i -> used.add(Bytes.of(i)));
 
             assertThat(used.isClosed(Bytes.of(from))).isFalse();
-used.close();
-assertThat(used.isFull()).isTrue();
+            used.close();
+            assertThat(used.isFull()).isTrue();
             assertThat(IntStream.range(0, KEYS).filter(i -> used.isClosed(Bytes.of(i))).toArray())
                     .isEqualTo(IntStream.range(from, from + MOST).toArray());
             used.clear();

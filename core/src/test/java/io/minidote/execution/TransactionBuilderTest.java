@@ -184,11 +184,12 @@ class TransactionBuilderTest {
                             return key.equals(Bytes.of("k0"));
                         }
 
-
-
                         @Override
                         public Stamp next() {
-                            return stamp; } }, (int) (next().counter() - 1));
+                            return stamp;
+                        }
+                    },
+                    (int) (next().counter() - 1));
             var _ = run(change, steps);
             var _ = run(general, steps);
             change.separate();

@@ -1,6 +1,5 @@
 package io.minidote.node;
 
-import io.minidote.transaction.Sections;
 import io.minidote.base.Decoded;
 import io.minidote.broadcast.Frame;
 import io.minidote.broadcast.Head;
@@ -14,6 +13,7 @@ import io.minidote.runtime.Divergence;
 import io.minidote.runtime.NodeStorage;
 import io.minidote.storage.Disk;
 import io.minidote.storage.OperationLog;
+import io.minidote.transaction.Sections;
 import io.minidote.transaction.Transaction;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -267,13 +267,21 @@ final class UpdateReissuer implements Runnable {
                     && parts > 0) {
                 skipIncomplete(frame);
             }
-            if (frame.first().counter() > cut) { Sections.split(whole).forEach(this::next); } }
+            if (frame.first().counter() > cut) {
+                Sections.split(whole).forEach(this::next);
+            }
+        }
 
-private void next(Tagged<Transaction> section) {
- var update = section.with(section.payload().only(effect -> !Upgrade.isAnnouncement(effect.key())));
- var changes = update.payload().effects().size();
- if (changes == 0) { return; }
- try {
+        private void next(Tagged<Transaction> section) {
+            var update =
+                    section.with(
+                            section.payload()
+                                    .only(effect -> !Upgrade.isAnnouncement(effect.key())));
+            var changes = update.payload().effects().size();
+            if (changes == 0) {
+                return;
+            }
+            try {
                 var reissued =
                         reissue(
                                 by,

@@ -1,6 +1,5 @@
 package io.minidote.sim;
 
-import io.minidote.transaction.Sections;
 import io.minidote.base.Decoded;
 import io.minidote.broadcast.Frame;
 import io.minidote.broadcast.Tagged;
@@ -13,6 +12,7 @@ import io.minidote.sim.checker.Event;
 import io.minidote.sim.checker.PromiseBroken;
 import io.minidote.sim.disk.SimulatedDisk;
 import io.minidote.storage.OperationLog;
+import io.minidote.transaction.Sections;
 import io.minidote.transaction.Transaction;
 import java.io.IOException;
 import java.time.Duration;
@@ -110,7 +110,11 @@ final class ArchivedDisk {
         var unshared = new ArrayDeque<Tagged<Transaction>>();
         try {
             disk.restart();
-            OperationLog.salvage(disk, replica, cut + 1, frame -> unshared.addAll(Sections.split(decode(frame))));
+            OperationLog.salvage(
+                    disk,
+                    replica,
+                    cut + 1,
+                    frame -> unshared.addAll(Sections.split(decode(frame))));
         } catch (IOException failed) {
             throw new PromiseBroken(
                     "P10 identity",

@@ -1,6 +1,5 @@
 package io.minidote.sim;
 
-import io.minidote.transaction.Sections;
 import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
 import io.minidote.broadcast.AntiEntropy;
@@ -31,6 +30,7 @@ import io.minidote.storage.Snapshots;
 import io.minidote.storage.StoredSnapshot;
 import io.minidote.store.Layout;
 import io.minidote.transaction.Effect;
+import io.minidote.transaction.Sections;
 import io.minidote.transaction.Transaction;
 import java.io.IOException;
 import java.util.ArrayDeque;

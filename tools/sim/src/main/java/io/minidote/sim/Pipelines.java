@@ -17,13 +17,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 
-/// Batches of an intent and small updates behind it, on a few keys of one type each. So all kinds of
-/// updates follow each other at one key, in the sections of one transaction.
+/// Batches of an intent and small updates behind it, on a few keys of one type each. So all kinds
+/// of updates follow each other at one key, in the sections of one transaction.
 final class Pipelines {
 
     private static final Bytes BUCKET = Bytes.of("plain");
-    private static final Key<StringValue, StringValue.Operation, StringValue.Effect> STRING = new Key<>(BUCKET, Bytes.of(0), StringValue.TYPE);
-private static final int MOST = 6;
+    private static final Key<StringValue, StringValue.Operation, StringValue.Effect> STRING =
+            new Key<>(BUCKET, Bytes.of(0), StringValue.TYPE);
+    private static final int MOST = 6;
 
     private Pipelines() {}
 
@@ -69,11 +70,13 @@ private static final int MOST = 6;
         var name = Bytes.of(chance.below(3));
         var n = chance.below(20);
         var value = Bytes.of(n);
-        if (n % 3 == 0) { return undoing(kind, key, name, n); }
-return switch (kind) {
-case 0 -> new Change<>(STRING, new StringValue.Operation.Assign(value));
-case 1 -> new Change<>(STRING, new StringValue.Operation.Increment(n - 5));
-case 2 ->
+        if (n % 3 == 0) {
+            return undoing(kind, key, name, n);
+        }
+        return switch (kind) {
+            case 0 -> new Change<>(STRING, new StringValue.Operation.Assign(value));
+            case 1 -> new Change<>(STRING, new StringValue.Operation.Increment(n - 5));
+            case 2 ->
                     new Change<>(
                             new Key<>(BUCKET, key, AddWinsSet.TYPE),
                             new AddWinsSet.Operation.Add(List.of(name)));
@@ -95,15 +98,32 @@ case 2 ->
         };
     }
 
-/// An update that removes or changes the result of others.
-private static Change<?, ?, ?> undoing(int kind, Bytes key, Bytes name, int n) {
- var field = new Field<>(name, StringValue.TYPE);
- return switch (kind) {
-  case 0, 1 -> new Change<>(STRING, new StringValue.Operation.Reset());
-  case 2 -> new Change<>(new Key<>(BUCKET, key, AddWinsSet.TYPE), new AddWinsSet.Operation.Remove(List.of(name)));
-  case 3 -> new Change<>(new Key<>(BUCKET, key, RecursiveResetMap.TYPE), n % 2 == 0 ? new RecursiveResetMap.Operation.Remove(List.of(field)) : new RecursiveResetMap.Operation.Update(field.change(new StringValue.Operation.Increment(n))));
-  case 4 -> new Change<>(new Key<>(BUCKET, key, ScoredSet.TYPE), n % 2 == 0 ? new ScoredSet.Operation.Remove(List.of(name)) : new ScoredSet.Operation.Increase(name, n));
-  default -> new Change<>(new Key<>(BUCKET, key, Sequence.TYPE), new Sequence.Operation.Delete(n % 2 == 0 ? 0 : -1, 1));
- };
-}
+    /// An update that removes or changes the result of others.
+    private static Change<?, ?, ?> undoing(int kind, Bytes key, Bytes name, int n) {
+        var field = new Field<>(name, StringValue.TYPE);
+        return switch (kind) {
+            case 0, 1 -> new Change<>(STRING, new StringValue.Operation.Reset());
+            case 2 ->
+                    new Change<>(
+                            new Key<>(BUCKET, key, AddWinsSet.TYPE),
+                            new AddWinsSet.Operation.Remove(List.of(name)));
+            case 3 ->
+                    new Change<>(
+                            new Key<>(BUCKET, key, RecursiveResetMap.TYPE),
+                            n % 2 == 0
+                                    ? new RecursiveResetMap.Operation.Remove(List.of(field))
+                                    : new RecursiveResetMap.Operation.Update(
+                                            field.change(new StringValue.Operation.Increment(n))));
+            case 4 ->
+                    new Change<>(
+                            new Key<>(BUCKET, key, ScoredSet.TYPE),
+                            n % 2 == 0
+                                    ? new ScoredSet.Operation.Remove(List.of(name))
+                                    : new ScoredSet.Operation.Increase(name, n));
+            default ->
+                    new Change<>(
+                            new Key<>(BUCKET, key, Sequence.TYPE),
+                            new Sequence.Operation.Delete(n % 2 == 0 ? 0 : -1, 1));
+        };
+    }
 }

@@ -1,0 +1,166 @@
+package io.minidote.execution;
+
+import io.minidote.clock.VectorClock;
+import io.minidote.crdt.Key;
+import io.minidote.state.Location;
+import io.minidote.state.Slot;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/// Drops the metadata that only effects concurrent with stable ones would need.
+///
+/// A key is _listed_ when it gets such metadata, and further writes cost nothing here. A sweep
+/// visits it when all events up to its listing are stable. Under load sweeps wait for a second, so
+/// that a busy key is rewritten once for many updates.
+///
+/// A key that stays unstable, as while a member is away, is _filed_ in [UnstableObjects] until its
+/// dot is stable or it changes again. Each unstable key is listed or filed.
+///
+/// The objects may thus keep metadata that the stable clock of their view covers. Digests drop it
+/// before they compare.
+final class Stabilizer {
+
+    /// The longest time for which a key stays listed.
+    private static final Duration LONGEST = Duration.ofSeconds(1);
+
+    /// Sweeps of up to this number of keys don't wait.
+    private static final int FEW = 64;
+
+    /// A step begins no further batch after this number of keys.
+    private static final int SLICE = 4_096;
+
+    /// The number of keys fetched at a time: they stay in the processor's cache until their turn.
+    private static final int TOGETHER = 64;
+
+    /// The keys that one step has listed.
+    ///
+    /// @param delivered the clock after that step
+    private record Batch(VectorClock delivered, Instant at, List<Location> keys) {}
+
+    private final Set<Location> listed = new HashSet<>(); // never iterated
+    private final Deque<Batch> batches = new ArrayDeque<>();
+    private final UnstableObjects filed = new UnstableObjects();
+
+    /// The keys that the current step has listed.
+    private List<Location> latest = new ArrayList<>();
+
+    /// Whether the running sweep has dropped anything.
+    private boolean hasDropped;
+
+    /// Notes the change of a key that was or is unstable.
+    void changed(Location location, Slot before, Slot after) {
+        if (before.isUnstable()) {
+            if (filed.size() == 0) {
+                return; // it is listed
+            }
+            filed.remove(location, before);
+        }
+        if (after.isUnstable() && listed.add(location)) {
+            latest.add(location);
+        }
+    }
+
+    /// Adds an unstable key of a saved or merged state.
+    void enter(Location location, Slot slot) {
+        filed.add(location, slot);
+    }
+
+    /// Whether no sweep is to come unless more events become stable.
+    boolean isIdle() {
+        return listed.isEmpty();
+    }
+
+    /// Sweeps the keys that are due, at the end of a step.
+    ///
+    /// @param now a time that never goes back
+    /// @return whether anything was dropped
+    boolean step(WorkingState state, VectorClock stable, VectorClock delivered, Instant now) {
+        hasDropped = false;
+        sweepFiled(state, stable);
+        endBatch(delivered, now);
+        var waits = listed.size() > FEW && !stable.covers(delivered);
+        for (var swept = 0; swept < SLICE && !batches.isEmpty(); ) {
+            var batch = batches.element();
+            var isStable = stable.covers(batch.delivered);
+            if ((waits || !isStable) && now.isBefore(batch.at.plus(LONGEST))) {
+                break;
+            }
+            batches.remove();
+            sweep(state, batch.keys, stable, isStable && !batch.delivered.covers(delivered));
+            swept += batch.keys.size();
+        }
+        endBatch(delivered, now);
+        return hasDropped;
+    }
+
+    private void endBatch(VectorClock delivered, Instant now) {
+        if (!latest.isEmpty()) {
+            batches.add(new Batch(delivered, now, latest));
+            latest = new ArrayList<>();
+        }
+    }
+
+    /// Drops all that `stable` allows, at once.
+    void sweepAll(WorkingState state, VectorClock stable) {
+        fileAll(state);
+        sweepFiled(state, stable);
+    }
+
+    private void sweepFiled(WorkingState state, VectorClock stable) {
+        if (filed.size() > 0) {
+            var due = filed.due(stable).stream().map(Location::of).filter(listed::add).toList();
+            sweep(state, due, stable, false);
+        }
+    }
+
+    /// @param keys listed ones
+    /// @param listsAgain whether a key that stays unstable has changed since it was listed
+    private void sweep(
+            WorkingState state, List<Location> keys, VectorClock stable, boolean listsAgain) {
+        for (var from = 0; from < keys.size(); from += TOGETHER) {
+            var some = keys.subList(from, Math.min(from + TOGETHER, keys.size()));
+            some.forEach(key -> state.expect(key.bucket(), key.key()));
+            state.fetch();
+            for (var key : some) {
+                var before = state.slot(key);
+                var after = before.stabilize(stable);
+                if (after != before) {
+                    state.put(key, before, after);
+                    hasDropped = true;
+                }
+                if (listsAgain && after.isUnstable()) {
+                    latest.add(key);
+                } else {
+                    file(key, after);
+                }
+            }
+        }
+    }
+
+    private void file(Location key, Slot slot) {
+        listed.remove(key);
+        if (slot.isUnstable()) {
+            filed.add(key, slot);
+        }
+    }
+
+    private void fileAll(WorkingState state) {
+        while (!batches.isEmpty()) {
+            batches.remove().keys.forEach(key -> file(key, state.slot(key)));
+        }
+        latest.forEach(key -> file(key, state.slot(key)));
+        latest = new ArrayList<>();
+    }
+
+    /// The objects that wait for something in `upTo` that is not in `from`.
+    List<Key<?, ?, ?>> between(WorkingState state, VectorClock from, VectorClock upTo) {
+        fileAll(state);
+        return filed.between(from, upTo);
+    }
+}
