@@ -47,7 +47,7 @@ public final class CausalReader extends ByteReader {
         if (!ReplicaId.isName(name)) {
             throw malformed(start, "a replica's name", "'" + name + "'");
         }
-        var replica = new ReplicaId(name, readLong());
+        var replica = SharedIds.of(new ReplicaId(name, readLong()));
         if (replicas.find(replica) > 0) {
             throw malformed(start, "the number of " + replica, "its name again");
         }

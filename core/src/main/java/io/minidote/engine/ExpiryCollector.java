@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedSet;
+import java.util.function.BiConsumer;
 import java.util.stream.LongStream;
 
 /// Removes expired content, once no replica can extend its life.
@@ -202,15 +203,16 @@ final class ExpiryCollector {
     private List<Expired> expired(long time) {
         var most = context.settings.expiring().keys();
         var expired = new ArrayList<Expired>();
-        index().keys()
-                .forEachUpTo(
-                        time,
-                        most,
-                        (location, slot) -> {
-                            if (isKnown(location, slot, reached.stable())) {
-                                expired.add(new Expired(location, Optional.empty()));
-                            }
-                        });
+        BiConsumer<Location, Slot> candidate =
+                (location, slot) -> {
+                    if (isKnown(location, slot, reached.stable())) {
+                        expired.add(new Expired(location, Optional.empty()));
+                    }
+                };
+        for (var location : index().leftovers().settled(reached.stable(), most)) {
+            candidate.accept(location, context.state.slot(location));
+        }
+        index().keys().forEachUpTo(time, most - expired.size(), candidate);
         for (var location : index().maps().upTo(time, most)) {
             context.state
                     .get(location.map())

@@ -8,6 +8,7 @@ import io.minidote.broadcast.PeerMessage;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
+import io.minidote.clock.SharedIds;
 import io.minidote.codec.FrameCodec;
 import io.minidote.execution.Parts;
 import io.minidote.membership.JoinDecision;
@@ -88,7 +89,7 @@ public final class Replica {
 
     /// A replica with the state `saved`. [#replay] applies what the log has beyond it.
     public Replica(ReplicaId self, Settings settings, SavedState saved) {
-        context = new ReplicaContext(self, settings, saved);
+        context = new ReplicaContext(SharedIds.of(self), settings, saved);
         writer = new Writer(context);
         clientRequests = new ClientRequests(context, writer);
         rightsHandler = new RightsHandler(context, writer);

@@ -202,9 +202,9 @@ public final class KeyExpiryIndex {
         }
     }
 
-    /// The same for the keys of [#upTo].
+    /// The same for the keys of [#upTo], without those that are only [left over][Leftovers].
     public void forEachUpTo(long millis, int most, BiConsumer<Location, Slot> action) {
-        new Search(millis, most, _ -> true, action).run(entries, LEFT_OVER);
+        new Search(millis, most, _ -> true, action).run(entries, 0);
     }
 
     /// Reads the records of entries, several at a time. Keys that share a place are found together,

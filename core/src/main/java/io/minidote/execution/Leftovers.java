@@ -2,7 +2,9 @@ package io.minidote.execution;
 
 import io.minidote.clock.VectorClock;
 import io.minidote.state.Location;
-import java.util.HashMap;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -21,8 +23,8 @@ public final class Leftovers {
     /// removals.
     private static final int MOST_SPANS = 32;
 
-    /// The span in which each key became empty.
-    private final Map<Location, Long> since = new HashMap<>(); // never iterated
+    /// The span in which each key became empty, the earliest first.
+    private final Map<Location, Long> since = new LinkedHashMap<>();
 
     private final TreeMap<Long, VectorClock> spans = new TreeMap<>();
     private long span;
@@ -54,9 +56,22 @@ public final class Leftovers {
     /// Whether a key has content, or is empty at every replica with the events in `stable`.
     public boolean isSettled(Location location, VectorClock stable) {
         var emptied = since.get(location);
-        if (emptied == null) {
-            return true;
+        return emptied == null || isKnown(emptied, stable);
+    }
+
+    /// The earliest keys that are empty at every replica with the events in `stable`.
+    public List<Location> settled(VectorClock stable, int most) {
+        var keys = new ArrayList<Location>();
+        for (var each : since.entrySet()) {
+            if (keys.size() == most || !isKnown(each.getValue(), stable)) {
+                break;
+            }
+            keys.add(each.getKey());
         }
+        return keys;
+    }
+
+    private boolean isKnown(long emptied, VectorClock stable) {
         var next = spans.higherEntry(emptied);
         return next != null && stable.covers(next.getValue());
     }

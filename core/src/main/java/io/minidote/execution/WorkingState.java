@@ -34,9 +34,7 @@ import io.minidote.transaction.Effect;
 import io.minidote.transaction.RequestRecord;
 import io.minidote.transaction.Transaction;
 import java.time.Instant;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -69,9 +67,6 @@ public final class WorkingState implements BaseState {
     private Optional<Announced> announced = Optional.empty();
 
     private record Announced(Upgrade upgrade, int level, StrongKeys strong) {}
-
-    /// One object for each replica id: states keep the ids that effects bring.
-    private final Map<ReplicaId, ReplicaId> names = new HashMap<>(); // never iterated
 
     public WorkingState(View view, DedupWindow window, Release release) {
         this(view, window, release, Optional.empty());
@@ -344,8 +339,9 @@ public final class WorkingState implements BaseState {
     }
 
     private RememberedReplies with(RequestRecord once, Dot first, HybridTime time) {
-        var by = new Dot(names.computeIfAbsent(first.replica(), name -> name), first.counter());
-        return answers.with(once.request(), new RememberedReplies.Answer(once.answer(), time, by));
+
+        return answers.with(
+                once.request(), new RememberedReplies.Answer(once.answer(), time, first));
     }
 
     /// By how many bytes the remembered replies grow with a transaction.
@@ -353,10 +349,8 @@ public final class WorkingState implements BaseState {
         return with(once, first, time).weight() - answers.weight();
     }
 
-    private IntFunction<Stamp> stamps(Tagged<Transaction> tagged, HybridTime time) {
-        var origin = tagged.first().replica();
-        var first = new Dot(names.computeIfAbsent(origin, name -> name), tagged.first().counter());
-        return tagged.payload().sections().stamps(first, tagged.seen(), time);
+    private static IntFunction<Stamp> stamps(Tagged<Transaction> tagged, HybridTime time) {
+        return tagged.payload().sections().stamps(tagged.first(), tagged.seen(), time);
     }
 
     /// Applies effects. Those that follow each other at one key read and write its record once.

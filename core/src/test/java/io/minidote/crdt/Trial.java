@@ -304,7 +304,10 @@ final class Trial<S extends Crdt<S, O, E>, O, E> {
         replica.state = before.stabilize(stable);
         var forgot = !before.equals(replica.state);
         var awaited = before.awaitsStability();
-if (before.isUnstable() == awaited.isEmpty()) { throw failure("%s awaited %s, which isUnstable contradicts".formatted(replica.id, awaited)); }
+        if (before.isUnstable() == awaited.isEmpty()) {
+            throw failure(
+                    "%s awaited %s, which isUnstable contradicts".formatted(replica.id, awaited));
+        }
         if (!(before instanceof Twist.Twisted) && forgot != awaited.anyMatch(stable::contains)) {
             throw failure(
                     "%s awaited %s and forgot %s"

@@ -49,7 +49,9 @@ class StabilizationTest {
     void aCalmReplicaDropsAllAtOnce(int count) {
         push(0, count);
         assertThat(unstable(count)).isEqualTo(count);
-        for (var i = 0; i < 10 && !a.view.stable().covers(a.view.clock()); i++) { cluster.pass(50); }
+        for (var i = 0; i < 10 && !a.view.stable().covers(a.view.clock()); i++) {
+            cluster.pass(50);
+        }
         assertThat(unstable(count)).isZero();
     }
 

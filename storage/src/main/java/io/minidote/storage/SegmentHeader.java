@@ -1,5 +1,6 @@
 package io.minidote.storage;
 
+import io.minidote.clock.SharedIds;
 import io.minidote.base.ByteReader;
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
@@ -184,7 +185,7 @@ record SegmentHeader(
         if (!ReplicaId.isName(name)) {
             throw in.malformed(start, "a replica's name", "'" + name + "'");
         }
-        return new ReplicaId(name, in.readLong());
+        return SharedIds.of(new ReplicaId(name, in.readLong()));
     }
 
     private static int checksum(byte[] start, byte[] body) {
