@@ -18,6 +18,7 @@ import io.minidote.replica.RequestId;
 import io.minidote.transaction.Announcement;
 import io.minidote.transaction.Effect;
 import io.minidote.transaction.RequestRecord;
+import io.minidote.transaction.Sections;
 import io.minidote.transaction.Transaction;
 import java.util.HexFormat;
 import java.util.List;
@@ -27,6 +28,8 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class FrameCodecTest {
 
@@ -157,6 +160,29 @@ class FrameCodecTest {
                                 + "036b6579"
                                 + "01010178",
                         "09" + "000162123456789abcdef0");
+    }
+
+    @Test
+    void goldenBytesOfSections() {
+        var sections = Sections.beginningAt(new int[] {1, 3}, 2);
+        assertThat(
+                        payload(
+                                new Transaction.Changes(
+                                        List.of(), Optional.empty(), List.of(), sections)))
+                .isEqualTo("0b" + "02" + "01" + "02" + "00");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "0b0000, further sections",
+        "0b02010000, ascending places",
+        "0b010400, places below 4"
+    })
+    void sectionsLieWithinTheDots(String hex, String expected) {
+        assertThat(FrameCodec.readParts(List.of(Bytes.owning(HexFormat.of().parseHex(hex))), 4))
+                .isInstanceOf(Decoded.Malformed.class)
+                .asString()
+                .contains(expected);
     }
 
     @Test

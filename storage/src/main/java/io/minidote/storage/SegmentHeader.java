@@ -1,11 +1,11 @@
 package io.minidote.storage;
 
-import io.minidote.clock.SharedIds;
 import io.minidote.base.ByteReader;
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
 import io.minidote.clock.ReplicaId;
+import io.minidote.clock.SharedIds;
 import io.minidote.clock.VectorClock;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -76,7 +76,7 @@ final class Groups {
             }
             logged = logged.with(tagged.last());
             run.tell(new Event.Adopted(group, tagged.after()));
-            run.tell(new Event.Appended(group, tagged));
+            Event.ofAppend(group, tagged).forEach(run::tell);
         }
     }
 }

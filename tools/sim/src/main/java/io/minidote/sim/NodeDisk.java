@@ -30,7 +30,6 @@ import io.minidote.storage.Snapshots;
 import io.minidote.storage.StoredSnapshot;
 import io.minidote.store.Layout;
 import io.minidote.transaction.Effect;
-import io.minidote.transaction.Sections;
 import io.minidote.transaction.Transaction;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -151,7 +150,7 @@ final class NodeDisk {
             check(each.payload().level(), each);
             trace("appends", each, each.time().packed());
             run.groups.beforeAppend(each);
-            Sections.split(each).forEach(section -> run.tell(new Event.Appended(self, section)));
+            Event.ofAppend(self, each).forEach(run::tell);
             each.payload().effects().forEach(effect -> count(effect, each.first().replica()));
         }
         unsynced.addAll(group);

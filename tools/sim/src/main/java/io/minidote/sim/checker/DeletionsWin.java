@@ -34,7 +34,7 @@ final class DeletionsWin extends Checker {
                 added.removeIf(each -> isLost(each.stamp().dot(), at, recovered));
                 deletions.removeIf(dot -> isLost(dot, at, recovered));
             }
-            case Event.Appended(var at, var tagged) -> {
+            case Event.SectionAppended(var at, var tagged) -> {
                 if (!tagged.first().replica().equals(at)) {
                     return;
                 }

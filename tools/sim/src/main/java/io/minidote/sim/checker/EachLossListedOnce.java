@@ -51,7 +51,7 @@ final class EachLossListedOnce extends Checker {
                 since.put(at, recovered.get(at));
             }
             case Event.Adopted(var at, var clock) -> since.put(at, clock.get(at));
-            case Event.Appended(var at, var tagged) -> {
+            case Event.SectionAppended(var at, var tagged) -> {
                 if (tagged.first().replica().equals(at)) {
                     var time =
                             tagged.payload() instanceof Transaction.Reissued reissued

@@ -55,7 +55,8 @@ final class EachServedInTurn extends Checker {
             case Event.Asked(var at, var request) when request.kind() == Event.Kind.TAKE ->
                     waiting.computeIfAbsent(at, _ -> new LinkedHashMap<>())
                             .put(request.number(), request);
-            case Event.Appended(var at, var tagged) when tagged.first().replica().equals(at) ->
+            case Event.SectionAppended(var at, var tagged)
+                    when tagged.first().replica().equals(at) ->
                     Pile.taken(tagged).ifPresent(taken -> took(at, tagged, taken));
             case Event.Answered(var at, var request, var response, _)
                     when request.kind() == Event.Kind.TAKE -> {

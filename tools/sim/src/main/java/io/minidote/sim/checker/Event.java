@@ -15,8 +15,10 @@ import io.minidote.state.PointInTime;
 import io.minidote.state.View;
 import io.minidote.storage.TimeTravel;
 import io.minidote.transaction.Announcement;
+import io.minidote.transaction.Sections;
 import io.minidote.transaction.Transaction;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -58,6 +60,16 @@ public sealed interface Event {
 
     /// A transaction was written to a log, and may yet be lost.
     record Appended(ReplicaId at, Tagged<Transaction> tagged) implements Event {}
+
+    /// A section of that transaction, as a transaction of its own.
+    record SectionAppended(ReplicaId at, Tagged<Transaction> tagged) implements Event {}
+
+    /// The events of one entry of a log.
+    static List<Event> ofAppend(ReplicaId at, Tagged<Transaction> tagged) {
+        var events = new ArrayList<Event>(List.of(new Appended(at, tagged)));
+        Sections.split(tagged).forEach(section -> events.add(new SectionAppended(at, section)));
+        return events;
+    }
 
     /// A frame of a log will survive any crash.
     record Persisted(ReplicaId at, Frame frame) implements Event {}

@@ -56,7 +56,7 @@ final class LivesEndWithTheirValues extends Checker {
     public void on(Event event) {
         switch (event) {
             case Event.Started(var at, _, var recovered, _) -> lose(at, recovered);
-            case Event.Appended(var at, var tagged) -> {
+            case Event.SectionAppended(var at, var tagged) -> {
                 if (tagged.first().replica().equals(at)) {
                     issued(tagged);
                 }

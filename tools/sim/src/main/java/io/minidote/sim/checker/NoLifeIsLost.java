@@ -19,7 +19,7 @@ final class NoLifeIsLost extends Checker {
     @Override
     public void on(Event event) {
         switch (event) {
-            case Event.Appended(_, var tagged) ->
+            case Event.SectionAppended(_, var tagged) ->
                     forgotten |= tagged.payload() instanceof Transaction.Forgotten;
             case Event.Published(var at, var view) -> look(at, view);
             default -> {}

@@ -108,7 +108,7 @@ final class NothingGoneTooEarly extends Checker {
                     told.merge(at, delivered.time(), HybridTime::max);
                 }
             }
-            case Event.Appended(var at, var tagged) -> {
+            case Event.SectionAppended(var at, var tagged) -> {
                 if (tagged.first().replica().equals(at)) {
                     issued(at, tagged);
                 }
