@@ -4,19 +4,15 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Deque;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /// Anti-entropy: sends each peer what it lacks, and requests what this replica lacks.
 ///
@@ -24,7 +20,10 @@ import java.util.function.Consumer;
 /// that the peer has reported. Recent transactions come from memory, older ones from the log. A
 /// window limits the unacknowledged bytes. Catching up and steady state are the same code. *Pull*:
 /// transactions of an origin that does not send them itself are requested from one peer that has
-/// them, so updates also travel through third replicas.
+/// them, so updates also travel through third replicas; see [Puller].
+///
+/// No timeout repeats a transaction. It is sent again after a disconnection, or if the peer
+/// requests it after [Transit] has shown that the first copy is not on its way.
 ///
 /// This class is given only what the log has persisted, so everything it sends may leave. Reported
 /// clocks decide what a peer gets; whether it is connected only decides which peer is tried first.
@@ -61,86 +60,15 @@ public final class AntiEntropy {
     /// Maximum origins that one peer may pull at a time; it requests the others later.
     private static final int MOST_PULLS = 4;
 
-    /// The slowest link that is expected, in bytes per second. A large transaction is sent again
-    /// only after the time that it takes on such a link.
-    private static final long SLOWEST_PER_SECOND = 1 << 20;
-
     /// Maximum bytes that a frame takes in a message beside its own.
     private static final int FRAME_OVERHEAD = 24;
-
-    private record Sent(long last, int bytes) {}
-
-    private record Pulling(ReplicaId from, Instant until) {}
-
-    /// An answer to a pull, and the time by which it has arrived on a slow link.
-    private record Answer(long from, Instant until) {}
-
-    /// Transactions of one origin that a peer has and this replica lacks.
-    ///
-    /// @param since arrival of the latest of them
-    /// @param attempts number of requests, so that the peers that have them are asked in turn. Each
-    ///   origin has its own count: with a common one, several origins that are requested together
-    ///   could ask the same peers for ever
-    private record Lack(Instant since, int attempts) {
-        Lack freshAt(Instant now) {
-            return new Lack(now, attempts);
-        }
-
-        Lack askedAgain() {
-            return new Lack(since, attempts + 1);
-        }
-    }
-
-    private static final class Peer {
-        final ReplicaId id;
-        boolean connected;
-
-        /// The clock that it has reported. Nothing is sent to it before the first report.
-        Optional<VectorClock> clock = Optional.empty();
-
-        VectorClock stable = VectorClock.EMPTY;
-
-        /// Arrival of its latest report.
-        Optional<Instant> reported = Optional.empty();
-
-        /// The last event of this replica that was sent to it.
-        long sent;
-
-        /// Transactions up to this event are sent as whole frames: the peer may lack earlier ones.
-        long wholeUpTo;
-
-        final Deque<Sent> inFlight = new ArrayDeque<>();
-        long inFlightBytes;
-
-        /// Maximum bytes in flight. After a silence it is one message, and doubles with each sign
-        /// of progress. So little is sent twice to a peer that is only slow.
-        long window;
-
-        Instant progressed = Instant.MIN;
-        boolean fetching;
-
-        /// The time until which it may request the state, in place of pruned transactions.
-        Instant prunedUntil = Instant.MIN;
-
-        final Set<ReplicaId> pulls = new HashSet<>(); // never iterated
-
-        /// The latest answers to its pulls that take long, by origin.
-        final Map<ReplicaId, Answer> answers = new HashMap<>(); // never iterated
-
-        Peer(ReplicaId id, Limits limits) {
-            this.id = id;
-            window = limits.windowBytes();
-        }
-
-        long acknowledged(ReplicaId self) {
-            return clock.map(had -> had.get(self)).orElse(0L);
-        }
-    }
 
     private final ReplicaId self;
     private final Limits limits;
     private final Handovers handovers;
+    private final Transit transit;
     private final Out out;
+    private final Puller puller;
     private final Map<ReplicaId, Peer> peers = new TreeMap<>();
 
     /// The latest transactions of this replica that some peer lacks, by first counter.
@@ -151,28 +79,25 @@ public final class AntiEntropy {
     /// The last event of this replica that may be sent.
     private long persisted;
 
-    private final Map<ReplicaId, Pulling> pulling = new TreeMap<>();
-
-    /// The missing transactions by origin.
-    private final Map<ReplicaId, Lack> lacks = new TreeMap<>();
-
-    /// The events that the peers have together; empty after a peer was removed, until [#known()]
-    /// computes them again.
-    private Optional<VectorClock> known = Optional.empty();
-
-    /// Number of lacks so far. Each begins with another peer.
-    private int begun;
-
     private Instant now = Instant.MIN;
 
     /// @param persisted the last event of this replica in its log
+    /// @param waits whether transactions of an origin have arrived and wait for those of another
     public AntiEntropy(
-            ReplicaId self, long persisted, Limits limits, Handovers handovers, Out out) {
+            ReplicaId self,
+            long persisted,
+            Limits limits,
+            Handovers handovers,
+            Transit transit,
+            Predicate<ReplicaId> waits,
+            Out out) {
         this.self = self;
         this.persisted = persisted;
         this.limits = limits;
         this.handovers = handovers;
+        this.transit = transit;
         this.out = out;
+        puller = new Puller(self, peers, transit, waits, out);
     }
 
     public List<PeerState> peers() {
@@ -208,16 +133,21 @@ public final class AntiEntropy {
             known = new Peer(from, limits);
             peers.put(from, known);
         }
-        known.connected = true;
+        if (!known.connected) {
+            known.connected = true;
+            known.connectedAt = now;
+        }
+        transit.heard(from.name());
     }
 
     /// Ends the exchange with a replica that is forgotten or has a successor.
     public void remove(ReplicaId replica) {
         if (peers.remove(replica) != null) {
-            known = Optional.empty();
+            puller.removed();
+            transit.remove(replica.name());
         }
         handovers.remove(replica);
-        pulling.values().removeIf(pull -> pull.from().equals(replica));
+        puller.cancel(replica);
     }
 
     /// The reported clock of the peer with this name.
@@ -249,7 +179,7 @@ public final class AntiEntropy {
                 rewind(peer);
                 peer.answers.clear();
                 peer.window = limits.windowBytes();
-                pulling.values().removeIf(pull -> pull.from().equals(peer.id));
+                puller.cancel(peer.id);
             }
         }
     }
@@ -275,7 +205,7 @@ public final class AntiEntropy {
     private void dropAcknowledged() {
         var everywhere = persisted;
         for (var peer : peers.values()) {
-            everywhere = Math.min(everywhere, peer.acknowledged(self));
+            everywhere = Math.min(everywhere, peer.has(self));
         }
         while (!tail.isEmpty() && tail.firstEntry().getValue().whole().last() <= everywhere) {
             dropFirst();
@@ -284,11 +214,23 @@ public final class AntiEntropy {
 
     /// Continues after the last event that the peer has acknowledged.
     private void rewind(Peer peer) {
-        peer.inFlight.clear();
-        peer.inFlightBytes = 0;
-        peer.sent = peer.acknowledged(self);
+        continueAfter(peer, peer.has(self));
+    }
+
+    private void continueAfter(Peer peer, long last) {
+        while (!peer.inFlight.isEmpty() && peer.inFlight.getLast().last() > last) {
+            peer.inFlightBytes -= peer.inFlight.removeLast().bytes();
+        }
+        dropInFlight(peer, peer.has(self));
+        peer.sent = last;
         peer.wholeUpTo = persisted;
         peer.progressed = now;
+    }
+
+    private static void dropInFlight(Peer peer, long upTo) {
+        while (!peer.inFlight.isEmpty() && peer.inFlight.getFirst().last() <= upTo) {
+            peer.inFlightBytes -= peer.inFlight.remove().bytes();
+        }
     }
 
     /// Sends to each peer as many transactions as its window allows.
@@ -302,13 +244,14 @@ public final class AntiEntropy {
         if (peer == null) {
             return;
         }
-        var before = peer.acknowledged(self);
+        var before = peer.has(self);
         var first = peer.clock.isEmpty();
         peer.clock = Optional.of(peer.clock.orElse(VectorClock.EMPTY).join(report.clock()));
-        known = known.map(together -> together.join(report.clock()));
+        puller.reported(report.clock());
+        peer.hears = report.hears();
         peer.stable = peer.stable.join(report.stable());
         peer.reported = Optional.of(now);
-        var acknowledged = peer.acknowledged(self);
+        var acknowledged = peer.has(self);
         if (first || acknowledged > peer.sent) {
             rewind(peer);
         }
@@ -316,9 +259,7 @@ public final class AntiEntropy {
             peer.progressed = now;
             peer.window = Math.min(2 * peer.window, limits.windowBytes());
             peer.prunedUntil = now;
-            while (!peer.inFlight.isEmpty() && peer.inFlight.getFirst().last() <= acknowledged) {
-                peer.inFlightBytes -= peer.inFlight.remove().bytes();
-            }
+            dropInFlight(peer, acknowledged);
             dropAcknowledged();
         }
         pump(peer);
@@ -327,8 +268,12 @@ public final class AntiEntropy {
     /// Handles the request of a peer for transactions of an origin.
     public void pulled(ReplicaId from, PeerMessage.Pull pull) {
         var peer = peers.get(from);
-        if (peer != null
-                && !isOnItsWay(peer, pull)
+        if (peer == null) {
+            return;
+        }
+        if (pull.origin().equals(self) && peer.clock.isPresent() && pull.from() > peer.has(self)) {
+            pushFrom(peer, pull.from());
+        } else if (!isOnItsWay(peer, pull)
                 && handovers.mayGive(from)
                 && peer.pulls.size() < MOST_PULLS
                 && peer.pulls.add(pull.origin())) {
@@ -342,15 +287,32 @@ public final class AntiEntropy {
         }
     }
 
-    /// Whether a peer requests a large transaction that is already being sent. It can't know that
-    /// before all of it has arrived, and a second copy would only delay the first.
+    /// A peer lacks this replica's events from `first` on. The push brings them in any case, so
+    /// they get no answer of their own.
+    private void pushFrom(Peer peer, long first) {
+        if (first > peer.sent + 1 && first <= persisted) {
+            continueAfter(peer, first - 1);
+        } else if (first <= peer.sent && isLost(peer, first)) {
+            continueAfter(peer, first - 1);
+            peer.window =
+                    Math.min(peer.inFlightBytes + limits.messageBytes(), limits.windowBytes());
+        }
+        pump(peer);
+    }
+
+    private boolean isLost(Peer peer, long event) {
+        return peer.inFlight.stream()
+                .filter(sent -> sent.last() >= event)
+                .findFirst()
+                .map(sent -> transit.mayRepeat(peer.id.name(), sent.mark()))
+                .orElse(true);
+    }
+
     private boolean isOnItsWay(Peer peer, PeerMessage.Pull pull) {
         var answer = peer.answers.get(pull.origin());
-        return answer != null && answer.from() == pull.from() && now.isBefore(answer.until())
-                || pull.origin().equals(self)
-                        && pull.from() <= peer.sent
-                        && !peer.inFlight.isEmpty()
-                        && peer.inFlight.getFirst().bytes() >= SLOWEST_PER_SECOND;
+        return answer != null
+                && pull.from() <= answer.last()
+                && !transit.mayRepeat(peer.id.name(), answer.mark());
     }
 
     /// Handles the frames that were read from the log.
@@ -369,7 +331,6 @@ public final class AntiEntropy {
         } else if (frames.isEmpty() && fetch.from() < wholeFrom) {
             pruned(peer, fetch, wholeFrom);
         } else if (fetch.pulled()) {
-            expectLong(peer, fetch, frames);
             sendAnswer(peer, fetch.origin(), frames);
         } else {
             peer.fetching = false;
@@ -378,14 +339,6 @@ public final class AntiEntropy {
                 sendAll(peer, frames, false);
                 pump(peer);
             }
-        }
-    }
-
-    private void expectLong(Peer peer, Fetch fetch, List<Frame> frames) {
-        var bytes = frames.stream().mapToLong(frame -> frame.bytes().length()).sum();
-        if (bytes >= SLOWEST_PER_SECOND) {
-            var until = now.plusSeconds(bytes / SLOWEST_PER_SECOND);
-            peer.answers.put(fetch.origin(), new Answer(fetch.from(), until));
         }
     }
 
@@ -407,25 +360,26 @@ public final class AntiEntropy {
     public void received(
             ReplicaId from, ReplicaId origin, boolean end, boolean fresh, VectorClock taken) {
         if (fresh) {
-            lacks.computeIfPresent(origin, (_, lack) -> lack.freshAt(now));
+            transit.arrived(from.name());
         }
-        var pull = pulling.get(origin);
-        if (pull == null || !pull.from().equals(from)) {
-            return;
-        }
-        if (end && fresh) {
-            pulling.remove(origin);
-            pullFrom(from, origin, taken);
-        } else if (fresh) {
-            pulling.put(origin, new Pulling(from, now.plus(limits.retryAfter())));
-        }
+        puller.received(from, origin, end, fresh, taken);
+    }
+
+    /// The log of `from` lacks the transactions of `origin` that are missing here.
+    public void refused(ReplicaId from, ReplicaId origin) {
+        puller.refused(from, origin);
+    }
+
+    /// Tells the sender of a probe which of its data are still missing.
+    ///
+    /// @param taken the events taken in here, delivered or waiting
+    public void probed(ReplicaId from, VectorClock taken) {
+        puller.probed(from, taken);
     }
 
     /// True if every peer that can be reached has what it is owed, and nothing is requested.
     public boolean isIdle() {
-        return pulling.isEmpty()
-                && lacks.isEmpty()
-                && peers.values().stream().allMatch(this::isSettled);
+        return puller.isIdle() && peers.values().stream().allMatch(this::isSettled);
     }
 
     private boolean isSettled(Peer peer) {
@@ -436,87 +390,21 @@ public final class AntiEntropy {
                         || peer.sent >= persisted && handovers.mayGive(peer.id));
     }
 
-    /// Sends and requests again what has not arrived in time.
+    /// Probes the peers whose acknowledgements are late, and requests missing transactions.
     ///
     /// @param taken the events taken in here, delivered or waiting
     /// @param pulls whether to request missing transactions
     public void tick(Instant now, VectorClock taken, boolean pulls) {
         this.now = now;
         for (var peer : peers.values()) {
-            if (!peer.inFlight.isEmpty() && !now.isBefore(peer.progressed.plus(patience(peer)))) {
-                rewind(peer);
-                peer.window = Math.min(limits.messageBytes(), limits.windowBytes());
+            if (peer.connected
+                    && peer.sent > peer.has(self)
+                    && !now.isBefore(peer.progressed.plus(transit.patience(peer.id.name())))) {
+                transit.probe(peer.id.name());
             }
             pump(peer);
         }
-        pulling.values().removeIf(pull -> !now.isBefore(pull.until()));
-        if (pulls) {
-            pullLacking(taken);
-        }
-    }
-
-    /// Maximum time until the next acknowledgement of a peer.
-    private Duration patience(Peer peer) {
-        var seconds = peer.inFlight.getFirst().bytes() / SLOWEST_PER_SECOND;
-        return limits.retryAfter().plusSeconds(seconds);
-    }
-
-    /// Requests transactions that peers have reported, that are missing here, and that their origin
-    /// does not send.
-    private void pullLacking(VectorClock taken) {
-        var lacking = taken.lacking(known());
-        lacks.keySet().removeIf(origin -> lacking.get(origin) == 0);
-        for (var origin : lacking.replicas()) {
-            var lack = lacks.computeIfAbsent(origin, _ -> new Lack(now, begun++));
-            if (origin.equals(self) || pulling.containsKey(origin) || comesByItself(origin, lack)) {
-                continue;
-            }
-            var having =
-                    peers.values().stream()
-                            .filter(peer -> peer.connected)
-                            .filter(peer ->
-                                    peer.clock.isPresent()
-                                            && peer.clock.get().get(origin) > taken.get(origin))
-                            .toList();
-            if (!having.isEmpty()) {
-                lacks.put(origin, lack.askedAgain());
-                pullFrom(
-                        having.get(Math.floorMod(lack.attempts(), having.size())).id,
-                        origin,
-                        taken);
-            }
-        }
-    }
-
-    /// The events that the peers have together.
-    private VectorClock known() {
-        if (known.isEmpty()) {
-            known =
-                    Optional.of(
-                            peers.values().stream()
-                                    .flatMap(peer -> peer.clock.stream())
-                                    .reduce(VectorClock.EMPTY, VectorClock::join));
-        }
-        return known.get();
-    }
-
-    private void pullFrom(ReplicaId from, ReplicaId origin, VectorClock taken) {
-        var peer = peers.get(from);
-        if (peer != null
-                && peer.connected
-                && peer.clock.isPresent()
-                && peer.clock.get().get(origin) > taken.get(origin)) {
-            pulling.put(origin, new Pulling(from, now.plus(limits.retryAfter())));
-            out.send(from.name(), new PeerMessage.Pull(origin, taken.get(origin) + 1));
-        }
-    }
-
-    /// Whether the origin is connected and has recently sent some of the missing transactions.
-    private boolean comesByItself(ReplicaId origin, Lack lack) {
-        var peer = peers.get(origin);
-        return peer != null
-                && peer.connected
-                && now.isBefore(lack.since().plus(limits.retryAfter()));
+        puller.tick(now, taken, pulls);
     }
 
     private void pump(Peer peer) {
@@ -557,7 +445,7 @@ public final class AntiEntropy {
         if (peer.inFlight.isEmpty()) {
             peer.progressed = now;
         }
-        peer.inFlight.add(new Sent(frame.last(), frame.bytes().length()));
+        peer.inFlight.add(new Peer.Sent(frame.last(), frame.bytes().length(), transit.mark()));
         peer.inFlightBytes += frame.bytes().length();
         peer.sent = frame.last();
     }
@@ -576,6 +464,10 @@ public final class AntiEntropy {
     private void sendAnswer(Peer peer, ReplicaId origin, Collection<Frame> frames) {
         var parts = parts(frames);
         parts.forEach(part -> handovers.gave(peer.id, origin, part.getLast().last()));
+        if (!parts.isEmpty()) {
+            peer.answers.put(
+                    origin, new Peer.Answer(parts.getLast().getLast().last(), transit.mark()));
+        }
         var last = parts.isEmpty() ? List.<Frame>of() : parts.removeLast();
         parts.forEach(
                 part -> out.send(peer.id.name(), new PeerMessage.Updates(origin, part, false)));

@@ -158,6 +158,11 @@ public final class CausalBroadcast<P> {
         return waitingBytes;
     }
 
+    /// Whether a transaction of `origin` waits for others.
+    public boolean waits(ReplicaId origin) {
+        return queues.containsKey(origin);
+    }
+
     public int waiting() {
         return queues.values().stream().mapToInt(Deque::size).sum();
     }

@@ -16,7 +16,7 @@ import java.time.Duration;
 /// @param transfers `limit.transfers`: maximum peers that receive this replica's state at a time
 /// @param reportEvery time between two reports of the clock while it changes
 /// @param helloEvery time between two greetings, which are sent with all reports, changed or not
-/// @param retryAfter time without progress after which something is sent or requested again
+/// @param retryAfter time without progress after which a request or a probe is repeated
 public record Limits(
         int transactionBytes,
         int earlierTransactionBytes,

@@ -28,6 +28,8 @@ public sealed interface PeerMessage {
                     Brief _,
                     Delivered _,
                     Pull _,
+                    Probe _,
+                    Echo _,
                     Pruned _,
                     AskForState _,
                     State _,
@@ -136,6 +138,13 @@ public sealed interface PeerMessage {
     /// Requests the transactions of `origin` from the counter `from` on. Any replica that has them
     /// can answer.
     record Pull(ReplicaId origin, long from) implements PeerMessage {}
+
+    /// Follows the sender's updates and chunks in their queue; see [Transit]. The receiver answers
+    /// with an [Echo], and then requests the data that it still lacks.
+    record Probe(long number) implements PeerMessage {}
+
+    /// The answer to a [Probe].
+    record Echo(long number) implements PeerMessage {}
 
     /// The log of the sender begins after the transactions of `origin` that the receiver lacks. The
     /// sender's state has them.

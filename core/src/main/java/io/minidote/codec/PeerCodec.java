@@ -61,6 +61,13 @@ public final class PeerCodec {
     private static final int CHAINS = 41;
     private static final int ACCUSED = 42;
 
+    /// A probe is written as a pull of the events of an invented origin with this name, and its
+    /// echo as the empty answer. So replicas of every release answer it.
+    private static final String PROBE = "minidote.probe";
+
+    /// The counter of that pull. No origin reaches it.
+    private static final long PROBE_COUNTER = 1L << 47;
+
     /// The phases by the numbers that are written for them.
     private static final List<Phase> PHASES = List.of(Phase.EMPTY, Phase.JOINING, Phase.COMPLETE);
 
@@ -139,6 +146,17 @@ public final class PeerCodec {
                 out.writeByte(PULL);
                 out.writeReplica(origin);
                 out.writeVarint(from);
+            }
+            case PeerMessage.Probe(var number) -> {
+                out.writeByte(PULL);
+                out.writeReplica(new ReplicaId(PROBE, number));
+                out.writeVarint(PROBE_COUNTER);
+            }
+            case PeerMessage.Echo(var number) -> {
+                out.writeByte(UPDATES);
+                out.writeReplica(new ReplicaId(PROBE, number));
+                out.writeBoolean(true);
+                writeFrames(List.of(), out);
             }
             case PeerMessage.Pruned(var origin, var wholeFrom) -> {
                 out.writeByte(PRUNED);
@@ -265,7 +283,7 @@ public final class PeerCodec {
                                     in.readClock(),
                                     in.readTime(),
                                     in.readBoolean());
-                    case PULL -> new PeerMessage.Pull(in.readReplica(), in.readCounter());
+                    case PULL -> readPull(in);
                     case PRUNED -> new PeerMessage.Pruned(in.readReplica(), in.readCounter());
                     case ASK_FOR_STATE -> new PeerMessage.AskForState(in.readLong(), readIndex(in));
                     case STATE -> readState(in);
@@ -433,10 +451,21 @@ public final class PeerCodec {
         return texts;
     }
 
-    private static PeerMessage.Updates readUpdates(CausalReader in) {
+    private static PeerMessage readPull(CausalReader in) {
+        var origin = in.readReplica();
+        var from = in.readCounter();
+        return from == PROBE_COUNTER && origin.name().equals(PROBE)
+                ? new PeerMessage.Probe(origin.incarnation())
+                : new PeerMessage.Pull(origin, from);
+    }
+
+    private static PeerMessage readUpdates(CausalReader in) {
         var origin = in.readReplica();
         var end = in.readBoolean();
-        return new PeerMessage.Updates(origin, readFrames(origin, in), end);
+        var frames = readFrames(origin, in);
+        return end && frames.isEmpty() && origin.name().equals(PROBE)
+                ? new PeerMessage.Echo(origin.incarnation())
+                : new PeerMessage.Updates(origin, frames, end);
     }
 
     private static PeerMessage.Brief readBrief(CausalReader in) {

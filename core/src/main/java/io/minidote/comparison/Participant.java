@@ -4,8 +4,10 @@ import io.minidote.broadcast.ComparisonMessage;
 import io.minidote.broadcast.ComparisonMessage.Ask;
 import io.minidote.broadcast.ComparisonMessage.Held;
 import io.minidote.broadcast.ComparisonMessage.Hold;
+import io.minidote.broadcast.ComparisonMessage.Keys;
 import io.minidote.broadcast.ComparisonMessage.Unable;
 import io.minidote.broadcast.KeyName;
+import io.minidote.broadcast.Transit;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.state.View;
@@ -54,6 +56,9 @@ public final class Participant {
         @Nullable Ask running;
         HashJob.@Nullable Result latest;
 
+        /// The mark of [Transit] for the latest answer.
+        long mark;
+
         Holding(Hold hold, Optional<Set<KeyName>> only, Instant asked) {
             this.hold = hold;
             this.only = only;
@@ -62,14 +67,17 @@ public final class Participant {
     }
 
     private final Host host;
+    private final Transit transit;
     private final Predicate<KeyName> isTransient;
     private final Duration patience;
     private final Map<ReplicaId, Holding> holdings = new TreeMap<>();
 
     /// @param isTransient accepts the keys that change without an effect
     /// @param patience the time without a request after which a view is dropped
-    public Participant(Host host, Predicate<KeyName> isTransient, Duration patience) {
+    public Participant(
+            Host host, Transit transit, Predicate<KeyName> isTransient, Duration patience) {
         this.host = host;
+        this.transit = transit;
         this.isTransient = isTransient;
         this.patience = patience;
     }
@@ -125,7 +133,13 @@ public final class Participant {
         if (ask.equals(holding.running)) {
             confirm(coordinator, holding);
         } else if (holding.latest != null && holding.latest.ask().equals(ask)) {
-            host.send(coordinator, holding.latest.answer());
+            // Other answers are hardly longer than a probe.
+            if (holding.latest.answer() instanceof Keys
+                    && !transit.mayRepeat(coordinator.name(), holding.mark)) {
+                confirm(coordinator, holding);
+            } else {
+                answer(holding, holding.latest);
+            }
         } else {
             holding.waiting = ask;
         }
@@ -145,8 +159,13 @@ public final class Participant {
             if (result.ask().range().equals(holding.hold.range())) {
                 holding.skipped = Optional.of(result.skipped());
             }
-            host.send(result.coordinator(), result.answer());
+            answer(holding, result);
         }
+    }
+
+    private void answer(Holding holding, HashJob.Result result) {
+        holding.mark = transit.mark();
+        host.send(result.coordinator(), result.answer());
     }
 
     /// Continues with the requests whose events have been published.

@@ -4,6 +4,7 @@ import io.minidote.base.Decoded;
 import io.minidote.broadcast.Expansion;
 import io.minidote.broadcast.Frame;
 import io.minidote.broadcast.PeerMessage;
+import io.minidote.clock.Dot;
 import io.minidote.clock.ReplicaId;
 import io.minidote.codec.BriefCodec;
 import java.util.ArrayDeque;
@@ -44,6 +45,9 @@ final class BriefFrames {
     /// The latest frame of each origin that was requested whole.
     private final Map<ReplicaId, Long> asked = new TreeMap<>();
 
+    /// The event that the first waiting frame of each origin lacked when it was last tried.
+    private final Map<ReplicaId, Dot> lacked = new TreeMap<>();
+
     private long dropped;
     private long malformed;
 
@@ -62,6 +66,15 @@ final class BriefFrames {
 
     long malformed() {
         return malformed;
+    }
+
+    /// Whether frames of `origin` wait for a transaction that has yet to arrive. The events of a
+    /// forgotten replica may be accepted only for a whole frame, so they don't count.
+    boolean waits(ReplicaId origin) {
+        var dot = held.containsKey(origin) ? lacked.get(origin) : null;
+        return dot != null
+                && context.broadcast.tail(dot.replica()).counter() < dot.counter()
+                && !context.membership().isForgotten(dot.replica());
     }
 
     /// @return whether any of them was new and has been taken in
@@ -105,6 +118,7 @@ final class BriefFrames {
         if (queue.isEmpty()) {
             held.remove(origin);
             asked.remove(origin);
+            lacked.remove(origin);
         }
     }
 
@@ -129,6 +143,7 @@ final class BriefFrames {
                 yield Outcome.DONE;
             }
             case Decoded.Value<Expansion>(Expansion.Lacks(var dot)) -> {
+                lacked.put(frame.first().replica(), dot);
                 if (context.broadcast.tail(dot.replica()).counter() >= dot.counter()) {
                     askForWhole(one);
                 }

@@ -82,7 +82,11 @@ final class ComparisonHandler implements Comparison.Host, Participant.Host {
         this.status = status;
         patience = Durations.times(context.settings.limits().retryAfter(), PATIENCE);
         participant =
-                new Participant(this, name -> Parts.isPart(name.bucket(), name.key()), patience);
+                new Participant(
+                        this,
+                        context.transit,
+                        name -> Parts.isPart(name.bucket(), name.key()),
+                        patience);
         round = context.settings.freshCluster();
     }
 

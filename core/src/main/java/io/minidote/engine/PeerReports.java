@@ -65,6 +65,8 @@ final class PeerReports {
         context.membership().members().stream()
                 .filter(member -> member.name().equals(peer))
                 .forEach(context.identityCheck::unreachable);
+        context.transit.disconnected(peer);
+        context.stateFetcher.disconnected(peer);
         context.antiEntropy().disconnected(peer);
         context.joinDecision.forget(peer);
     }

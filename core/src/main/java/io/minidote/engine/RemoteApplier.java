@@ -98,6 +98,9 @@ final class RemoteApplier {
             }
             fresh |= receive(from, arrivals.get(i));
         }
+        if (!fresh && from.equals(updates.origin())) {
+            context.transit.arrivedInVain(from.name());
+        }
         reportReceived(from, updates.origin(), updates.end(), fresh);
     }
 
@@ -117,6 +120,17 @@ final class RemoteApplier {
     void brief(ReplicaId from, PeerMessage.Brief brief) {
         var fresh = briefs.receive(from, brief.frames());
         reportReceived(from, brief.origin(), false, fresh);
+    }
+
+    /// Whether transactions of `origin` have arrived and wait for those of another.
+    boolean waits(ReplicaId origin) {
+        return context.broadcast.waits(origin) || briefs.waits(origin);
+    }
+
+    void probed(ReplicaId from, PeerMessage.Probe probe) {
+        context.send(from.name(), new PeerMessage.Echo(probe.number()));
+        context.antiEntropy().probed(from, context.broadcast.taken());
+        context.stateFetcher.probed(from, context.steadyTime);
     }
 
     private void reportReceived(ReplicaId from, ReplicaId origin, boolean end, boolean fresh) {
@@ -223,6 +237,7 @@ final class RemoteApplier {
     /// A peer's log no longer has the updates that are missing here. Its state has them. The state
     /// of a held origin is not fetched: it contains the result of the bad update.
     void pruned(ReplicaId peer, PeerMessage.Pruned pruned) {
+        context.antiEntropy().refused(peer, pruned.origin());
         var lacking = context.broadcast.taken().get(pruned.origin()) + 1 < pruned.wholeFrom();
         if (lacking
                 && context.phase != Phase.EMPTY

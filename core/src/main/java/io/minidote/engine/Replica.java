@@ -180,7 +180,7 @@ public final class Replica {
                     context.pass(tick); // the first view has the right time
                 }
             }
-            context.begin();
+            context.begin(remoteApplier::waits);
             expiryCollector.made(context.published());
         } else if (onlyReleases(inputs)) {
             for (var input : inputs) {
@@ -307,6 +307,8 @@ public final class Replica {
                 peerReports.disconnected(peer);
                 expiryCollector.beginSpan();
             }
+            case Input.Lost(var peer) -> context.transit.lost(peer);
+            case Input.Arriving(var peer) -> context.transit.arriving(peer);
             case Input.Received(var envelope) -> receive(envelope);
             case Input.Persisted(var appends) -> context.outbox.persisted(appends);
             case Input.Room room -> room(room);
@@ -439,6 +441,8 @@ public final class Replica {
             case PeerMessage.Contacts contacts -> peerReports.received(from, contacts);
             case PeerMessage.Strong strong -> strongHandler.received(from, strong);
             case PeerMessage.Pull pull -> context.antiEntropy().pulled(from, pull);
+            case PeerMessage.Probe probe -> remoteApplier.probed(from, probe);
+            case PeerMessage.Echo(var number) -> context.transit.echoed(from.name(), number);
             case PeerMessage.Pruned pruned -> remoteApplier.pruned(from, pruned);
             case PeerMessage.State chunk -> remoteApplier.state(from, chunk);
             case PeerMessage.AskForState ask -> {

@@ -13,6 +13,7 @@ import io.minidote.broadcast.PeerMessage;
 import io.minidote.broadcast.PeerMessage.Phase;
 import io.minidote.broadcast.Stability;
 import io.minidote.broadcast.Tagged;
+import io.minidote.broadcast.Transit;
 import io.minidote.clock.HybridClock;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
@@ -45,6 +46,7 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 
 /// The context that the parts of one replica share: its identity, data, progress and time.
 final class ReplicaContext {
@@ -67,6 +69,7 @@ final class ReplicaContext {
     final BlockedUpdates blockedUpdates;
     final RightsDemand rightsDemand;
     final Lender lender = new Lender(this);
+    final Transit transit;
     final Donor donor;
     final StateFetcher stateFetcher;
     final IdentityCheck identityCheck = new IdentityCheck();
@@ -162,15 +165,12 @@ final class ReplicaContext {
         keyChangeFeed = new KeyChangeFeed(state, this::expiryTime);
         blockedUpdates = new BlockedUpdates(settings.expectingRequests());
         rightsDemand = new RightsDemand(settings.limits().retryAfter());
-        donor =
-                new Donor(
-                        settings.freshCluster(),
-                        settings.limits().transfers(),
-                        settings.limits().retryAfter(),
-                        new PeerOutput());
+        transit = new Transit(settings.freshCluster(), settings.limits().retryAfter(), this::send);
+        donor = new Donor(settings.freshCluster(), settings.limits(), transit, new PeerOutput());
         stateFetcher =
                 new StateFetcher(
                         settings.limits().retryAfter(),
+                        transit,
                         settings.memory(),
                         state::weight,
                         state::get,
@@ -190,7 +190,8 @@ final class ReplicaContext {
         }
     }
 
-    void begin() {
+    /// @param waits whether transactions of an origin have arrived and wait for those of another
+    void begin(Predicate<ReplicaId> waits) {
         outbox.begin(view());
         watches.published(published(), outbox::emit);
         phase = phaseOf(published().membership());
@@ -202,6 +203,8 @@ final class ReplicaContext {
                                 published().clock().get(self),
                                 settings.limits(),
                                 handovers(),
+                                transit,
+                                waits,
                                 new PeerOutput()));
     }
 
@@ -313,6 +316,7 @@ final class ReplicaContext {
                         ? steadyTime.plus(Duration.between(now, tick.now()))
                         : steadyTime;
         now = tick.now();
+        transit.tick(steadyTime);
         if (!membership().equals(timed)) {
             timed = membership();
             machineClocks.retain(timed::contains);

@@ -181,6 +181,12 @@ public sealed interface Input {
     /// The link has lost the connection to the peer of this name.
     record Disconnected(String peer) implements Input {}
 
+    /// The link may have lost messages for the peer of this name.
+    record Lost(String peer) implements Input {}
+
+    /// Bytes of an incomplete message are arriving from the peer of this name.
+    record Arriving(String peer) implements Input {}
+
     record Received(Envelope envelope) implements Input {}
 
     /// The first `appends` frames of the log will survive a crash.

@@ -1,8 +1,11 @@
 package io.minidote.transfer;
 
 import io.minidote.base.Durations;
+import io.minidote.broadcast.Limits;
 import io.minidote.broadcast.PeerMessage;
+import io.minidote.broadcast.Transit;
 import io.minidote.clock.ReplicaId;
+import io.minidote.codec.StateChunks;
 import io.minidote.replica.Action;
 import io.minidote.replica.Input;
 import io.minidote.replica.Status;
@@ -15,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.TreeMap;
@@ -22,14 +26,19 @@ import java.util.TreeMap;
 /// Sends this replica's state to replicas that lack updates which the logs no longer have.
 ///
 /// Each transfer sends one immutable state, even if the replica changes meanwhile. The receiver
-/// sets the pace by its acknowledgements; at most a window is sent ahead.
+/// sets the pace by its acknowledgements; at most a window is sent ahead. The window grows with
+/// each acknowledgement, up to half of `limit.window`. A chunk is sent again only if the receiver
+/// requests it after [Transit] has shown that the first copy is not on its way.
 public final class Donor {
 
-    /// Maximum chunks that are sent and not yet acknowledged.
+    /// The window in chunks, at the beginning and after a loss. No more are read at a time.
     static final int WINDOW = 16;
 
     /// Number of intervals without a request after which a transfer ends.
     private static final int IDLE = 10;
+
+    /// @param mark see [Transit#mark]
+    private record Sent(long mark, int percent) {}
 
     private static final class Transfer {
         final long number;
@@ -41,6 +50,12 @@ public final class Donor {
 
         /// Number of chunks sent.
         int sent;
+
+        /// Maximum chunks that are sent and not yet acknowledged.
+        int window = WINDOW;
+
+        /// The chunks that are sent and not yet acknowledged, by their index.
+        final NavigableMap<Integer, Sent> inFlight = new TreeMap<>();
 
         boolean reading;
         boolean ended;
@@ -58,6 +73,8 @@ public final class Donor {
     private final int most;
     private final Duration retryAfter;
     private final Duration idleAfter;
+    private final int widestWindow;
+    private final Transit transit;
     private final TransferOutput out;
 
     private final Map<ReplicaId, Transfer> transfers = new TreeMap<>();
@@ -75,12 +92,12 @@ public final class Donor {
 
     /// @param firstNumber random, so that no transfer has the number of one before a restart.
     ///   Otherwise a receiver that continues an old transfer could get chunks of another state
-    /// @param most maximum transfers at a time
-    /// @param retryAfter time after which a replica without an answer repeats its request
-    public Donor(long firstNumber, int most, Duration retryAfter, TransferOutput out) {
-        this.nextNumber = firstNumber;
-        this.most = most;
-        this.retryAfter = retryAfter;
+    public Donor(long firstNumber, Limits limits, Transit transit, TransferOutput out) {
+        nextNumber = firstNumber;
+        most = limits.transfers();
+        retryAfter = limits.retryAfter();
+        widestWindow = (int) Math.max(WINDOW, limits.windowBytes() / 2 / StateChunks.USUAL_BYTES);
+        this.transit = transit;
         idleAfter = Durations.times(retryAfter, IDLE);
         this.out = out;
     }
@@ -91,7 +108,11 @@ public final class Donor {
         var transfer = transfers.get(by);
         if (ask.transfer() == 0) {
             if (transfer != null && transfer.sent > 0) {
-                end(by, transfer);
+                transfer.heard = now;
+                var last = transfer.inFlight.lastEntry();
+                if (last == null || transit.mayRepeat(transfer.to, last.getValue().mark())) {
+                    end(by, transfer);
+                }
             }
             if (!transfers.containsKey(by) && !wanting.contains(by)) {
                 refused.put(by, now);
@@ -114,15 +135,28 @@ public final class Donor {
     }
 
     private void proceed(ReplicaId by, Transfer transfer, int from) {
-        if (transfer.reading || from < transfer.asked || from > transfer.sent) {
-            transfer.asked = Math.clamp(from, transfer.asked, transfer.sent);
+        var isRepeated = from == transfer.asked;
+        var acknowledged = Math.clamp(from, transfer.asked, transfer.sent);
+        transfer.window =
+                Math.min(widestWindow, transfer.window + (acknowledged - transfer.asked + 1) / 2);
+        transfer.asked = acknowledged;
+        while (!transfer.inFlight.isEmpty() && transfer.inFlight.firstKey() < acknowledged) {
+            transfer.percent = transfer.inFlight.pollFirstEntry().getValue().percent();
+        }
+        if (transfer.reading || from != acknowledged) {
             return;
         }
-        if (from == transfer.asked) {
-            transfer.sent = from; // a repeated request: the later chunks have not arrived
-            transfer.ended = false;
+        if (from < transfer.sent) {
+            var mark = transfer.inFlight.firstEntry().getValue().mark();
+            if (isRepeated
+                    ? transit.mayRepeat(transfer.to, mark)
+                    : transit.hasPassed(transfer.to, mark)) {
+                transfer.sent = from;
+                transfer.ended = false;
+                transfer.window = WINDOW;
+                transfer.inFlight.clear();
+            }
         }
-        transfer.asked = from;
         if (transfer.ended && from == transfer.sent) {
             whole++;
             end(by, transfer);
@@ -131,7 +165,7 @@ public final class Donor {
         }
     }
 
-    /// The replicas that receive this replica's state, and how much of it has been sent.
+    /// The replicas that receive this replica's state, and how much of it has arrived.
     public List<Status.Transfer> transfers() {
         return transfers.entrySet().stream()
                 .map(each -> new Status.Transfer(each.getKey(), each.getValue().percent))
@@ -174,7 +208,7 @@ public final class Donor {
     }
 
     private void read(Transfer transfer) {
-        var count = transfer.asked + WINDOW - transfer.sent;
+        var count = Math.min(WINDOW, transfer.asked + transfer.window - transfer.sent);
         if (!transfer.ended && count > 0) {
             transfer.reading = true;
             out.hold(new Action.ReadState(transfer.number, transfer.saved, transfer.sent, count));
@@ -190,9 +224,9 @@ public final class Donor {
                     out.send(
                             transfer.to,
                             new PeerMessage.State(transfer.number, transfer.sent, chunk));
-                    transfer.sent++;
+                    transfer.inFlight.put(
+                            transfer.sent++, new Sent(transit.mark(), chunk.percent()));
                     transfer.ended = chunk.last();
-                    transfer.percent = chunk.percent();
                     bytes += chunk.bytes().length();
                 }
                 read(transfer);

@@ -4,6 +4,7 @@ import io.minidote.base.Decoded;
 import io.minidote.base.Durations;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.broadcast.StateChunk;
+import io.minidote.broadcast.Transit;
 import io.minidote.clock.ReplicaId;
 import io.minidote.codec.SavedCodec;
 import io.minidote.codec.StateChunks;
@@ -33,6 +34,10 @@ public final class StateFetcher {
     /// ended the old one.
     private static final int ATTEMPTS_OF_ONE = 3;
 
+    /// Number of requests that don't count, because the chunks may be queued behind the updates
+    /// that arrive from the donor.
+    private static final int MOST_EXCUSES = 60;
+
     /// Number of usual intervals before the next transfer, after a state that did not fit.
     private static final int PATIENCE = 30;
 
@@ -51,7 +56,14 @@ public final class StateFetcher {
 
         int percent;
         final TreeMap<Integer, StateChunk> ahead = new TreeMap<>();
+        Instant askedAt = Instant.MIN;
+
+        /// The requests since the latest chunk: those that the donor has not answered although it
+        /// is heard, those while it is silent, and those that don't count.
         int attempts;
+
+        int silences;
+        int excuses;
         Instant progressed;
 
         Transfer(ReplicaId donor, StateChunks.Reader reader, Instant now) {
@@ -62,6 +74,7 @@ public final class StateFetcher {
     }
 
     private final Duration retryAfter;
+    private final Transit transit;
     private final MemoryLimit memory;
     private final LongSupplier weightHere;
     private final SavedCodec.Known known;
@@ -87,12 +100,14 @@ public final class StateFetcher {
     /// @param layout the layout of the objects in memory
     public StateFetcher(
             Duration retryAfter,
+            Transit transit,
             MemoryLimit memory,
             LongSupplier weightHere,
             SavedCodec.Known known,
             Layout layout,
             TransferOutput out) {
         this.retryAfter = retryAfter;
+        this.transit = transit;
         this.memory = memory;
         this.weightHere = weightHere;
         this.known = known;
@@ -154,7 +169,8 @@ public final class StateFetcher {
             refusal = Optional.empty();
             var transfer = new Transfer(donor, new StateChunks.Reader(known, layout), now);
             current = Optional.of(transfer);
-            ask(transfer);
+            transit.measure(donor.name());
+            ask(transfer, now);
         }
     }
 
@@ -166,7 +182,20 @@ public final class StateFetcher {
         }
     }
 
-    private void ask(Transfer transfer) {
+    /// Every chunk that the donor sent before its probe has arrived or is lost.
+    public void probed(ReplicaId from, Instant now) {
+        current.filter(transfer -> transfer.donor.equals(from))
+                .ifPresent(transfer -> ask(transfer, now));
+    }
+
+    /// No chunk is queued behind the updates of a new connection.
+    public void disconnected(String peer) {
+        current.filter(transfer -> transfer.donor.name().equals(peer))
+                .ifPresent(transfer -> transfer.excuses = MOST_EXCUSES);
+    }
+
+    private void ask(Transfer transfer, Instant now) {
+        transfer.askedAt = now;
         transfer.asked = transfer.next;
         out.send(
                 transfer.donor.name(), new PeerMessage.AskForState(transfer.number, transfer.next));
@@ -212,16 +241,22 @@ public final class StateFetcher {
             transfer.percent = chunk.percent();
             transfer.progressed = now;
             transfer.attempts = 0;
+            transfer.silences = 0;
+            transfer.excuses = 0;
+            transit.arrived(transfer.donor.name());
             if (chunk.last()) {
                 whole++;
                 merging = Optional.of(transfer.donor);
                 current = Optional.empty();
-                ask(transfer); // acknowledges the last chunk, so that the donor ends the transfer
+                ask(
+                        transfer,
+                        now); // acknowledges the last chunk, so that the donor ends the transfer
                 return Optional.of(transfer.reader.finish());
             }
         }
-        if (transfer.next >= transfer.asked + Donor.WINDOW / 2) {
-            ask(transfer);
+        if (transfer.next >= transfer.asked + Donor.WINDOW / 2
+                || !now.isBefore(transfer.askedAt.plus(retryAfter))) {
+            ask(transfer, now);
         }
         return Optional.empty();
     }
@@ -243,23 +278,39 @@ public final class StateFetcher {
     }
 
     public void tick(Instant now) {
-        if (current.isEmpty() || now.isBefore(current.get().progressed.plus(retryAfter))) {
+        if (current.isEmpty()) {
             return;
         }
         var transfer = current.get();
-        transfer.progressed = now;
-        transfer.attempts++;
-        if (transfer.attempts >= MOST_ATTEMPTS) {
-            current = Optional.empty();
+        var donor = transfer.donor.name();
+        if (now.isBefore(transfer.progressed.plus(transit.patience(donor)))) {
             return;
         }
-        if (transfer.attempts == ATTEMPTS_OF_ONE) {
+        transfer.progressed = now;
+        if (!transit.isArrivingInPieces(donor)) {
+            countAttempt(transfer);
+        }
+        if (transfer.attempts + transfer.silences >= MOST_ATTEMPTS) {
+            current = Optional.empty();
+        } else {
+            ask(transfer, now);
+        }
+    }
+
+    /// A transfer that has begun survives a short outage: the donor keeps it for a while.
+    private void countAttempt(Transfer transfer) {
+        var donor = transfer.donor.name();
+        var hasBegun = transfer.number != 0;
+        if (hasBegun && !transit.isHeard(donor)) {
+            transfer.silences++;
+        } else if (hasBegun && transit.isArriving(donor) && transfer.excuses < MOST_EXCUSES) {
+            transfer.excuses++;
+        } else if (++transfer.attempts == ATTEMPTS_OF_ONE) {
             transfer.number = 0;
             transfer.next = 0;
             transfer.ahead.clear();
             transfer.reader = new StateChunks.Reader(known, layout);
             transfer.percent = 0;
         }
-        ask(transfer);
     }
 }

@@ -10,7 +10,10 @@ import io.minidote.clock.VectorClock;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 class AntiEntropyTest {
@@ -35,6 +38,16 @@ class AntiEntropyTest {
 
     private final List<String> out = new ArrayList<>();
     private final List<AntiEntropy.Fetch> fetches = new ArrayList<>();
+    private final Set<ReplicaId> waiting = new HashSet<>();
+
+    /// The numbers of the probes so far.
+    private final List<Long> probes = new ArrayList<>();
+
+    private final Transit transit =
+            new Transit(
+                    7,
+                    LIMITS.retryAfter(),
+                    (_, probe) -> probes.add(((PeerMessage.Probe) probe).number()));
     private final AntiEntropy antiEntropy = exchange(LIMITS);
 
     private AntiEntropy exchange(Limits limits) {
@@ -43,6 +56,8 @@ class AntiEntropyTest {
                 0,
                 limits,
                 new Handovers(VectorClock.EMPTY, _ -> true),
+                transit,
+                waiting::contains,
                 new AntiEntropy.Out() {
                     @Override
                     public void send(String peer, PeerMessage message) {
@@ -103,7 +118,12 @@ class AntiEntropyTest {
     }
 
     private void tick(long millis, VectorClock taken) {
+        transit.tick(START.plusMillis(millis));
         antiEntropy.tick(START.plusMillis(millis), taken, true);
+    }
+
+    private void echo(ReplicaId from) {
+        transit.echoed(from.name(), probes.getLast());
     }
 
     @Test
@@ -125,41 +145,38 @@ class AntiEntropyTest {
         assertThat(out).containsExactly("peer: self 6..7", "peer: self 8..8");
     }
 
-    /// A peer that lacks it asks for it each second, until all of it has arrived.
+    /// A peer of an earlier release asks for it each second, until all of it has arrived.
     @Test
-    void aLargeTransactionIsNotSentAgainWhileItIsOnItsWay() {
-        var large = new Frame(new Dot(SELF, 1), 1, Bytes.owning(new byte[5 << 20]));
-        var antiEntropy = exchange(Limits.DEFAULT);
-        antiEntropy.tick(START, VectorClock.EMPTY, true);
-        acknowledge(antiEntropy, PEER, clock(0, 0));
-        antiEntropy.persisted(OwnFrame.of(large));
-        antiEntropy.pump();
+    void aTransactionIsNotSentAgainWhileItIsOnItsWay() {
+        tick(0, clock(0, 0));
+        acknowledge(PEER, clock(0, 0));
+        own(1, 1);
+        for (var second = 1; second <= 80; second++) {
+            tick(second * 1_000L, clock(1, 0));
+            antiEntropy.pulled(PEER, new PeerMessage.Pull(SELF, 1));
+        }
         assertThat(out).containsExactly("peer: self 1..1");
-        antiEntropy.pulled(PEER, new PeerMessage.Pull(SELF, 1));
         assertThat(fetches).isEmpty();
-
-        antiEntropy.tick(START.plusSeconds(7), VectorClock.EMPTY, true);
-        assertThat(out).as("lost, it seems").hasSize(2);
+        assertThat(probes).hasSize(80);
     }
 
     @Test
-    void aLargeAnswerIsNotRepeatedWhileItIsOnItsWay() {
-        var large = new Frame(new Dot(OTHER, 1), 1, Bytes.owning(new byte[5 << 20]));
-        var pull = new PeerMessage.Pull(OTHER, 1);
+    void anAnswerIsNotRepeatedWhileItIsOnItsWay() {
+        var pull = new PeerMessage.Pull(OTHER, 2);
         tick(0, VectorClock.EMPTY);
         acknowledge(PEER, clock(0, 0));
-        antiEntropy.pulled(PEER, pull);
-        antiEntropy.fetched(fetches.getFirst(), List.of(large), 1);
-        tick(4_900, VectorClock.EMPTY);
+        antiEntropy.pulled(PEER, new PeerMessage.Pull(OTHER, 1));
+        antiEntropy.fetched(fetches.getFirst(), List.of(frame(OTHER, 1), frame(OTHER, 2)), 1);
+        tick(600_000, VectorClock.EMPTY);
         antiEntropy.pulled(PEER, pull);
         assertThat(fetches).hasSize(1);
 
-        antiEntropy.pulled(PEER, new PeerMessage.Pull(OTHER, 2));
+        antiEntropy.pulled(PEER, new PeerMessage.Pull(OTHER, 3));
         assertThat(fetches).as("it has arrived").hasSize(2);
         antiEntropy.fetched(fetches.getLast(), List.of(), 1);
-        tick(5_000, VectorClock.EMPTY);
+        echo(PEER);
         antiEntropy.pulled(PEER, pull);
-        assertThat(fetches).as("it seems lost").hasSize(3);
+        assertThat(fetches).as("it is lost").hasSize(3);
     }
 
     @Test
@@ -191,28 +208,62 @@ class AntiEntropyTest {
         out.clear();
         tick(0, clock(3, 0));
         tick(1_000, clock(3, 0));
+        echo(OTHER);
+        antiEntropy.pulled(OTHER, new PeerMessage.Pull(SELF, 1));
         assertThat(out).contains("other: self 1..2");
         assertThat(fetches).isEmpty();
     }
 
     @Test
-    void whatIsNotAcknowledgedInTimeIsSentAgain() {
+    void aTransactionIsSentAgainIfThePeerRequestsItAfterAProbe() {
         tick(0, clock(0, 0));
         acknowledge(PEER, clock(0, 0));
         own(1, 1);
         tick(999, clock(1, 0));
-        assertThat(out).hasSize(1);
+        assertThat(probes).isEmpty();
         tick(1_000, clock(1, 0));
+        echo(PEER);
+        tick(1_100, clock(1, 0));
+        assertThat(out).as("it may wait there for others").hasSize(1);
+        antiEntropy.pulled(PEER, new PeerMessage.Pull(SELF, 1));
+        antiEntropy.pulled(PEER, new PeerMessage.Pull(SELF, 1));
         assertThat(out).containsExactly("peer: self 1..1", "peer: self 1..1");
     }
 
     @Test
-    void afterASilenceLittleIsSentAgainAndMoreWithEachAnswer() {
+    void anEchoSaysNothingAboutLaterTransactions() {
+        tick(0, clock(0, 0));
+        acknowledge(PEER, clock(0, 0));
+        own(1, 1);
+        tick(1_000, clock(1, 0));
+        own(2, 2);
+        echo(PEER);
+        transit.echoed(PEER.name(), probes.getLast() + 1);
+        antiEntropy.pulled(PEER, new PeerMessage.Pull(SELF, 2));
+        assertThat(out).containsExactly("peer: self 1..1", "peer: self 2..2");
+    }
+
+    @Test
+    void aLossOfTheLinkRepeatsOnlyTheMissingTransactions() {
+        tick(0, clock(0, 0));
+        acknowledge(PEER, clock(0, 0));
+        own(1, 3);
+        out.clear();
+        transit.lost(PEER.name());
+        echo(PEER);
+        antiEntropy.pulled(PEER, new PeerMessage.Pull(SELF, 3));
+        assertThat(out).containsExactly("peer: self 3..3");
+    }
+
+    @Test
+    void afterALossLittleIsSentAgainAndMoreWithEachAnswer() {
         tick(0, clock(0, 0));
         acknowledge(PEER, clock(0, 0));
         own(1, 8);
         out.clear();
         tick(1_000, clock(8, 0));
+        echo(PEER);
+        antiEntropy.pulled(PEER, new PeerMessage.Pull(SELF, 1));
         assertThat(out).containsExactly("peer: self 1..2", "peer: self 3..3");
         out.clear();
         acknowledge(PEER, clock(1, 0));
@@ -227,10 +278,104 @@ class AntiEntropyTest {
         tick(0, clock(0, 0));
         acknowledge(PEER, clock(0, 0));
         own(1, 8);
-        tick(1_000, clock(8, 0));
         out.clear();
+        tick(1_000, clock(8, 0));
         acknowledge(PEER, clock(5, 0));
         assertThat(out).containsExactly("peer: self 6..7", "peer: self 8..8");
+    }
+
+    /// Its log was not synced when the machine lost power.
+    @Test
+    void aPeerThatHasLostAcknowledgedTransactionsGetsThemFromTheLog() {
+        acknowledge(PEER, clock(0, 0));
+        own(1, 3);
+        acknowledge(PEER, clock(3, 0));
+        antiEntropy.pulled(PEER, new PeerMessage.Pull(SELF, 2));
+        assertThat(fetches).containsExactly(new AntiEntropy.Fetch(PEER, SELF, 2, 2_048, true));
+    }
+
+    @Test
+    void aProbeIsAnsweredWithARequestForTheMissingTransactions() {
+        tick(0, VectorClock.EMPTY);
+        acknowledge(PEER, VectorClock.EMPTY.with(PEER, 5));
+        antiEntropy.probed(PEER, VectorClock.EMPTY.with(PEER, 5));
+        assertThat(out).isEmpty();
+        antiEntropy.probed(PEER, VectorClock.EMPTY.with(PEER, 3));
+        assertThat(out).containsExactly("peer: pull peer 4");
+    }
+
+    @Test
+    void nothingIsPulledWhileBytesOfTheOriginArrive() {
+        tick(0, clock(0, 0));
+        antiEntropy.heard(OTHER);
+        acknowledge(PEER, clock(0, 9));
+        for (var millis = 0; millis <= 80_000; millis += 500) {
+            tick(millis, clock(0, 4));
+            transit.arriving(OTHER.name());
+        }
+        assertThat(out).isEmpty();
+        tick(81_000, clock(0, 4));
+        assertThat(out).containsExactly("peer: pull other 5");
+    }
+
+    @Test
+    void nothingIsPulledOfAConnectedOriginWhoseTransactionsWait() {
+        tick(0, clock(0, 0));
+        acknowledge(OTHER, clock(0, 9));
+        waiting.add(OTHER);
+        tick(10, clock(0, 4));
+        tick(9_000, clock(0, 4));
+        antiEntropy.probed(OTHER, clock(0, 4));
+        waiting.clear();
+        tick(9_500, clock(0, 4));
+        assertThat(out).isEmpty();
+        tick(10_000, clock(0, 4));
+        assertThat(out).containsExactly("other: pull other 5");
+    }
+
+    @Test
+    void afterAnOutageTheOriginIsGivenTimeToConnect() {
+        tick(0, clock(0, 0));
+        antiEntropy.heard(PEER);
+        antiEntropy.acknowledged(
+                PEER,
+                new PeerMessage.Delivered(
+                        clock(0, 9),
+                        clock(0, 9),
+                        VectorClock.EMPTY,
+                        HybridTime.ZERO,
+                        new TreeSet<>(List.of(OTHER))));
+        tick(900, clock(0, 4));
+        assertThat(out).isEmpty();
+        tick(1_000, clock(0, 4));
+        assertThat(out).containsExactly("peer: pull other 5");
+    }
+
+    @Test
+    void aPullStaysWithItsPeerWhileBytesOfItArrive() {
+        tick(0, clock(0, 0));
+        acknowledge(PEER, clock(0, 9));
+        acknowledge(new ReplicaId("third", 4), clock(0, 9));
+        for (var millis = 0; millis <= 5_000; millis += 500) {
+            tick(millis, clock(0, 4));
+            transit.arriving(PEER.name());
+        }
+        assertThat(out).containsOnly("peer: pull other 5");
+    }
+
+    @Test
+    void theTimeoutOfAPullFollowsTheRoundTrip() {
+        tick(0, clock(0, 0));
+        acknowledge(PEER, clock(0, 9));
+        tick(0, clock(0, 4));
+        tick(600, clock(0, 4));
+        echo(PEER);
+        antiEntropy.received(PEER, OTHER, true, true, clock(0, 5));
+        out.clear();
+        tick(2_100, clock(0, 5));
+        assertThat(out).isEmpty();
+        tick(2_200, clock(0, 5));
+        assertThat(out).containsExactly("peer: pull other 6");
     }
 
     @Test

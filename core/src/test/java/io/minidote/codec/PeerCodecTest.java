@@ -90,6 +90,24 @@ class PeerCodecTest {
         return new TreeSet<>(List.of(A, B));
     }
 
+    /// Every release answers a pull of an unknown origin with an empty message.
+    @Test
+    void aProbeIsAPullAndItsEchoTheEmptyAnswer() {
+        var origin = new ReplicaId("minidote.probe", 7);
+        assertSameBytes(new PeerMessage.Probe(7), new PeerMessage.Pull(origin, 1L << 47));
+        assertSameBytes(new PeerMessage.Echo(7), new PeerMessage.Updates(origin, List.of(), true));
+        var ofANode = new Envelope(A, 1, new PeerMessage.Pull(origin, 1));
+        assertThat(PeerCodec.read(PeerCodec.write(ofANode)))
+                .isEqualTo(new Decoded.Value<>(ofANode));
+    }
+
+    private static void assertSameBytes(PeerMessage message, PeerMessage earlier) {
+        var bytes = PeerCodec.write(new Envelope(A, 1, earlier));
+        assertThat(PeerCodec.write(new Envelope(A, 1, message))).isEqualTo(bytes);
+        assertThat(PeerCodec.read(bytes))
+                .isEqualTo(new Decoded.Value<>(new Envelope(A, 1, message)));
+    }
+
     @Test
     void whatIsWrittenIsRead() {
         for (var message : EVERY_KIND) {

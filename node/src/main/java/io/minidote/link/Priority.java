@@ -20,6 +20,7 @@ public enum Priority {
                     PeerMessage.Brief _,
                     PeerMessage.State _,
                     PeerMessage.Pruned _,
+                    PeerMessage.Probe _,
                     PeerMessage.Compare _,
                     PeerMessage.Chains _,
                     PeerMessage.YouAreForgotten _ ->

@@ -84,6 +84,16 @@ final class PeerReceiver implements Link.Receiver {
     }
 
     @Override
+    public void lost(String peer) {
+        node.loop().tell(new Input.Lost(peer));
+    }
+
+    @Override
+    public void arriving(String peer) {
+        node.loop().tell(new Input.Arriving(peer));
+    }
+
+    @Override
     public void received(String peer, Bytes message) {
         var known = reports.computeIfAbsent(peer, _ -> new RepeatedReports());
         var repeated = known.find(message);

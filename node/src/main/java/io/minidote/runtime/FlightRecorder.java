@@ -87,6 +87,8 @@ final class FlightRecorder {
             case Input.Inspect _ -> Entry.of("inspect");
             case Input.Connected(var peer) -> Entry.of("connected", peer);
             case Input.Disconnected(var peer) -> Entry.of("disconnected", peer);
+            case Input.Lost(var peer) -> Entry.of("lost messages for", peer);
+            case Input.Arriving(var peer) -> Entry.of("arriving from", peer);
             case Input.Received(var envelope) -> received(envelope);
             case Input.Persisted(var appends) -> Entry.of("persisted", appends);
             case Input.Room(var bytes, var reserve, _) ->

@@ -118,11 +118,19 @@ final class GroupHost implements Group.Host {
 
     @Override
     public void send(ReplicaId to, Bytes message) {
+        send(to, message, Priority.URGENT);
+    }
+
+    @Override
+    public void sendInOrder(ReplicaId to, Bytes message) {
+        send(to, message, Priority.CONSENSUS);
+    }
+
+    private void send(ReplicaId to, Bytes message, Priority priority) {
         var cluster = node.gateway.view().membership().cluster();
         var envelope =
                 new Envelope(node.storage.replica(), cluster, new PeerMessage.Consensus(message));
-        node.link.ifPresent(
-                link -> link.send(to.name(), PeerCodec.write(envelope), Priority.CONSENSUS));
+        node.link.ifPresent(link -> link.send(to.name(), PeerCodec.write(envelope), priority));
     }
 
     @Override

@@ -24,6 +24,12 @@ public final class Group implements Closeable {
 
         void send(ReplicaId to, Bytes message);
 
+        /// Sends a large message, or one that must arrive after those. Other messages may overtake
+        /// it.
+        default void sendInOrder(ReplicaId to, Bytes message) {
+            send(to, message);
+        }
+
         /// Takes an input for the replica.
         void tell(Input.OfGroup input);
 

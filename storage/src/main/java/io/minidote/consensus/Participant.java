@@ -57,6 +57,8 @@ final class Participant implements Transport {
         }
     }
 
+    private record Proposal(int term, Bytes entry, Future<?> result) {}
+
     private final ReplicaId group;
     private final GroupOptions options;
     private final SeatStore store;
@@ -70,6 +72,9 @@ final class Participant implements Transport {
     private final Map<RaftEndpoint, RaftMessage> postponed = new LinkedHashMap<>();
 
     private long pauseEnds;
+
+    private final LargeMessages largeMessages = new LargeMessages();
+    private @Nullable Proposal proposal;
 
     /// The refusal of entries that is being handled.
     private GroupMessage.@Nullable Raft refusal;
@@ -166,8 +171,15 @@ final class Participant implements Transport {
         }
     }
 
+    /// The replica repeats a proposal that takes long. The log needs no second copy.
     void propose(Bytes entry) {
-        var _ = raft.replicate(entry);
+        if (proposal != null
+                && !proposal.result().isDone()
+                && proposal.term() == term()
+                && proposal.entry().equals(entry)) {
+            return;
+        }
+        proposal = new Proposal(term(), entry, raft.replicate(entry));
         tasks.runReady();
     }
 
@@ -212,6 +224,7 @@ final class Participant implements Transport {
 
     void receive(GroupMessage.Raft received) {
         var message = received.message();
+        largeMessages.received(message);
         if (message instanceof PreVoteRequest request && request.getTerm() < term()) {
             // Otherwise a voter with the higher term and one with the longer log refuse each other
             // for good. A pre-vote binds no voter.
@@ -265,18 +278,25 @@ final class Participant implements Transport {
     }
 
     private void transmit(RaftEndpoint target, RaftMessage message) {
-        if (!store.hasFailed()) {
-            var seat = Seat.of(target);
-            host.send(
-                    seat.replica(),
-                    new GroupMessage.Raft(
-                                    group,
-                                    seat,
-                                    leads() && !votes(seat),
-                                    store.lastIndex(),
-                                    message)
-                            .bytes());
+        if (store.hasFailed()) {
+            return;
         }
+        var seat = Seat.of(target);
+        var probe = largeMessages.probeInPlaceOf(target, message);
+        if (probe.isPresent()) {
+            host.sendInOrder(seat.replica(), bytes(seat, probe.get()));
+            // The probe waits behind the large message, so another heartbeat prevents an election.
+            host.send(seat.replica(), bytes(seat, LargeMessages.heartbeat(message, 0)));
+        } else if (LargeMessages.isLarge(message)) {
+            host.sendInOrder(seat.replica(), bytes(seat, message));
+        } else {
+            host.send(seat.replica(), bytes(seat, message));
+        }
+    }
+
+    private Bytes bytes(Seat to, RaftMessage message) {
+        return new GroupMessage.Raft(group, to, leads() && !votes(to), store.lastIndex(), message)
+                .bytes();
     }
 
     private boolean isBeyondLog(RaftEndpoint target, AppendEntriesRequest request) {

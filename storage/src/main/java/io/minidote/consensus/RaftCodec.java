@@ -126,7 +126,8 @@ final class RaftCodec {
         }
     }
 
-    private static List<LogEntry> fitting(List<LogEntry> entries) {
+    /// The entries that one message carries.
+    static List<LogEntry> fitting(List<LogEntry> entries) {
         var bytes = 0L;
         for (var i = 0; i < entries.size(); i++) {
             bytes += entries.get(i).getOperation() instanceof Bytes content ? content.length() : 0;

@@ -23,6 +23,49 @@ class GroupTest {
         assertThat(groups.node("g").disk.list()).isEmpty();
     }
 
+    /// Each entry takes five seconds, and is proposed ten times a second.
+    @Test
+    void largeEntriesCrossASlowLinkOnceAndCauseNoElection() throws IOException {
+        groups.join("abc").settledVoters();
+        var term = groups.leader().status.term();
+        groups.padding = 50_000;
+        groups.bytesPerMilli = 10;
+        var entries = groups.run(30_000);
+        assertThat(entries).isGreaterThanOrEqualTo(5);
+        assertThat(groups.slowBytes).isLessThan(2L * (entries + 1) * 51_000);
+        assertThat(groups.nodes.values()).allMatch(node -> node.status.term() == term);
+    }
+
+    @Test
+    void aSnapshotCrossesASlowLinkOnce() throws IOException {
+        groups.join("abc").settledVoters();
+        var absent = groups.node("c");
+        absent.isCut = true;
+        groups.padding = 20_000;
+        groups.run(10_000);
+        absent.isCut = false;
+        groups.proposes = false;
+        groups.bytesPerMilli = 10;
+        groups.run(30_000);
+        assertThat(absent.last).isEqualTo(groups.leader().last);
+        assertThat(groups.slowBytes)
+                .as("three or four entries are kept")
+                .isBetween(60_000L, 110_000L);
+    }
+
+    @Test
+    void lostLargeEntriesAreSentAgain() throws IOException {
+        groups.join("abc").settledVoters();
+        groups.padding = 2_000;
+        groups.bytesPerMilli = 1_000;
+        groups.lossPercent = 20;
+        assertThat(groups.run(30_000)).isGreaterThan(20);
+        groups.lossPercent = 0;
+        groups.proposes = false;
+        groups.run(5_000);
+        assertThat(groups.nodes.values()).allMatch(node -> node.last == groups.counted.lastKey());
+    }
+
     @Test
     void leaderThatLeavesHandsOverFirstSoThatWritesContinue() throws IOException {
         groups.join("abc").settledVoters();

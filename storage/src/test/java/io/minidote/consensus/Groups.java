@@ -36,7 +36,18 @@ final class Groups {
     GroupOptions options = new GroupOptions(List.of(), 16, 2048);
     int lossPercent;
     int jitter = 1;
+    boolean proposes = true;
     long trace;
+
+    /// The bytes of each entry beside its number.
+    int padding;
+
+    /// The speed of large messages; 0 if it has no limit.
+    int bytesPerMilli;
+
+    /// The bytes of them that were sent at this speed.
+    long slowBytes;
+
     private final List<Message> messages = new ArrayList<>();
     private final ReplicaId founder = new ReplicaId("a", 1);
     private long now;
@@ -49,6 +60,9 @@ final class Groups {
         boolean isCut;
         boolean isMember = true;
         long last;
+
+        /// The time at which the large messages to each node have left.
+        final Map<ReplicaId, Long> busyUntil = new TreeMap<>();
 
         Node(ReplicaId id) {
             this.id = id;
@@ -71,6 +85,21 @@ final class Groups {
             if (!isCut && random.nextInt(100) >= lossPercent) {
                 messages.add(
                         new Message(now + 50 + random.nextInt(jitter), this, to.name(), bytes));
+            }
+        }
+
+        @Override
+        public void sendInOrder(ReplicaId to, Bytes bytes) {
+            if (bytesPerMilli == 0) {
+                send(to, bytes);
+                return;
+            }
+            var left =
+                    Math.max(now, busyUntil.getOrDefault(to, now)) + bytes.length() / bytesPerMilli;
+            busyUntil.put(to, left);
+            slowBytes += bytes.length();
+            if (!isCut && random.nextInt(100) >= lossPercent) {
+                messages.add(new Message(left + 50, this, to.name(), bytes));
             }
         }
 
@@ -143,11 +172,12 @@ final class Groups {
             for (var node : nodes.values()) {
                 node.group.tick();
                 node.group.perform(new Action.ReleaseEntries(GROUP, node.last - 3));
-                if (node.status.isReady() && now % 100 == 0) {
+                if (proposes && node.status.isReady() && now % 100 == 0) {
                     var entry = new ByteWriter();
                     entry.writeVarint(node.last);
                     entry.writeVarint(node.last + 1);
-                    entry.writeLong(random.nextLong());
+                    entry.writeLong(padding == 0 ? random.nextLong() : 0);
+                    entry.writeRaw(Bytes.owning(new byte[padding]));
                     node.group.perform(new Action.Propose(GROUP, entry.toBytes()));
                 }
             }

@@ -42,7 +42,10 @@ final class FaultInjector {
         this.operator = operator;
         this.chance = chance;
         this.damage = damage;
-        if (run.groups.engine == Groups.Engine.NONE) {
+        if (run.isOnlySlow) {
+            calmMicros = 0;
+            joinAndCut();
+        } else if (run.groups.engine == Groups.Engine.NONE) {
             calmMicros = chance.pick(List.of(40_000L, 120_000L, 400_000L));
             next();
             nextDamage();
@@ -51,6 +54,30 @@ final class FaultInjector {
             var start = chance.percent(20) ? 0 : 1_200_000;
             run.agenda.in(start, this::next);
             run.agenda.in(start + 4 * calmMicros, this::nextDamage);
+        }
+    }
+
+    /// Lets a state and answers to pulls cross the slow links, too.
+    private void joinAndCut() {
+        run.tell(new Event.ConnectionsStand());
+        run.agenda.in(
+                chance.between(1_000_000, 3_000_000),
+                () -> {
+                    if (!over && nodes.stream().allMatch(SimulatedNode::hasServed)) {
+                        operator.join();
+                    }
+                });
+        if (chance.percent(40)) {
+            run.agenda.in(
+                    chance.between(1_000_000, 3_000_000),
+                    () -> {
+                        var one = nodes.pick(chance);
+                        var other = nodes.pick(chance);
+                        if (!over && one != other) {
+                            run.tell(new Event.Stalled());
+                            network.cut(one.name(), other.name());
+                        }
+                    });
         }
     }
 
@@ -84,6 +111,7 @@ final class FaultInjector {
         over = true;
         network.calm();
         if (nodes.size() > 2
+                && !run.isOnlySlow
                 && operator.isDone()
                 && nodes.stream().anyMatch(SimulatedNode::hasServed)
                 && nodes.stream().allMatch(FaultInjector::isSettled)

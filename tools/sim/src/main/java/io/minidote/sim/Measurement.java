@@ -362,6 +362,8 @@ public final class Measurement {
             case PeerMessage.Hello _,
                     PeerMessage.AskToJoin _,
                     PeerMessage.Pull _,
+                    PeerMessage.Probe _,
+                    PeerMessage.Echo _,
                     PeerMessage.Pruned _,
                     PeerMessage.AskForState _,
                     PeerMessage.State _,

@@ -12,11 +12,14 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BiFunction;
 
 /// The links between nodes. Each direction loses, repeats, reorders and delays messages by itself,
 /// and can be cut. The network carries sealed bytes and alters some of them. Chunks of states have
 /// a seal of their own; some are altered before the message is sealed.
+///
+/// With [SlowLinks], only a cut or a full queue loses messages.
 final class Network {
 
     private static final long LATE_MICROS = 1_500_000;
@@ -45,6 +48,7 @@ final class Network {
     private final Map<String, SimulatedNode> nodes = new LinkedHashMap<>();
     private final Map<String, Map<String, Direction>> directions = new LinkedHashMap<>();
     private BiFunction<SimulatedNode, PeerMessage, PeerMessage> tampering = (_, message) -> message;
+    private Optional<SlowLinks> slowLinks = Optional.empty();
     private double loss;
     private double repetition;
     private double lateness;
@@ -65,6 +69,19 @@ final class Network {
         lateness = chance.pick(List.of(0.0, 0.5, 3.0));
         alteration = chance.pick(List.of(0.0, 2.0, 20.0));
         usualMicros = chance.pick(List.of(300L, 3_000L, 20_000L));
+    }
+
+    /// Gives all links a bandwidth and a queue, in place of their random faults.
+    void slowDown(Chance ofLinks) {
+        calm();
+        slowLinks =
+                Optional.of(
+                        new SlowLinks(
+                                run,
+                                ofLinks,
+                                (name, input) ->
+                                        Optional.ofNullable(nodes.get(name))
+                                                .ifPresent(node -> node.hint(input))));
     }
 
     void add(SimulatedNode node) {
@@ -117,6 +134,17 @@ final class Network {
         }
         var message = tampering.apply(node(to), envelope.message());
         var packet = packet(new Envelope(envelope.from(), envelope.cluster(), message));
+        if (slowLinks.isPresent()) {
+            slowLinks
+                    .get()
+                    .carry(
+                            from,
+                            to,
+                            envelope,
+                            packet.sealed().length(),
+                            () -> arrive(to, packet, direction));
+            return;
+        }
         var isReport = envelope.message() instanceof PeerMessage.Delivered;
         var slow = isReport ? direction.slowReports : direction.slowUpdates;
         carry(from, to, direction, packet, slow);
@@ -266,6 +294,7 @@ final class Network {
         lateness = 0;
         alteration = 0;
         noisiness = 0;
+        slowLinks.ifPresent(SlowLinks::calm);
     }
 
     /// Heals every link, and reports that to every node.

@@ -24,6 +24,9 @@ final class Run {
     /// Whether the nodes are full caches.
     final boolean isCache;
 
+    /// Whether the links are slow, and that is the only fault.
+    boolean isOnlySlow;
+
     Run(List<Checker> checkers, boolean isMixed) {
         this(checkers, isMixed, false, false);
     }

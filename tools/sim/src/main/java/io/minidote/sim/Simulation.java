@@ -53,6 +53,10 @@ public final class Simulation {
     /// Number of these seeds of which one has all other clients, too. The others have one session.
     private static final int ALL_CLIENTS_EVERY = 9;
 
+    /// This and the next million seeds have [SlowLinks]: odd ones beside all other faults, even
+    /// ones without them. They have four times the steps, because each piece on a link takes two.
+    static final long SLOW_FROM = 17_000_000;
+
     /// In the first million from [#PACED_FROM], the second of this number of seeds also has a
     /// [LimitClient].
     static final int LIMIT_EVERY = 4;
@@ -81,21 +85,28 @@ public final class Simulation {
         var damage = new Chance(~options.seed());
         var isStrong =
                 options.seed() / 1_000_000 == STRONG_FROM / 1_000_000 && options.faulty().isEmpty();
+        var isSlow = hasSlowLinks();
+        var isOnlySlow = isSlow && options.seed() % 2 == 0;
         var isPaced = options.seed() >= PACED_FROM && options.seed() % 3 == 0;
         run =
                 new Run(
                         checkers,
-                        options.seed() % MIXED_EVERY == 0 && !isStrong,
+                        options.seed() % MIXED_EVERY == 0 && !isStrong && !isOnlySlow,
                         isPaced,
                         options.seed() >= PACED_FROM
                                 && (options.seed() - PACED_FROM) % CACHE_EVERY == CACHE_EVERY - 1
                                 && options.faulty().isEmpty()
-                                && !isStrong);
+                                && !isStrong
+                                && !isSlow);
         if (isStrong) {
             run.groups.engine =
                     options.seed() % 2 == 0 ? Groups.Engine.LIBRARY : Groups.Engine.LATE_LOG;
         }
         network = new Network(run, chance.split(), damage.split(), maker);
+        run.isOnlySlow = isOnlySlow;
+        if (isSlow) {
+            network.slowDown(new Chance(options.seed() + 10).split());
+        }
         nodes = new Nodes(options.replicas(), run, network, chance.split(), maker);
         operator = new Operator(run, nodes, chance.split());
         var workload =
@@ -140,6 +151,10 @@ public final class Simulation {
         for (var node : nodes) {
             run.agenda.in(chance.between(0, 300_000), node::start);
         }
+    }
+
+    private boolean hasSlowLinks() {
+        return options.seed() / 1_000_000 == SLOW_FROM / 1_000_000 && options.faulty().isEmpty();
     }
 
     /// Runs the real replica with all checkers.
@@ -197,7 +212,8 @@ public final class Simulation {
                 && options.seed() % LIMIT_EVERY == 1) {
             limitClient.start();
         }
-        while (events < options.steps() * (strongOperator.isPresent() ? 2L : 1L)) {
+        while (events
+                < options.steps() * (hasSlowLinks() ? 4L : strongOperator.isPresent() ? 2L : 1L)) {
             next();
         }
         faultInjector.stop();

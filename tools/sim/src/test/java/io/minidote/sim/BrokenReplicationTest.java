@@ -124,6 +124,53 @@ class BrokenReplicationTest {
                                 }));
     }
 
+    /// As in the first releases, a timeout counts as a loss: each probe seems to return at once.
+    @Test
+    void lateDataAreSentAgain() {
+        checker("nothing sent twice")
+                .in(seed -> SimulationOptions.of(Simulation.SLOW_FROM + 2 * seed))
+                .notices(
+                        breaking(real ->
+                                new Broken(real) {
+                                    private final Map<String, Envelope> latest = new HashMap<>();
+
+                                    @Override
+                                    Input input(Input input) {
+                                        if (input instanceof Input.Received(var envelope)) {
+                                            latest.put(envelope.from().name(), envelope);
+                                        }
+                                        return input instanceof Input.Arriving
+                                                ? new Input.Notify(false)
+                                                : input;
+                                    }
+
+                                    @Override
+                                    List<Action> actions(List<Action> actions) {
+                                        var all = new ArrayList<>(actions);
+                                        for (var action : actions) {
+                                            if (action
+                                                            instanceof
+                                                            Action.Send(
+                                                                    var peer,
+                                                                    Envelope(
+                                                                            _,
+                                                                            var cluster,
+                                                                            PeerMessage.Probe(
+                                                                                    var number)))
+                                                    && latest.containsKey(peer)) {
+                                                var echo =
+                                                        new Envelope(
+                                                                latest.get(peer).from(),
+                                                                cluster,
+                                                                new PeerMessage.Echo(number));
+                                                all.addAll(stepAgain(new Input.Received(echo)));
+                                            }
+                                        }
+                                        return all;
+                                    }
+                                }));
+    }
+
     @Test
     void nothingIsEverSentTwice() {
         checker("P5 deliver")

@@ -29,6 +29,9 @@ class SimulationTest {
         for (var i = 0; i < SEEDS / 6; i++) {
             runs.add(SimulationOptions.of(Simulation.STRONG_FROM + i));
         }
+        for (var i = 0; i < SEEDS / 10; i++) {
+            runs.add(SimulationOptions.of(Simulation.SLOW_FROM + i));
+        }
 
         var tally = new Tally();
         for (var result : results(runs)) {

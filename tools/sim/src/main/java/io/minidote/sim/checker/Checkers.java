@@ -16,6 +16,7 @@ public final class Checkers {
                 new P4Converge(),
                 new NoFalseDifference(),
                 new P5Deliver(),
+                new NothingSentTwice(),
                 new P6Durable(),
                 new P7Once(),
                 new P8Available(),

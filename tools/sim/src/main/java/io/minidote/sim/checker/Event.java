@@ -77,6 +77,18 @@ public sealed interface Event {
     /// A replica that starts found a frame in its log.
     record Replayed(ReplicaId at, Frame frame) implements Event {}
 
+    /// The links of this run are slow, but no connection ends and no node crashes.
+    record ConnectionsStand() implements Event {}
+
+    /// A message has entered the queue of a slow link to the node `to`.
+    record Queued(String to, Envelope envelope) implements Event {}
+
+    /// It has reached the end of that link.
+    record Dequeued(String to, Envelope envelope) implements Event {}
+
+    /// A link carries nothing for a while.
+    record Stalled() implements Event {}
+
     /// A snapshot is being written.
     ///
     /// @param fingerprint of its bytes

@@ -1,0 +1,201 @@
+package io.minidote.broadcast;
+
+import io.minidote.base.Durations;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+
+/// Tells late data from lost data, without an assumption about the speed of a link.
+///
+/// A sender notes a [#mark] with its data. Before it repeats the data, it sends a
+/// [PeerMessage.Probe], which queues behind them. The [PeerMessage.Echo] shows that the data have
+/// *passed*: they have arrived or are lost. Only a request that follows the echo proves a loss.
+///
+/// A receiver waits as long as data of the peer [arrive][#isArriving], because the missing ones may
+/// be behind them.
+///
+/// A link that reorders data can cause a needless repetition, but no loss.
+public final class Transit {
+
+    /// The round trip extends a timeout by at most this number of usual intervals: it may have been
+    /// measured behind a backlog.
+    private static final int MOST_INTERVALS = 4;
+
+    private final class Line {
+        /// The highest mark that has passed.
+        long passed;
+
+        /// The number of the latest probe.
+        long probed;
+
+        Instant nextProbe = Instant.MIN;
+
+        /// The probe whose round trip is being measured, if it is above [#passed].
+        long timed;
+
+        Instant timedAt = Instant.MIN;
+
+        /// The shortest one of this connection.
+        Optional<Duration> roundTrip = Optional.empty();
+
+        Duration patience = retryAfter;
+        Instant heard = Instant.MIN;
+
+        /// The latest arrival of new data, and of a piece of a large message.
+        Instant data = Instant.MIN;
+
+        Instant piece = Instant.MIN;
+    }
+
+    private final Duration retryAfter;
+    private final BiConsumer<String, PeerMessage> send;
+
+    /// By the names of the peers.
+    private final Map<String, Line> lines = new HashMap<>(); // never iterated
+
+    /// The number of the next probe, to any peer.
+    private long next;
+
+    private Instant now = Instant.EPOCH;
+
+    /// @param random keeps the numbers of probes apart from those before a restart
+    public Transit(long random, Duration retryAfter, BiConsumer<String, PeerMessage> send) {
+        next = (random >>> 2) + 1;
+        this.retryAfter = retryAfter;
+        this.send = send;
+    }
+
+    public void tick(Instant now) {
+        this.now = now;
+    }
+
+    private Line line(String peer) {
+        return lines.computeIfAbsent(peer, _ -> new Line());
+    }
+
+    // --- at the sender
+
+    /// The mark of data that are sent now.
+    public long mark() {
+        return next;
+    }
+
+    /// Whether the data with this mark are known to have arrived or to be lost.
+    public boolean hasPassed(String peer, long mark) {
+        return line(peer).passed >= mark;
+    }
+
+    /// The same for data that the peer requests again. If the answer is no, a probe finds out.
+    public boolean mayRepeat(String peer, long mark) {
+        if (hasPassed(peer, mark)) {
+            return true;
+        }
+        probe(peer);
+        return false;
+    }
+
+    /// Sends a probe, unless one was sent a moment ago.
+    void probe(String peer) {
+        var line = line(peer);
+        if (!now.isBefore(line.nextProbe)) {
+            line.nextProbe = now.plus(retryAfter);
+            line.probed = next++;
+            if (line.timed <= line.passed) {
+                line.timed = line.probed;
+                line.timedAt = now;
+            }
+            send.accept(peer, new PeerMessage.Probe(line.probed));
+        }
+    }
+
+    public void echoed(String peer, long number) {
+        var line = line(peer);
+        if (number <= line.passed || number > line.probed) {
+            return;
+        }
+        line.passed = number;
+        var took = Duration.between(line.timedAt, now);
+        if (number == line.timed && line.roundTrip.map(it -> took.compareTo(it) < 0).orElse(true)) {
+            var most = Durations.times(retryAfter, MOST_INTERVALS);
+            line.roundTrip = Optional.of(took);
+            line.patience = retryAfter.plus(took.compareTo(most) < 0 ? took : most);
+        }
+        if (number == line.probed) {
+            // The requests that follow an echo must not cause the next probe, and so on for ever.
+            line.nextProbe = now.plus(retryAfter.dividedBy(4));
+        }
+    }
+
+    /// The link may have lost messages. The peer's answer to a probe shows which.
+    public void lost(String peer) {
+        line(peer).nextProbe = Instant.MIN;
+        probe(peer);
+    }
+
+    /// The connection has ended, and with it everything that was on its way.
+    public void disconnected(String peer) {
+        var line = new Line();
+        line.passed = next++;
+        lines.replace(peer, line);
+    }
+
+    void remove(String peer) {
+        lines.remove(peer);
+    }
+
+    // --- at the receiver
+
+    void heard(String peer) {
+        line(peer).heard = now;
+    }
+
+    /// A message with new data has arrived.
+    public void arrived(String peer) {
+        line(peer).data = now;
+    }
+
+    /// A piece of a large message has arrived.
+    public void arriving(String peer) {
+        line(peer).piece = now;
+    }
+
+    /// The latest message has brought nothing new, so it is no reason to wait for the peer.
+    public void arrivedInVain(String peer) {
+        var line = line(peer);
+        line.data = Instant.MIN;
+        line.piece = Instant.MIN;
+    }
+
+    /// Whether any message of the peer has arrived lately.
+    public boolean isHeard(String peer) {
+        return isRecent(peer, line(peer).heard);
+    }
+
+    /// Whether new data of the peer have arrived lately, or a piece of them.
+    public boolean isArriving(String peer) {
+        return isRecent(peer, line(peer).data) || isArrivingInPieces(peer);
+    }
+
+    public boolean isArrivingInPieces(String peer) {
+        return isRecent(peer, line(peer).piece);
+    }
+
+    private boolean isRecent(String peer, Instant then) {
+        return now.isBefore(then.plus(patience(peer)));
+    }
+
+    /// Measures the round trip to a peer that is asked for data, unless it is known.
+    public void measure(String peer) {
+        if (line(peer).roundTrip.isEmpty()) {
+            probe(peer);
+        }
+    }
+
+    /// The time within which the answer to a request begins to arrive.
+    public Duration patience(String peer) {
+        return line(peer).patience;
+    }
+}

@@ -1,0 +1,104 @@
+package io.minidote.engine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.minidote.broadcast.Envelope;
+import io.minidote.broadcast.PeerMessage;
+import io.minidote.engine.Cluster.Message;
+import io.minidote.replica.Input;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/// A state crosses a link that is slow, but loses nothing.
+class SlowTransferTest extends TransferScenario {
+
+    private final Cluster cluster = behind();
+
+    /// The chunks and probes from a to b that have not arrived. Other messages overtake them.
+    private final Deque<Message> queue = new ArrayDeque<>();
+
+    private final long surplusBefore = surplus();
+
+    /// The bytes of states that a has sent, and b has not taken.
+    private long surplus() {
+        return status(cluster.machine("a")).states().bytesGiven()
+                - status(cluster.machine("b")).states().bytesFetched();
+    }
+
+    private void begin() {
+        cluster.fate =
+                message -> {
+                    if (isChunk(message)
+                            || message.content() instanceof PeerMessage.Probe
+                                    && !queue.isEmpty()
+                                    && message.from().equals("a")) {
+                        queue.add(message);
+                        return List.of();
+                    }
+                    return List.of(message);
+                };
+        mend(cluster);
+        for (var i = 0; i < 100 && queue.isEmpty(); i++) {
+            cluster.pass(100);
+        }
+        assertThat(queue).isNotEmpty();
+    }
+
+    private void arrive(int messages) {
+        for (var i = 0; i < messages && !queue.isEmpty(); i++) {
+            var message = queue.remove();
+            cluster.machine("b")
+                    .step(
+                            new Input.Received(
+                                    new Envelope(
+                                            cluster.machine("a").id, 0xC1, message.content())));
+            cluster.deliverAll();
+        }
+    }
+
+    private void assertEachChunkWasSentOnce() {
+        arrive(10_000);
+        cluster.fate = List::of;
+        cluster.settle();
+        assertConverged(cluster);
+        assertThat(surplus()).isEqualTo(surplusBefore);
+    }
+
+    private void receivePiecesFor(int seconds) {
+        for (var i = 0; i < 2 * seconds; i++) {
+            cluster.machine("b").step(new Input.Arriving("a"));
+            cluster.pass(500);
+        }
+    }
+
+    @Test
+    void chunksWaitBehindALargeMessageAtTheBeginningAndInTheMiddle() {
+        begin();
+        receivePiecesFor(80);
+        arrive(5);
+        receivePiecesFor(80);
+        assertEachChunkWasSentOnce();
+    }
+
+    @Test
+    void aTransferContinuesAfterAStall() {
+        begin();
+        arrive(5);
+        cluster.cut("a", "b");
+        for (var second = 0; second < 5; second++) {
+            cluster.pass(1_000);
+        }
+        mend(cluster);
+        assertEachChunkWasSentOnce();
+    }
+
+    @Test
+    void theWindowGrowsWithTheAcknowledgements() {
+        begin();
+        var first = queue.size();
+        arrive(first);
+        assertThat(queue).hasSize(first + first / 2);
+    }
+}

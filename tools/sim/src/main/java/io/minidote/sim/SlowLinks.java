@@ -1,0 +1,108 @@
+package io.minidote.sim;
+
+import io.minidote.broadcast.Envelope;
+import io.minidote.replica.Input;
+import io.minidote.sim.checker.Event;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
+
+/// The [Line]s between distant sites, and their faults: a speed that drops and returns, and a
+/// connection that stalls without closing.
+final class SlowLinks {
+
+    /// In Mbit/s, ascending.
+    private static final List<Double> SPEEDS = List.of(0.5, 2.0, 20.0, 100.0);
+
+    private static final List<Long> ROUND_TRIP_MILLIS = List.of(20L, 150L, 600L);
+
+    private final Run run;
+    private final Chance chance;
+    private final BiConsumer<String, Input> hint;
+    private final double speed;
+    private final long delayMicros;
+
+    /// Whether the first two nodes have the slowest link, whatever the others have.
+    private final boolean hasSlowPair;
+
+    /// By the names of sender and receiver.
+    private final Map<List<String>, Line> lines = new LinkedHashMap<>();
+
+    private boolean isCalm;
+
+    /// @param hint passes an input to the node of a name
+    SlowLinks(Run run, Chance chance, BiConsumer<String, Input> hint) {
+        this.run = run;
+        this.chance = chance;
+        this.hint = hint;
+        speed = chance.pick(SPEEDS);
+        delayMicros = chance.pick(ROUND_TRIP_MILLIS) * Line.SECOND_MICROS / 2_000;
+        hasSlowPair = chance.percent(50);
+        if (chance.percent(70)) {
+            disturbLater();
+        }
+    }
+
+    /// @param arrive runs when the whole message has arrived
+    void carry(String from, String to, Envelope envelope, int length, Runnable arrive) {
+        Runnable passed =
+                () -> {
+                    run.tell(new Event.Dequeued(to, envelope));
+                    arrive.run();
+                };
+        if (line(from, to).offer(envelope.message(), length, passed)) {
+            run.tell(new Event.Queued(to, envelope));
+        } else {
+            run.tally.add(Count.MESSAGE_LOST);
+        }
+    }
+
+    private Line line(String from, String to) {
+        var first = lines.isEmpty() ? List.of(from, to) : lines.keySet().iterator().next();
+        var isSlow = hasSlowPair && first.contains(from) && first.contains(to);
+        return lines.computeIfAbsent(
+                List.of(from, to),
+                _ ->
+                        new Line(
+                                run,
+                                isSlow ? SPEEDS.getFirst() : speed,
+                                delayMicros,
+                                () -> hint.accept(to, new Input.Arriving(from)),
+                                () -> hint.accept(from, new Input.Lost(to))));
+    }
+
+    private void disturbLater() {
+        run.agenda.in(
+                chance.between(2, 10) * Line.SECOND_MICROS,
+                () -> {
+                    if (!isCalm) {
+                        disturb();
+                        disturbLater();
+                    }
+                });
+    }
+
+    private void disturb() {
+        if (lines.isEmpty()) {
+            return;
+        }
+        var line = chance.pick(List.copyOf(lines.values()));
+        var micros = chance.between(Line.SECOND_MICROS, 8 * Line.SECOND_MICROS);
+        if (chance.percent(50)) {
+            run.tally.add(Count.LINK_STALLED);
+            run.tell(new Event.Stalled());
+            line.stalledUntil = run.agenda.micros() + micros;
+        } else if (line.speed > SPEEDS.getFirst()) {
+            run.tally.add(Count.SPEED_DROPPED);
+            var before = line.speed;
+            line.speed = SPEEDS.getFirst();
+            run.agenda.in(micros, () -> line.speed = before);
+        }
+    }
+
+    /// Ends the faults. Slow links stay slow.
+    void calm() {
+        isCalm = true;
+    }
+}
