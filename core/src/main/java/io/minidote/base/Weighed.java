@@ -30,8 +30,8 @@ public interface Weighed {
             return 0;
         }
         var weight = size <= 2 ? object(8) : object(5) + array(4L * size);
-        for (var element : elements) {
-            weight += element.weight();
+        for (var i = 0; i < size; i++) {
+            weight += elements.get(i).weight();
         }
         return weight;
     }

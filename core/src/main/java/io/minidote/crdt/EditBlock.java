@@ -18,6 +18,10 @@ final class EditBlock implements Comparable<EditBlock>, Weighed {
 
     private static final int WINDOW_BITS = 9;
 
+    /// A checkpoint lies this many ranks before the place that was read: the edits of a more
+    /// distant peer come earlier.
+    private static final int MARGIN = 16;
+
     /// The forms of edits. Those from [#RANGE] on have details above these bits.
     private static final int KIND_BITS = 3;
 
@@ -47,6 +51,14 @@ final class EditBlock implements Comparable<EditBlock>, Weighed {
     private int offsetWidth;
 
     private EditLog.Sums sums = EditLog.Sums.NONE;
+
+    /// The place behind which a reader of the latest entries may begin. Readers replace it
+    /// concurrently.
+    private @Nullable Checkpoint checkpoint;
+
+    /// The position after an entry, with the fields that the next entry is written relative to.
+    private record Checkpoint(
+            int bits, long rank, long counter, long step, int form, int offsetWidth) {}
 
     /// An empty block for the window of this rank.
     EditBlock(ReplicaId origin, long rank) {
@@ -85,6 +97,7 @@ final class EditBlock implements Comparable<EditBlock>, Weighed {
         more.form = form;
         more.offsetWidth = offsetWidth;
         more.sums = sums;
+        more.checkpoint = checkpoint;
         var out = new BitCursor(words.clone(), bits);
         for (var entry : ascending) {
             more.write(entry, out);
@@ -150,21 +163,59 @@ final class EditBlock implements Comparable<EditBlock>, Weighed {
         out.write(offset, offsetWidth);
     }
 
-    /// A new list of the entries, in ascending order.
-    List<Entry> entries() {
+    /// A new list of the entries after a place, in ascending order.
+    List<Entry> entries(Edits.Folded after) {
         var others = new ArrayDeque<Entry>();
-        for (var each = unpacked; each != null; each = each.before) {
+        for (var each = unpacked; each != null && !after.reaches(each.entry); each = each.before) {
             others.addFirst(each.entry);
         }
         var entries = new ArrayList<Entry>();
         var reader = new EditBlock(origin, rank);
-        for (var in = new BitCursor(words, 0); in.position() < bits; ) {
-            entries.add(reader.read(in, others));
+        var in = new BitCursor(words, reader.resume(checkpoint, after));
+        while (in.position() < bits) {
+            var edit = reader.read(in);
+            if (reader.rank < after.rank() - MARGIN) {
+                checkpoint =
+                        new Checkpoint(
+                                in.position(),
+                                reader.rank,
+                                reader.counter,
+                                reader.step,
+                                reader.form,
+                                reader.offsetWidth);
+            } else if (!after.reaches(reader.rank, new Dot(origin, reader.counter))) {
+                entries.add(
+                        edit == null
+                                ? others.removeFirst()
+                                : new Entry(
+                                        reader.rank,
+                                        new Dot(origin, reader.counter),
+                                        edit,
+                                        List.of()));
+            }
         }
         return entries;
     }
 
-    private Entry read(BitCursor in, ArrayDeque<Entry> others) {
+    /// Lets a reader continue behind a checkpoint, if that skips no entry after a place.
+    ///
+    /// @return the position to read from
+    private int resume(@Nullable Checkpoint at, Edits.Folded after) {
+        if (at == null || at.rank >= after.rank()) {
+            return 0;
+        }
+        rank = at.rank;
+        counter = at.counter;
+        step = at.step;
+        form = at.form;
+        offsetWidth = at.offsetWidth;
+        return at.bits;
+    }
+
+    /// Reads the next entry into the fields.
+    ///
+    /// @return its edit; null if the entry is unpacked
+    private @Nullable Edit read(BitCursor in) {
         rank += 1 - in.readSigned();
         step += in.readSigned();
         counter += step;
@@ -173,9 +224,7 @@ final class EditBlock implements Comparable<EditBlock>, Weighed {
             offsetWidth += (int) in.readSmall();
         }
         var offset = in.read(offsetWidth);
-        return form == UNPACKED
-                ? others.removeFirst()
-                : new Entry(rank, new Dot(origin, counter), readEdit(in, offset), List.of());
+        return form == UNPACKED ? null : readEdit(in, offset);
     }
 
     private Edit readEdit(BitCursor in, long offset) {

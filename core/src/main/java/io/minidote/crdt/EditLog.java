@@ -101,7 +101,11 @@ final class EditLog implements Iterable<Entry>, Weighed {
         if (block.endsBy(entry.place())) {
             return blocks.without(block).with(block.with(List.of(entry)));
         }
-        var entries = block.entries(); // an interactive transaction took its rank from an old view
+        var entries =
+                block.entries(
+                        Folded
+                                .NOTHING); // an interactive transaction took its rank from an old
+                                           // view
         entries.add(entry);
         entries.sort(null);
         return blocks.without(block).with(block.withOnly(entries));
@@ -122,7 +126,7 @@ final class EditLog implements Iterable<Entry>, Weighed {
                 continue;
             }
             var isCut = block.window() == EditBlock.window(place.rank());
-            left.add(isCut ? block.withOnly(entries(block, place)) : block);
+            left.add(isCut ? block.withOnly(block.entries(place)) : block);
             leftSums = leftSums.plus(left.getLast().sums());
         }
         return new EditLog(PersistentSortedSet.of(left), new Cursor(place).next(), last, leftSums);
@@ -131,12 +135,6 @@ final class EditLog implements Iterable<Entry>, Weighed {
     private int firstBlock(Folded place) {
         var window = EditBlock.window(place.rank());
         return blocks.count(block -> block.window() < window);
-    }
-
-    private static List<Entry> entries(EditBlock block, Folded after) {
-        var entries = block.entries();
-        entries.removeIf(after::reaches);
-        return entries;
     }
 
     /// The entries after a place, in ascending order.
@@ -185,7 +183,7 @@ final class EditLog implements Iterable<Entry>, Weighed {
             while (nextBlock < blocks.size() && blocks.at(nextBlock).window() == number) {
                 var block = blocks.at(nextBlock++);
                 if (!block.endsBy(after)) {
-                    entries.addAll(entries(block, after));
+                    entries.addAll(block.entries(after));
                 }
             }
             entries.sort(null);

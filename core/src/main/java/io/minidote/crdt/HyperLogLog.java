@@ -150,6 +150,11 @@ public record HyperLogLog(OriginTotals adds, Registers registers, Claims open)
                 : open.waits().firsts().with(adds.awaitsStability()).firsts();
     }
 
+    @Override
+    public boolean isUnstable() {
+        return open != Claims.NONE || !adds.awaitsStability().isEmpty();
+    }
+
     /// The highest stable claims of the registers without an open claim that is as high.
     public Registers settled() {
         return registers.above(open.registers());

@@ -230,12 +230,7 @@ public sealed interface OriginTotals extends Weighed {
 
     /// Whether some increment is not undone.
     default boolean live() {
-        for (var entry : entries()) {
-            if (entry.live()) {
-                return true;
-            }
-        }
-        return false;
+        return FewElements.anyMatch(entries(), Entry::live);
     }
 
     /// Whether the next increment of `origin` begins a frame.
@@ -422,10 +417,9 @@ public sealed interface OriginTotals extends Weighed {
     /// The dots of the resets that must be stable before an entry can be dropped.
     default DotSet awaitsStability() {
         var resets = DotSet.EMPTY;
-        for (var entry : entries()) {
-            if (entry.undone instanceof Undone.UpTo(_, _, var reset) && !entry.live()) {
-                resets = resets.with(reset);
-            }
+        var entries = entries();
+        for (var i = 0; i < entries.size(); i++) {
+            resets = resets.with(entries.get(i).awaitsStability());
         }
         return resets;
     }
@@ -438,9 +432,12 @@ public sealed interface OriginTotals extends Weighed {
     /// The sum of all increments that are neither undone nor counted in `bases`.
     default Number sum(List<Base> bases) {
         var sum = Sums.ZERO;
-        for (var entry : entries()) {
+        var entries = entries();
+        for (var i = 0; i < entries.size(); i++) {
+            var entry = entries.get(i);
             var from = entry.undone.total();
-            for (var base : bases) {
+            for (var j = 0; j < bases.size(); j++) {
+                var base = bases.get(j);
                 if (base.origin().equals(entry.origin) && counts(base, entry)) {
                     from = base.total();
                 }
@@ -484,15 +481,17 @@ public sealed interface OriginTotals extends Weighed {
 
     /// The index of `origin` in [#entries], or -1 minus its insertion point.
     private int index(ReplicaId origin) {
-        var index = 0;
-        for (var entry : entries()) {
-            var order = entry.origin.compareTo(origin);
-            if (order >= 0) {
-                return order == 0 ? index : -index - 1;
+        var entries = entries();
+        for (var i = 0; i < entries.size(); i++) {
+            if (entries.get(i).origin.equals(origin)) {
+                return i;
             }
-            index++;
         }
-        return -index - 1;
+        var before = 0;
+        while (before < entries.size() && entries.get(before).origin.compareTo(origin) < 0) {
+            before++;
+        }
+        return -before - 1;
     }
 
     default void write(CausalWriter out, Codes.Sum form) {
@@ -500,9 +499,10 @@ public sealed interface OriginTotals extends Weighed {
             out.writeVarint(0);
             return;
         }
-        out.writeVarint(entries().size());
-        for (var entry : entries()) {
-            entry.writeTotal(out, form);
+        var entries = entries();
+        out.writeVarint(entries.size());
+        for (var i = 0; i < entries.size(); i++) {
+            entries.get(i).writeTotal(out, form);
         }
     }
 
