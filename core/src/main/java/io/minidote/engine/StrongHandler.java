@@ -24,6 +24,7 @@ import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
@@ -97,6 +98,8 @@ final class StrongHandler {
             case Input.StrongTimeout(var timeout) -> host.timeout = timeout;
             case Input.Committed(var group, var entry) ->
                     of(group).ifPresent(it -> it.committed(entry));
+            case Input.Relay(var group, var to, var message) ->
+                    of(group).ifPresent(it -> it.relay(to, message));
             case Input.GroupChanged(var status) ->
                     of(status.group()).ifPresent(it -> it.changed(status));
             case Input.ChangeRule(var id, var rule, var adds) ->
@@ -396,6 +399,8 @@ final class StrongHandler {
                         .map(group ->
                                 context.delivered().total()
                                         - context.stability.counted(group).total())
-                        .orElse(0L));
+                        .orElse(0L),
+                participant == null ? Collections.emptySortedMap() : participant.relays(),
+                Optional.ofNullable(participant).flatMap(Participant::advice));
     }
 }

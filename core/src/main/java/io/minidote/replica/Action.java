@@ -102,6 +102,9 @@ public sealed interface Action {
     /// Proposes an entry. The group may commit it late, several times or never.
     record Propose(ReplicaId group, Bytes entry) implements ToGroup {}
 
+    /// Hands the group a message that has come through other members.
+    record Relayed(ReplicaId from, Bytes message) implements ToGroup {}
+
     /// Lets the group drop the entries that end at or before a counter: a majority of the voters
     /// has their transactions.
     record ReleaseEntries(ReplicaId group, long upTo) implements ToGroup {}

@@ -2,6 +2,7 @@ package io.minidote.replica;
 
 import io.minidote.clock.ReplicaId;
 import java.util.SortedSet;
+import java.util.TreeSet;
 
 /// The consensus group that a node has to run.
 ///
@@ -9,8 +10,18 @@ import java.util.SortedSet;
 /// @param founder its first and at first only voter
 /// @param members the members that may keep a vote: none of them leaves or is forgotten
 /// @param reachable those of them that may get a vote: they are reachable and have all data
+/// @param relayed the members whose messages are sent by [Input.Relay]
 public record GroupPlan(
         ReplicaId group,
         ReplicaId founder,
         SortedSet<ReplicaId> members,
-        SortedSet<ReplicaId> reachable) {}
+        SortedSet<ReplicaId> reachable,
+        SortedSet<ReplicaId> relayed) {
+    public GroupPlan(
+            ReplicaId group,
+            ReplicaId founder,
+            SortedSet<ReplicaId> members,
+            SortedSet<ReplicaId> reachable) {
+        this(group, founder, members, reachable, new TreeSet<>());
+    }
+}

@@ -285,6 +285,10 @@ public sealed interface Input {
     /// Entries may be repeated, and released ones left out.
     record Committed(ReplicaId group, Bytes entry) implements OfGroup {}
 
+    /// Sends a message of the consensus library through other members. It arrives as an
+    /// [Action.Relayed].
+    record Relay(ReplicaId group, ReplicaId to, Bytes message) implements OfGroup {}
+
     /// The leader or the voters have changed.
     record GroupChanged(GroupStatus status) implements OfGroup {}
 }

@@ -2,8 +2,10 @@ package io.minidote.replica;
 
 import io.minidote.clock.ReplicaId;
 import io.minidote.state.StrongRule;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 
 /// The strong keys and their group, for operators.
 ///
@@ -14,6 +16,8 @@ import java.util.Optional;
 /// @param refused number of [Response.NoQuorum] since the start
 /// @param unknown number of [Response.Unknown] since the start
 /// @param behind number of delivered updates that can't be stable before the group's next entry
+/// @param relays the first relay for each member that is reached through others
+/// @param advice the cause and the remedy, if the group can't continue without an operator
 public record StrongStatus(
         List<Rule> rules,
         Optional<GroupStatus> group,
@@ -22,9 +26,21 @@ public record StrongStatus(
         long done,
         long refused,
         long unknown,
-        long behind) {
+        long behind,
+        SortedMap<ReplicaId, ReplicaId> relays,
+        Optional<String> advice) {
     public static final StrongStatus NONE =
-            new StrongStatus(List.of(), Optional.empty(), 0, 0, 0, 0, 0, 0);
+            new StrongStatus(
+                    List.of(),
+                    Optional.empty(),
+                    0,
+                    0,
+                    0,
+                    0,
+                    0,
+                    0,
+                    Collections.emptySortedMap(),
+                    Optional.empty());
 
     /// @param isInForce whether writes of its keys are linearizable
     /// @param missing the members that have not confirmed it

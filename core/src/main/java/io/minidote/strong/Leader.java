@@ -157,7 +157,8 @@ final class Leader {
             var index = Math.floorMod(drafts + i, askers.size() + 1);
             if (index == askers.size()) {
                 own.runOn(draft);
-            } else if (askers.get(index).runOn(draft) && host.reaches(askers.get(index).asker)) {
+            } else if (askers.get(index).runOn(draft)
+                    && quorum.routes.reaches(askers.get(index).asker)) {
                 turns.add(askers.get(index).asker);
             }
         }

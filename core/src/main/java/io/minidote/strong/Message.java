@@ -4,6 +4,7 @@ import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
+import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,6 +18,9 @@ sealed interface Message {
     int CONFIRM = 3;
     int HAS = 4;
     int LEAVING = 5;
+    int RELAYED = 6;
+    int PROBE = 7;
+    int CONSENSUS = 8;
 
     /// Calls with consecutive numbers.
     ///
@@ -46,8 +50,25 @@ sealed interface Message {
     /// The sender is about to leave the cluster, and gives up its vote.
     record Leaving() implements Message {}
 
+    /// A message on its way through other members: see [Routes].
+    ///
+    /// @param relays the number of nodes that have passed it on
+    /// @param message of any other kind
+    record Relayed(ReplicaId from, ReplicaId to, int relays, Message message) implements Message {}
+
+    /// The sender does not hear the receiver directly, and asks for an echo.
+    record Probe(boolean isEcho) implements Message {}
+
+    /// A message of the consensus library.
+    record Consensus(Bytes message) implements Message {}
+
     default Bytes bytes() {
         var out = new CausalWriter();
+        write(out);
+        return out.toBytes();
+    }
+
+    private void write(CausalWriter out) {
         switch (this) {
             case Calls(var process, var clock, var oldest, var first, var commands) -> {
                 out.writeByte(CALLS);
@@ -78,8 +99,22 @@ sealed interface Message {
                 out.writeClock(clock);
             }
             case Leaving() -> out.writeByte(LEAVING);
+            case Relayed(var from, var to, var relays, var message) -> {
+                out.writeByte(RELAYED);
+                out.writeReplica(from);
+                out.writeReplica(to);
+                out.writeVarint(relays);
+                message.write(out);
+            }
+            case Probe(var isEcho) -> {
+                out.writeByte(PROBE);
+                out.writeBoolean(isEcho);
+            }
+            case Consensus(var message) -> {
+                out.writeByte(CONSENSUS);
+                out.writeBytes(message);
+            }
         }
-        return out.toBytes();
     }
 
     static Decoded<Message> read(Bytes bytes) {
@@ -88,6 +123,16 @@ sealed interface Message {
 
     private static Message readKind(CausalReader in) {
         var kind = in.readByte();
+        return kind == RELAYED
+                ? new Relayed(
+                        in.readReplica(),
+                        in.readReplica(),
+                        (int) in.readVarint(Routes.MOST_RELAYS, "a number of relays"),
+                        readDirect(in, in.readByte()))
+                : readDirect(in, kind);
+    }
+
+    private static Message readDirect(CausalReader in, int kind) {
         return switch (kind) {
             case CALLS ->
                     new Calls(
@@ -101,6 +146,8 @@ sealed interface Message {
             case CONFIRM -> new Confirm(in.readClock());
             case HAS -> new Has(in.readClock());
             case LEAVING -> new Leaving();
+            case PROBE -> new Probe(in.readBoolean());
+            case CONSENSUS -> new Consensus(in.readBytes());
             default -> throw in.malformed(0, "a kind of message", "kind " + kind);
         };
     }

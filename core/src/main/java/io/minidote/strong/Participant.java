@@ -2,7 +2,6 @@ package io.minidote.strong;
 
 import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
-import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.replica.Action;
@@ -18,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -30,6 +30,7 @@ public final class Participant {
     private final Host host;
     private final ReplicaId group;
     private final Quorum quorum;
+    private final Deadlock deadlock;
     private final OwnCalls own;
     private final GroupTime time;
     private @Nullable Leader leader;
@@ -57,6 +58,7 @@ public final class Participant {
         this.host = host;
         this.group = group;
         quorum = new Quorum(host, group);
+        deadlock = new Deadlock(host, quorum);
         own = new OwnCalls(host, group);
         time = new GroupTime(host, quorum);
     }
@@ -71,6 +73,16 @@ public final class Participant {
 
     public int reachable() {
         return quorum.reachable();
+    }
+
+    /// The first relay for each member that is reached through others.
+    public SortedMap<ReplicaId, ReplicaId> relays() {
+        return quorum.routes.relays();
+    }
+
+    /// The cause and the remedy, if the group can't continue without an operator.
+    public Optional<String> advice() {
+        return deadlock.advice();
     }
 
     public boolean isIdle() {
@@ -92,7 +104,7 @@ public final class Participant {
     /// The response to new calls, if they can't succeed now.
     public Optional<Response> refusal() {
         return quorum.isLost()
-                ? Optional.of(new Response.NoQuorum(quorum.trouble()))
+                ? Optional.of(new Response.NoQuorum(advised(quorum.trouble())))
                 : Optional.empty();
     }
 
@@ -149,10 +161,25 @@ public final class Participant {
     }
 
     public void received(ReplicaId from, Bytes bytes) {
-        if (!(Message.read(bytes) instanceof Decoded.Value<Message>(var message))) {
-            return;
+        if (Message.read(bytes) instanceof Decoded.Value<Message>(var message)) {
+            received(from, message);
         }
+    }
+
+    /// Sends a message of the consensus library to a member of [GroupPlan#relayed].
+    public void relay(ReplicaId to, Bytes message) {
+        quorum.routes.sendConsensus(to, message);
+    }
+
+    private void received(ReplicaId from, Message message) {
         switch (message) {
+            case Message.Relayed relayed -> {
+                if (quorum.routes.received(from, relayed)) {
+                    received(relayed.from(), relayed.message());
+                }
+            }
+            case Message.Probe _ -> {}
+            case Message.Consensus(var bytes) -> host.emit(new Action.Relayed(from, bytes));
             case Message.Calls calls -> {
                 quorum.told(from, calls.clock());
                 if (leader != null) {
@@ -211,6 +238,8 @@ public final class Participant {
 
     /// Runs the calls that this replica has to run.
     public void step() {
+        quorum.routes.step(quorum::needs);
+        deadlock.step();
         own.giveUp(host.now(), this::trouble);
         turns.entrySet().removeIf(turn -> takeTurn(turn.getKey(), turn.getValue()));
         if (leader != null) {
@@ -226,9 +255,14 @@ public final class Participant {
 
     private String trouble() {
         var awaited = counter() == 0 ? Rules.awaited(host) : List.<ReplicaId>of();
-        return awaited.isEmpty()
-                ? quorum.trouble()
-                : "the group of strong keys begins when these members know it: " + awaited;
+        return advised(
+                awaited.isEmpty()
+                        ? quorum.trouble()
+                        : "the group of strong keys begins when these members know it: " + awaited);
+    }
+
+    private String advised(String trouble) {
+        return trouble + advice().map(it -> "; " + it).orElse("");
     }
 
     /// @return whether the turn is over
@@ -237,8 +271,7 @@ public final class Participant {
             var draft = new EntryDraft(host, group, time.now());
             own.runOn(draft);
             var offer = draft.isEmpty() ? Bytes.EMPTY : draft.end().bytes();
-            host.sendPersisted(
-                    from, new PeerMessage.Strong(group, new Message.Offer(offer).bytes()));
+            quorum.routes.sendPersisted(from, new Message.Offer(offer));
         }
         return base <= counter();
     }
@@ -287,11 +320,12 @@ public final class Participant {
         var members = new TreeSet<>(host.state().membership().remaining());
         members.removeAll(leaving.keySet());
         var reachable = new TreeSet<>(members);
-        reachable.removeIf(member -> !host.reaches(member) || !isComplete.test(member));
+        reachable.removeIf(member -> !quorum.routes.reaches(member) || !isComplete.test(member));
         return new GroupPlan(
                 group,
                 host.state().strong().epoch().orElseThrow().by().replica(),
                 members,
-                reachable);
+                reachable,
+                new TreeSet<>(relays().keySet()));
     }
 }

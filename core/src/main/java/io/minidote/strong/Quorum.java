@@ -1,6 +1,5 @@
 package io.minidote.strong;
 
-import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.replica.GroupStatus;
@@ -15,6 +14,7 @@ import java.util.function.Predicate;
 final class Quorum {
     private final Host host;
     final ReplicaId group;
+    final Routes routes;
     GroupStatus status;
 
     /// The clocks in [Message]s, which come sooner than the regular reports.
@@ -23,11 +23,12 @@ final class Quorum {
     Quorum(Host host, ReplicaId group) {
         this.host = host;
         this.group = group;
+        routes = new Routes(host, group);
         status = new GroupStatus(group, 0, Optional.empty(), new TreeSet<>(), false);
     }
 
     void send(ReplicaId to, Message message) {
-        host.send(to, new PeerMessage.Strong(group, message.bytes()));
+        routes.send(to, message);
     }
 
     void told(ReplicaId by, VectorClock clock) {
@@ -62,13 +63,21 @@ final class Quorum {
     }
 
     int reachable() {
-        return count(host::reaches);
+        return count(routes::reaches);
+    }
+
+    /// Whether this replica has to exchange messages with a member.
+    boolean needs(ReplicaId member) {
+        return status.voters().contains(member)
+                || status.leader()
+                        .filter(it -> it.equals(member) || it.equals(host.self()))
+                        .isPresent();
     }
 
     /// The leader, if it is another replica and reachable.
     Optional<ReplicaId> otherLeader() {
         return status.leader()
-                .filter(leader -> !leader.equals(host.self()) && host.reaches(leader));
+                .filter(leader -> !leader.equals(host.self()) && routes.reaches(leader));
     }
 
     /// Whether a call has no chance, not even after an election.
@@ -86,7 +95,7 @@ final class Quorum {
             return "%d of %d voters reachable".formatted(reachable(), status.voters().size());
         }
         return status.leader()
-                .filter(host::reaches)
+                .filter(routes::reaches)
                 .map(leader ->
                         "no result from the leader %s within strong.timeout"
                                 .formatted(leader.name()))

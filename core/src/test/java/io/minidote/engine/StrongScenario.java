@@ -30,10 +30,10 @@ abstract class StrongScenario {
     static final Bytes BUCKET = Bytes.of("0");
     static final StrongRule RULE = new StrongRule(BUCKET, Bytes.of("s:*"));
 
-    final Cluster cluster = Cluster.running("a", "b", "c");
-    final Cluster.Machine a = cluster.machine("a");
-    final Cluster.Machine b = cluster.machine("b");
-    final Cluster.Machine c = cluster.machine("c");
+    final Cluster cluster;
+    final Cluster.Machine a;
+    final Cluster.Machine b;
+    final Cluster.Machine c;
     final Deque<Action.Propose> proposed = new ArrayDeque<>();
     private final Map<ReplicaId, Long> fences = new TreeMap<>();
     private List<Cluster.Machine> voters = List.of();
@@ -41,6 +41,15 @@ abstract class StrongScenario {
     private long term;
 
     StrongScenario() {
+        this("a", "b", "c");
+    }
+
+    /// Replicas beyond the first three have no vote.
+    StrongScenario(String... names) {
+        cluster = Cluster.running(names);
+        a = cluster.machine("a");
+        b = cluster.machine("b");
+        c = cluster.machine("c");
         for (var machine : cluster.machines.values()) {
             machine.onAction =
                     action -> {

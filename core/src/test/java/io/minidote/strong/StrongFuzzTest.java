@@ -81,6 +81,10 @@ class StrongFuzzTest extends FuzzTarget {
                 new Message.Confirm(clock).bytes().toArray(),
                 "has",
                 new Message.Has(clock).bytes().toArray(),
+                "probe",
+                new Message.Relayed(GROUP, GROUP, 1, new Message.Probe(true)).bytes().toArray(),
+                "consensus",
+                new Message.Relayed(GROUP, GROUP, 0, new Message.Consensus(text)).bytes().toArray(),
                 "leaving",
                 new Message.Leaving().bytes().toArray());
     }

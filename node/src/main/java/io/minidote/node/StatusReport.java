@@ -51,6 +51,7 @@ record StatusReport(
         Serving serving,
         boolean refusesRedisWrites,
         List<ShardStatus> shards,
+        StrongReport strong,
         Duration up,
         long peakMemory,
         Map<ReplicaId, LagTracker.Lag> lags,
@@ -81,6 +82,7 @@ record StatusReport(
                 node.serving(),
                 node.refusesRedisWrites(),
                 ShardStatus.of(node, replica),
+                StrongReport.of(node, replica),
                 node.age(),
                 loop.statusReader().peakMemory(),
                 lags,
@@ -340,7 +342,7 @@ record StatusReport(
         var values = identity();
         values.put("members", cluster().members());
         values.put("upgrade", upgrade());
-        values.put("strong", new StrongReport(replica.strong()).values());
+        values.put("strong", strong.values());
         values.putAll(clocks());
         values.put("log", logged());
         values.put("snapshot", snapshot());

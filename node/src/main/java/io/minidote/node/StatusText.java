@@ -153,8 +153,8 @@ final class StatusText {
         if (!report.unprotected().isEmpty()) {
             facts.put("ports", "UNPROTECTED: " + String.join("; ", report.unprotected()));
         }
-        if (!replica.strong().rules().isEmpty()) {
-            facts.put("strong", new StrongReport(replica.strong()).line());
+        if (!report.strong().isEmpty()) {
+            facts.put("strong", report.strong().line());
         }
         facts.put("stability", stabilityText());
         report.link()

@@ -167,22 +167,22 @@ final class StrongAdministration {
     }
 
     private String group(Status status) {
-        return new StrongReport(status.strong()).group();
+        return StrongReport.of(node, status).group();
     }
 
     private String list(boolean json) throws Refusal {
-        var report = new StrongReport(status().strong());
+        var report = StrongReport.of(node, status());
         return json ? Json.write(report.values()) : report.list();
     }
 
     private String restart(boolean force) throws Refusal {
-        var before = status().strong();
-        if (before.rules().isEmpty()) {
+        var before = status();
+        if (before.strong().rules().isEmpty()) {
             throw new Refusal("no key is strong, so there is no group to restart");
         }
         if (!force) {
             throw new Refusal(
-                    new StrongReport(before).group()
+                    group(before)
                             + ". A restart can lose the newest strong writes. If the majority is lost for good,"
                             + " stop the unreachable voters, and repeat this with --force at one node only");
         }

@@ -1,14 +1,45 @@
 package io.minidote.node;
 
 import io.minidote.clock.ReplicaId;
+import io.minidote.consensus.GroupOptions;
+import io.minidote.replica.Status;
 import io.minidote.replica.StrongStatus;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
 import java.util.stream.Collectors;
 
 /// The strong keys and their group, as text and as values for JSON.
-record StrongReport(StrongStatus strong) {
+///
+/// @param warnings about the setting `strong.voters`
+record StrongReport(StrongStatus strong, List<String> warnings) {
+    private static final String NONE = "no key is strong";
+
+    static StrongReport of(Node node, Status status) {
+        var members = status.membership().remaining();
+        var warnings = new ArrayList<String>();
+        var options = GroupOptions.of(node.configuration().get(Setting.STRONG_VOTERS));
+        for (var name : options.unknown(members)) {
+            warnings.add(
+                    "strong.voters names %s, which is no member%s"
+                            .formatted(
+                                    name,
+                                    members.stream()
+                                            .map(ReplicaId::name)
+                                            .filter(name::equalsIgnoreCase)
+                                            .findFirst()
+                                            .map(it -> " (did you mean " + it + "?)")
+                                            .orElse("")));
+        }
+        return new StrongReport(status.strong(), warnings);
+    }
+
+    /// Whether `status` has nothing to say about strong keys.
+    boolean isEmpty() {
+        return strong.rules().isEmpty() && warnings.isEmpty();
+    }
+
     SequencedMap<String, Object> values() {
         var values = new LinkedHashMap<String, Object>();
         values.put("keys", strong.rules().stream().map(StrongReport::values).toList());
@@ -20,6 +51,11 @@ record StrongReport(StrongStatus strong) {
                     values.put("voters", List.copyOf(group.voters()));
                     values.put("reachable_voters", strong.reachable());
                 });
+        var relays = new LinkedHashMap<String, Object>();
+        strong.relays().forEach((member, via) -> relays.put(member.toString(), via));
+        values.put("relays", relays);
+        strong.advice().ifPresent(advice -> values.put("advice", advice));
+        values.put("warnings", warnings);
         values.put("waiting", strong.waiting());
         values.put("done", strong.done());
         values.put("refused", strong.refused());
@@ -41,7 +77,7 @@ record StrongReport(StrongStatus strong) {
     /// The answer to `strong list`.
     String list() {
         if (strong.rules().isEmpty()) {
-            return "no key is strong";
+            return NONE + remarks();
         }
         var table = new Table("database", "pattern", "state");
         for (var each : strong.rules()) {
@@ -52,6 +88,9 @@ record StrongReport(StrongStatus strong) {
 
     /// The line of `status`.
     String line() {
+        if (strong.rules().isEmpty()) {
+            return NONE + remarks();
+        }
         return strong.rules().stream()
                 .map(each -> each.rule() + (each.isInForce() ? "" : " (" + each.state() + ")"))
                 .collect(Collectors.joining(", ", "", "; " + group()));
@@ -59,10 +98,10 @@ record StrongReport(StrongStatus strong) {
 
     String group() {
         if (strong.group().isEmpty()) {
-            return "the group has not begun here";
+            return "the group has not begun here" + remarks();
         }
         var group = strong.group().get();
-        return "%s; %d of %d voters reachable; voters: %s"
+        return "%s; %d of %d voters reachable; voters: %s%s"
                 .formatted(
                         strong.hasQuorum()
                                 ? group.leader().orElseThrow().name() + " leads"
@@ -71,6 +110,18 @@ record StrongReport(StrongStatus strong) {
                         group.voters().size(),
                         group.voters().stream()
                                 .map(ReplicaId::name)
-                                .collect(Collectors.joining(", ")));
+                                .collect(Collectors.joining(", ")),
+                        remarks());
+    }
+
+    private String remarks() {
+        var remarks = new StringBuilder();
+        strong.relays()
+                .forEach((member, via) ->
+                        remarks.append(
+                                "; %s is reached through %s".formatted(member.name(), via.name())));
+        strong.advice().ifPresent(advice -> remarks.append("; ").append(advice));
+        warnings.forEach(warning -> remarks.append("; WARNING: ").append(warning));
+        return remarks.toString();
     }
 }

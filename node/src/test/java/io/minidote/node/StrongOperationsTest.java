@@ -14,6 +14,7 @@ import io.minidote.replica.Response;
 import io.minidote.state.StrongRule;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListSet;
@@ -131,6 +132,84 @@ class StrongOperationsTest extends ClusterScenario {
             awaitVoters(a, b);
             write(b, "3");
             assertThat(elements(b)).containsExactly("1", "2", "3");
+        }
+    }
+
+    @Test
+    void followerWritesThroughAThirdNodeWhileItsLinkToTheLeaderIsCut() throws IOException {
+        try (var nodes =
+                new Nodes(folder, "a", "b", "c").with(Setting.STRONG_KEYS, RULES).openAll()) {
+            awaitVoters(nodes.get("a"), nodes.get("b"), nodes.get("c"));
+            var names = new ArrayList<>(List.of("a", "b", "c"));
+            var first = strong(nodes.get("a")).path("leader").asString("a").substring(0, 1);
+            names.remove(first);
+            var leader = nodes.get(first);
+            var follower = nodes.get(names.getFirst());
+            told(leader, "cut", names.getFirst());
+            var route = first + " is reached through " + names.getLast();
+            await().atMost(LONG).until(() -> told(follower, "status").contains(route));
+
+            write(follower, "1");
+            write(leader, "2");
+            write(follower, "3");
+            assertThat(elements(follower)).containsExactly("1", "2", "3");
+            assertThat(told(follower, "strong", "list")).contains("leads; 3 of 3 voters");
+            told(leader, "heal", "all");
+            await().atMost(LONG).until(() -> strong(follower).path("relays").isEmpty());
+        }
+    }
+
+    @Test
+    void copiedDataDirectoryAsksForARestartOfTheGroup() throws IOException {
+        try (var nodes = new Nodes(folder, "a").with(Setting.STRONG_KEYS, RULES).openAll()) {
+            write(nodes.get("a"), "1");
+            nodes.close("a");
+            var copy = folder.resolve("copy");
+            try (var files = Files.walk(nodes.data("a"))) {
+                for (var file : files.toList()) {
+                    Files.copy(file, copy.resolve(nodes.data("a").relativize(file)));
+                }
+            }
+            var moved =
+                    nodes.configuration("a")
+                            .with(Setting.DATA_DIR, copy)
+                            .with(Setting.STRONG_VOTERS, List.of("A"));
+            try (var a = Node.open(moved, new MemoryNetwork())) {
+                await().atMost(LONG)
+                        .untilAsserted(() ->
+                                assertThat(told(a, "status"))
+                                        .contains("forgotten voters a#", "strong restart --force"));
+                assertThat(Nodes.update(a, VectorClock.EMPTY, Nodes.add("refused")))
+                        .isInstanceOf(Response.NoQuorum.class)
+                        .asString()
+                        .contains("0 of 1 voters reachable", "minidote strong restart --force");
+                assertThat(strong(a).path("advice").asString()).contains("strong restart");
+
+                assertThat(told(a, "strong", "restart", "--force")).contains("a leads; 1 of 1");
+                write(a, "2");
+                assertThat(elements(a)).containsExactly("1", "2");
+                assertThat(told(a, "status")).doesNotContain("strong restart");
+            }
+        }
+    }
+
+    @Test
+    void statusReportsVotersThatAreNoMembers() throws IOException {
+        var settings =
+                Configuration.defaults()
+                        .with(Setting.NODE_NAME, "n1")
+                        .with(Setting.STRONG_VOTERS, List.of("N1", "n9"));
+        try (var node = Node.inMemory(settings, new MemoryNetwork())) {
+            Nodes.awaitServing(node);
+            var warnings =
+                    List.of(
+                            "strong.voters names N1, which is no member (did you mean n1?)",
+                            "strong.voters names n9, which is no member");
+            assertThat(told(node, "status")).contains(warnings);
+            assertThat(told(node, "strong", "add", "lock")).contains(warnings);
+            assertThat(told(node, "status")).contains(warnings);
+            assertThat(strong(node).path("warnings").valueStream().map(JsonNode::asString))
+                    .isEqualTo(warnings);
         }
     }
 

@@ -81,6 +81,7 @@ public final class Group implements Closeable {
                     member.propose(entry);
                 }
             }
+            case Action.Relayed(var from, var message) -> receive(from, message);
             case Action.ReleaseEntries(var group, var upTo) -> {
                 if (member != null && member.isOf(group)) {
                     member.release(upTo);

@@ -9,6 +9,7 @@ import io.minidote.replica.Input;
 import io.minidote.storage.Disk;
 import io.minidote.storage.DiskFull;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
@@ -51,6 +52,7 @@ final class GroupMember {
     private long seat = Presence.NO_SEAT;
     private @Nullable Participant participant;
     private @Nullable GroupStatus status;
+    private List<String> unknownVoters = List.of();
     private boolean wasReady;
     private long foundingUntil;
     private long nextPresence;
@@ -70,7 +72,7 @@ final class GroupMember {
         this.disk = disk;
         this.options = options;
         this.random = random;
-        this.host = host;
+        this.host = new RelayingHost(host, () -> this.plan);
         this.mayLead = mayLead;
         this.plan = plan;
         seats = Seats.foundedBy(plan.founder());
@@ -82,6 +84,11 @@ final class GroupMember {
 
     void follow(GroupPlan next) throws IOException {
         plan = next;
+        var unknown = options.unknown(plan.members());
+        if (!unknown.isEmpty() && !unknown.equals(unknownVoters)) {
+            host.warn("strong.voters has names that no member has: " + String.join(", ", unknown));
+        }
+        unknownVoters = unknown;
         nextPresence = 0;
         tick();
     }

@@ -3,6 +3,7 @@ package io.minidote.consensus;
 import io.minidote.base.Bytes;
 import io.minidote.clock.ReplicaId;
 import io.minidote.strong.GroupEntry;
+import java.util.Collection;
 import java.util.List;
 import java.util.function.ToLongBiFunction;
 
@@ -24,6 +25,14 @@ public record GroupOptions(
 
     public static GroupOptions of(List<String> voters) {
         return new GroupOptions(voters, 4096, 4 << 20);
+    }
+
+    /// The names of [#voters] that no member has.
+    public List<String> unknown(Collection<ReplicaId> members) {
+        return voters.stream()
+                .filter(name -> members.stream().noneMatch(member -> member.name().equals(name)))
+                .distinct()
+                .toList();
     }
 
     boolean admits(ReplicaId replica) {

@@ -91,6 +91,20 @@ class GroupTest {
     }
 
     @Test
+    void voterThatDoesNotHearTheLeaderCausesNoElection() throws IOException {
+        groups.join("abc").settledVoters();
+        var before = groups.node("a").status;
+        assertThat(before.isReady()).isTrue();
+        groups.cuts.addAll(List.of("ab", "ba"));
+        assertThat(groups.run(20_000)).isPositive();
+        assertThat(groups.node("a").status).isEqualTo(before);
+        groups.cuts.clear();
+        groups.run(5000);
+        assertThat(groups.node("a").status).isEqualTo(before);
+        assertThat(groups.node("b").status.leader()).isEqualTo(before.leader());
+    }
+
+    @Test
     void onlyNamedNodesVote() throws IOException {
         groups.options = new GroupOptions(List.of("b"), 16, 2048);
         assertThat(groups.join("abc").settledVoters()).isEqualTo("b");

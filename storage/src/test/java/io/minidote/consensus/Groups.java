@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -34,6 +35,10 @@ final class Groups {
     final TreeMap<Long, Bytes> counted = new TreeMap<>();
     final Random random;
     GroupOptions options = new GroupOptions(List.of(), 16, 2048);
+
+    /// The names of sender and receiver of each broken link, such as `ab`.
+    final Set<String> cuts = new TreeSet<>();
+
     int lossPercent;
     int jitter = 1;
     boolean proposes = true;
@@ -82,7 +87,9 @@ final class Groups {
         @Override
         public void send(ReplicaId to, Bytes bytes) {
             trace = 31 * trace + bytes.hashCode();
-            if (!isCut && random.nextInt(100) >= lossPercent) {
+            if (!isCut
+                    && !cuts.contains(id.name() + to.name())
+                    && random.nextInt(100) >= lossPercent) {
                 messages.add(
                         new Message(now + 50 + random.nextInt(jitter), this, to.name(), bytes));
             }

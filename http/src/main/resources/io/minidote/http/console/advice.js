@@ -49,10 +49,15 @@ function* troubles(status) {
   }
   if (status.strong?.quorum === false) {
     yield ['bad', `Strong writes are refused: no quorum, ${status.strong.reachable_voters} of ${status.strong.voters.length} voters reachable`,
-      'Other keys work as before. Start the voters, or check the network. If they never return: minidote strong restart'];
+      `Other keys work as before. ${status.strong.advice ? `Cause: ${status.strong.advice}`
+        : 'Start the voters, or check the network. If they never return: minidote strong restart'}`];
+  }
+  for (const warning of status.strong?.warnings ?? []) {
+    yield ['warn', warning, 'Only members that the setting names can vote. Correct it at all nodes, or start the named node.'];
   }
   for (const key of status.strong?.keys.filter(each => !each.in_force) ?? []) {
-    yield ['warn', `${key.pattern} is not strong yet`, `It waits for ${key.waits_for.map(short).join(', ') || 'the voters'}.`];
+    yield ['warn', `${key.pattern} is not strong yet`,
+      `It ${key.state ?? 'waits for the members'}. Writes of its keys are refused until then.`];
   }
   const share = status.memory.used / status.memory.max;
   if (status.memory.holds_back_peers) {

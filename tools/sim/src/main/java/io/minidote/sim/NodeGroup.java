@@ -67,6 +67,7 @@ final class NodeGroup implements Group.Host {
             }
             case Action.Propose(var group, var entry) ->
                     Optional.ofNullable(logs.get(group)).ifPresent(log -> log.propose(entry));
+            case Action.Relayed _ -> {} // a late log sends no messages
             case Action.ReleaseEntries(var group, var upTo) ->
                     Optional.ofNullable(logs.get(group)).ifPresent(log -> log.release(upTo));
         }

@@ -33,6 +33,7 @@ final class StrongOperator {
     private final boolean isRash;
     private final boolean removes;
     private boolean isCalm;
+    private boolean isChain;
     private boolean isDone;
     private int rounds;
 
@@ -49,13 +50,16 @@ final class StrongOperator {
         run.agenda.in(AGAIN_MICROS, this::act);
     }
 
-    /// @param everyLinkWorks whether every node must get an answer
+    /// @param everyLinkWorks false if the nodes form a chain
     void stop(boolean everyLinkWorks) {
         clients.forEach(StrongClient::stop);
         isCalm = true;
+        isChain = !everyLinkWorks;
+        // A node that is just starting shows nothing, but may have a group that needs a restart.
         isDone =
-                !everyLinkWorks
-                        || nodes.stream().allMatch(node -> node.published().strong().isEmpty());
+                nodes.stream()
+                        .map(SimulatedNode::published)
+                        .allMatch(view -> !view.clock().isEmpty() && view.strong().isEmpty());
     }
 
     boolean isDone() {
@@ -82,13 +86,24 @@ final class StrongOperator {
     private void probe() {
         var members = new TreeSet<>(nodes.stream().map(SimulatedNode::self).toList());
         var node = nodes.pick(chance);
+        if (isChain && !nodes.stream().allMatch(each -> servesInChain(each, node, members))) {
+            isDone = true;
+            return;
+        }
         if (!node.published().membership().members().equals(members)) {
             return;
         }
         if (answered.containsAll(members) || node.published().level() < StrongKeys.LEVEL) {
             isDone = true;
-            if (removes) {
-                ask(node, id -> new Input.ChangeRule(id, Decision.RULE, false), Asker.NOBODY);
+            if (removes && !isChain) {
+                var isForced = chance.percent(30);
+                ask(
+                        node,
+                        id ->
+                                isForced
+                                        ? new Input.ChangeRule(id, Decision.RULE, false)
+                                        : new Input.RemoveRule(id, Decision.RULE),
+                        Asker.NOBODY);
             }
         } else if (++rounds % PATIENCE == 0) {
             node.published()
@@ -99,11 +114,23 @@ final class StrongOperator {
                                     new Event.GroupStuck(
                                             group, run.groups.hasLostMajority(group, members))));
             restart(node);
+            isDone = isChain;
         } else {
             nodes.stream()
                     .filter(each -> !answered.contains(each.self()))
                     .forEach(this::readNewest);
         }
+    }
+
+    /// In a chain a group can't begin, and members can't change: both need the reports of all.
+    private static boolean servesInChain(
+            SimulatedNode node, SimulatedNode other, Set<ReplicaId> members) {
+        var view = node.published();
+        var group = view.strong().group();
+        return view.membership().remaining().equals(members)
+                && view.membership().members().equals(members)
+                && group.equals(other.published().strong().group())
+                && group.filter(it -> view.clock().get(it) > 0).isPresent();
     }
 
     private void readNewest(SimulatedNode node) {
