@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/// `docs/security.md` names a test for each attacker.
+/// `docs/contributing/testing.md` names a test for each attacker.
 class SecurityPageTest {
 
     private static final Pattern ROW =
@@ -20,7 +20,9 @@ class SecurityPageTest {
 
     @Test
     void eachAttackerHasATest() throws IOException {
-        var row = ROW.matcher(Files.readString(ROOT.resolve("docs/security.md")));
+        var page = Files.readString(ROOT.resolve("docs/contributing/testing.md"));
+        var start = page.indexOf("## Attacks and their tests");
+        var row = ROW.matcher(page.substring(start, page.indexOf("\n## ", start)));
         var rows = 0;
         for (; row.find(); rows++) {
             var name = row.group(1) + ".java";

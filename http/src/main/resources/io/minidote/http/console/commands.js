@@ -33,6 +33,8 @@ const endsTransaction = line => /^(EXEC|DISCARD)$/.test(nameOf(line)) || /^minid
 const prompt = () => `${database}${held.length ? ' (MULTI)' : ''}>`;
 
 export function commandsView({ render }) {
+  // The view may appear only after the address has changed, while the page loads.
+  if (!document.getElementById('command')) queueMicrotask(() => document.getElementById('command')?.focus());
   const submit = event => {
     event.preventDefault();
     const input = event.target.elements.command;
