@@ -24,6 +24,7 @@ import io.minidote.crdt.StringValue;
 import io.minidote.crdt.TwoPhaseSet;
 import io.minidote.replica.Change;
 import java.util.List;
+import java.util.function.Predicate;
 
 /// Objects by bucket and key, each with the operations of its type.
 ///
@@ -46,6 +47,10 @@ public abstract sealed class Database permits Minidote, Session, Transaction, Ea
         update(List.of(new Change<>(key, operation)));
     }
 
+    /// See [Place#updateIf].
+    abstract <S extends Crdt<S, O, E>, O, E> boolean updateIf(
+            Key<S, O, E> key, Predicate<S> condition, O operation);
+
     private <S extends Crdt<S, O, E>, O, E> Place<S, O> place(
             String bucket, String name, DataType<S, O, E> type) {
         var key = new Key<>(Bytes.of(bucket), Bytes.of(name), type);
@@ -58,6 +63,11 @@ public abstract sealed class Database permits Minidote, Session, Transaction, Ea
             @Override
             public void update(O operation) {
                 Database.this.update(key, operation);
+            }
+
+            @Override
+            public boolean updateIf(Predicate<S> condition, O operation) {
+                return Database.this.updateIf(key, condition, operation);
             }
         };
     }

@@ -6,6 +6,7 @@ import io.minidote.crdt.Key;
 import io.minidote.replica.Change;
 import io.minidote.state.View;
 import java.util.List;
+import java.util.function.Predicate;
 
 /// All objects as they were at an earlier moment. Holds on to their memory for as long as it is
 /// held itself.
@@ -33,6 +34,16 @@ public final class Earlier extends Database {
     /// @throws NotDone.Refused always
     @Override
     public void update(List<Change<?, ?, ?>> changes) {
-        throw new NotDone.Refused("what was at an earlier moment cannot be changed");
+        throw refusal();
+    }
+
+    @Override
+    <S extends Crdt<S, O, E>, O, E> boolean updateIf(
+            Key<S, O, E> key, Predicate<S> condition, O operation) {
+        throw refusal();
+    }
+
+    private static NotDone refusal() {
+        return new NotDone.Refused("what was at an earlier moment cannot be changed");
     }
 }

@@ -7,6 +7,7 @@ import io.minidote.crdt.RecursiveResetMap;
 import io.minidote.crdt.RecursiveResetMap.Operation;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.function.Predicate;
 
 /// A `map_rr`: removing a field takes away what was seen in it; what is done in it meanwhile
 /// elsewhere stays.
@@ -26,6 +27,14 @@ public final class Entries extends Fields {
     @Override
     public <S extends Crdt<S, O, E>, O, E> void update(Field<S, O, E> field, O operation) {
         place.update(new Operation.Update(field.change(operation)));
+    }
+
+    @Override
+    <S extends Crdt<S, O, E>, O, E> boolean updateIf(
+            Field<S, O, E> field, Predicate<S> condition, O operation) {
+        return place.updateIf(
+                map -> condition.test(map.get(field)),
+                new Operation.Update(field.change(operation)));
     }
 
     public void remove(Field<?, ?, ?>... fields) {

@@ -17,6 +17,7 @@ import io.minidote.crdt.ScoredSet;
 import io.minidote.crdt.Sequence;
 import io.minidote.crdt.StringValue;
 import io.minidote.crdt.TwoPhaseSet;
+import java.util.function.Predicate;
 
 /// The objects in a map, by field. A field may hold objects of several types, each by itself.
 public abstract sealed class Fields permits Entries, GrowingEntries {
@@ -25,6 +26,10 @@ public abstract sealed class Fields permits Entries, GrowingEntries {
     public abstract <S extends Crdt<S, O, E>, O, E> S read(Field<S, O, E> field);
 
     public abstract <S extends Crdt<S, O, E>, O, E> void update(Field<S, O, E> field, O operation);
+
+    /// See [Place#updateIf].
+    abstract <S extends Crdt<S, O, E>, O, E> boolean updateIf(
+            Field<S, O, E> field, Predicate<S> condition, O operation);
 
     /// How many objects there are.
     public abstract int size();
@@ -40,6 +45,11 @@ public abstract sealed class Fields permits Entries, GrowingEntries {
             @Override
             public void update(O operation) {
                 Fields.this.update(field, operation);
+            }
+
+            @Override
+            public boolean updateIf(Predicate<S> condition, O operation) {
+                return Fields.this.updateIf(field, condition, operation);
             }
         };
     }

@@ -5,6 +5,7 @@ import io.minidote.crdt.Field;
 import io.minidote.crdt.GrowOnlyMap;
 import io.minidote.crdt.GrowOnlySet;
 import java.util.SortedMap;
+import java.util.function.Predicate;
 
 /// A `map_go`: what is in it stays.
 public final class GrowingEntries extends Fields {
@@ -23,6 +24,12 @@ public final class GrowingEntries extends Fields {
     @Override
     public <S extends Crdt<S, O, E>, O, E> void update(Field<S, O, E> field, O operation) {
         place.update(field.change(operation));
+    }
+
+    @Override
+    <S extends Crdt<S, O, E>, O, E> boolean updateIf(
+            Field<S, O, E> field, Predicate<S> condition, O operation) {
+        return place.updateIf(map -> condition.test(map.get(field)), field.change(operation));
     }
 
     public GrowOnly growOnlySet(String field) {

@@ -26,18 +26,21 @@ import io.minidote.replica.Watched;
 import io.minidote.state.Location;
 import io.minidote.state.PointInTime;
 import io.minidote.state.Scope;
+import io.minidote.state.StrongFact;
 import io.minidote.state.View;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /// A replica inside this program.
 ///
@@ -238,12 +241,54 @@ public final class Minidote extends Database implements AutoCloseable {
     /// @param pattern a key, or the beginning of keys followed by `*`
     /// @throws NotDone.Refused if the pattern is invalid, or a member does not confirm it in time
     public void makeStrong(String bucket, String pattern) {
+        changePattern("add", bucket, pattern);
+    }
+
+    /// Removes a pattern in the whole cluster, as `minidote strong remove` does. Its keys keep
+    /// their values.
+    ///
+    /// @throws NotDone.Refused if there is no such pattern, or no majority confirms the removal
+    public void removeStrong(String bucket, String pattern) {
+        changePattern("remove", bucket, pattern);
+    }
+
+    /// The patterns that this replica knows, by bucket and pattern.
+    public List<StrongPattern> strongPatterns() {
+        return view(VectorClock.EMPTY).strong().rules().stream()
+                .map(fact ->
+                        new StrongPattern(
+                                fact.rule().bucket().text(),
+                                fact.rule().pattern().text(),
+                                fact.kind() == StrongFact.Kind.IN_FORCE))
+                .toList();
+    }
+
+    private void changePattern(String verb, String bucket, String pattern) {
         var answer = new CompletableFuture<Administration.Answer>();
         node.administration()
-                .run(List.of("strong", "add", pattern, "--database", bucket), answer::complete);
+                .run(List.of("strong", verb, pattern, "--database", bucket), answer::complete);
         if (answer.join() instanceof Administration.Answer.Refused refused) {
             throw new NotDone.Refused(refused.why());
         }
+    }
+
+    /// Takes the lock at a strong key. Afterwards this replica shows the updates that earlier
+    /// holders made before their release. The key `KEY:fence` counts the holders, and must be
+    /// strong, too.
+    ///
+    /// @param lease the time after which the lock ends by itself
+    /// @param patience the time after which no further attempt begins
+    /// @throws NotDone.Busy if another holder keeps it until then, or until the thread is
+    ///   interrupted
+    /// @throws NotDone.NoQuorum if no majority is reachable by then
+    /// @throws NotDone.Refused if the keys are not strong
+    public FencedLock lock(String bucket, String key, Duration lease, Duration patience) {
+        return new LockRequests(this, bucket, key).take(lease, patience);
+    }
+
+    /// The same in one attempt; empty if the lock has a holder.
+    public Optional<FencedLock> tryLock(String bucket, String key, Duration lease) {
+        return new LockRequests(this, bucket, key).tryTake(lease);
     }
 
     /// Waits until this replica shows every update of strong keys that any replica has
@@ -361,6 +406,37 @@ public final class Minidote extends Database implements AutoCloseable {
     @Override
     public void update(List<Change<?, ?, ?>> changes) {
         updateObjects(changes, VectorClock.EMPTY);
+    }
+
+    @Override
+    <S extends Crdt<S, O, E>, O, E> boolean updateIf(
+            Key<S, O, E> key, Predicate<S> condition, O operation) {
+        return run(conditional(key, condition, operation), VectorClock.EMPTY).result().equals(true);
+    }
+
+    /// Its result says whether the condition held. For a strong key the group decides that.
+    <S extends Crdt<S, O, E>, O, E> Intent conditional(
+            Key<S, O, E> key, Predicate<S> condition, O operation) {
+        slots.demand(key);
+        var update = admission.intent(List.of(new Change<>(key, operation)));
+        return update.instead(writing -> {
+            if (writing.strong().covers(key.bucket(), key.key())) {
+                writing.requireStrong();
+            }
+            if (!condition.test(writing.read(key))) {
+                return new Intent.Outcome.Done(false);
+            }
+            var outcome = update.on(writing);
+            return outcome instanceof Intent.Outcome.Done ? new Intent.Outcome.Done(true) : outcome;
+        });
+    }
+
+    Response.Updated run(Intent intent, VectorClock clock) {
+        var response = askToUpdate(intent, clock).join();
+        if (response instanceof Response.Updated updated) {
+            return updated;
+        }
+        throw NotDone.because(response);
     }
 
     /// A limit of `most` in each window, for all replicas together. It is independent of the

@@ -119,7 +119,8 @@ public abstract sealed class NotDone extends RuntimeException {
         }
     }
 
-    /// A limit is reached; the message names it. Slow down, and try again.
+    /// A limit is reached, or a lock has another holder; the message names it. Slow down, and try
+    /// again.
     public static final class Busy extends NotDone {
         private static final long serialVersionUID = 1;
 

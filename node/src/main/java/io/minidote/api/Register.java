@@ -16,6 +16,16 @@ public final class Register {
         place.update(new LastWriterWinsRegister.Operation.Assign(Bytes.of(value)));
     }
 
+    /// Assigns unless the register exists. At a strong key one caller of all replicas succeeds. At
+    /// other keys one of each replica may, and the newest assignment wins.
+    ///
+    /// @return whether it has assigned
+    public boolean assignIfAbsent(String value) {
+        return place.updateIf(
+                present -> !present.exists(),
+                new LastWriterWinsRegister.Operation.Assign(Bytes.of(value)));
+    }
+
     public void reset() {
         place.update(new LastWriterWinsRegister.Operation.Reset());
     }

@@ -6,6 +6,7 @@ import io.minidote.crdt.Key;
 import io.minidote.replica.Change;
 import io.minidote.replica.RequestId;
 import java.util.List;
+import java.util.function.Predicate;
 
 /// A client's requests, one after another: each sees all that the session has seen and done before.
 ///
@@ -55,6 +56,14 @@ public final class Session extends Database {
     /// VectorClock, RequestId)].
     public void update(List<Change<?, ?, ?>> changes, RequestId request) {
         saw(database.updateObjects(changes, clock(), request));
+    }
+
+    @Override
+    <S extends Crdt<S, O, E>, O, E> boolean updateIf(
+            Key<S, O, E> key, Predicate<S> condition, O operation) {
+        var updated = database.run(database.conditional(key, condition, operation), clock());
+        saw(updated.clock());
+        return updated.result().equals(true);
     }
 
     /// Begins an interactive transaction on a view with all that this session has seen and done.

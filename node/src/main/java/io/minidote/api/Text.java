@@ -20,6 +20,15 @@ public final class Text {
         place.update(new StringValue.Operation.Assign(Bytes.of(text)));
     }
 
+    /// Assigns unless the string exists. At a strong key one caller of all replicas succeeds. At
+    /// other keys one of each replica may, and the newest assignment wins.
+    ///
+    /// @return whether it has assigned
+    public boolean assignIfAbsent(String text) {
+        return place.updateIf(
+                present -> !present.exists(), new StringValue.Operation.Assign(Bytes.of(text)));
+    }
+
     /// @param n may be negative
     public void increment(long n) {
         place.update(new StringValue.Operation.Increment(n));

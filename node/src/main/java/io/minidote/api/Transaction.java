@@ -14,6 +14,7 @@ import io.minidote.state.TakenBack;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /// An interactive transaction: sees one moment and what it has done itself, and happens as a whole
 /// when it is committed.
@@ -109,6 +110,16 @@ public final class Transaction extends Database implements AutoCloseable {
             throw new NotDone.Refused(change.key() + ": " + why);
         }
         heap += 2 * size.heap();
+    }
+
+    @Override
+    <S extends Crdt<S, O, E>, O, E> boolean updateIf(
+            Key<S, O, E> key, Predicate<S> condition, O operation) {
+        var holds = condition.test(read(key));
+        if (holds) {
+            update(key, operation);
+        }
+        return holds;
     }
 
     /// Makes it happen, everywhere and as a whole.

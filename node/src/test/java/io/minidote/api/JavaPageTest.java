@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Compiles and runs the Java examples of `docs/java.md` and the README. An example gets only the
-/// packages and variables that the page names.
+/// Compiles and runs the Java examples of `docs/java.md` and the README. An example of the page
+/// gets only the imports that it shows, and the variables that the page names.
 class JavaPageTest {
 
     private static final Path PAGE = Path.of("../docs/java.md");
@@ -30,7 +30,7 @@ class JavaPageTest {
             Path.of("../addons/testing/src/test/java/io/minidote/testing/CartTest.java");
 
     private static final Pattern EXAMPLE = Pattern.compile("(?s)```java\\n(.*?)```");
-    private static final Pattern PACKAGE = Pattern.compile("`(io\\.minidote\\.[a-z]+)`");
+    private static final Pattern IMPORT = Pattern.compile("(?m)^import .*\\n");
     private static final Pattern PORT = Pattern.compile("(?<=127\\.0\\.0\\.1:)\\d+");
 
     @TempDir private Path folder;
@@ -38,13 +38,16 @@ class JavaPageTest {
     @TestFactory
     Stream<DynamicTest> examplesRunAsTheyStand() throws IOException {
         var examples =
-                Stream.concat(find(EXAMPLE, PAGE), find(EXAMPLE, README))
+                Stream.concat(
+                                find(EXAMPLE, PAGE),
+                                find(EXAMPLE, README)
+                                        .map(example -> "import io.minidote.api.*;\n" + example))
                         .filter(example -> !isTestClass(example))
                         .toList();
         assertThat(examples).hasSizeGreaterThan(15);
-        compile(source(examples));
+        compile(examples);
         return IntStream.range(0, examples.size())
-                .mapToObj(i -> DynamicTest.dynamicTest(examples.get(i), () -> run("example" + i)));
+                .mapToObj(i -> DynamicTest.dynamicTest(examples.get(i), () -> run("Example" + i)));
     }
 
     /// This example needs a module that is built later.
@@ -52,34 +55,47 @@ class JavaPageTest {
     void theExampleOfATestIsATest() throws IOException {
         assertThat(find(EXAMPLE, PAGE).filter(JavaPageTest::isTestClass))
                 .singleElement()
-                .satisfies(example -> assertThat(CART_TEST).content().endsWith(example));
+                .satisfies(example ->
+                        assertThat(CART_TEST).content().endsWith(withoutImports(example)));
     }
 
     private static boolean isTestClass(String example) {
-        return example.startsWith("@MinidoteTest");
+        return example.contains("@MinidoteTest");
     }
 
     private static Stream<String> find(Pattern pattern, Path page) throws IOException {
         return pattern.matcher(Files.readString(page)).results().map(found -> found.group(1));
     }
 
-    private static String source(List<String> examples) throws IOException {
-        var source = new StringBuilder("import module java.base;\n");
-        source.append("import static org.assertj.core.api.Assertions.*;\n");
-        find(PACKAGE, PAGE).forEach(name -> source.append("import %s.*;\n".formatted(name)));
-        source.append("public record Examples(Minidote db, Path folder) {\n");
-        for (var i = 0; i < examples.size(); i++) {
-            var body = PORT.matcher(examples.get(i)).replaceAll(_ -> String.valueOf(Ports.free()));
-            source.append("public void example%d() throws Exception {\n%s}\n".formatted(i, body));
-        }
-        return source + "}\n";
+    private static String withoutImports(String example) {
+        return IMPORT.matcher(example).replaceAll("").stripLeading();
     }
 
-    private void compile(String source) throws IOException {
-        var file = Files.writeString(folder.resolve("Examples.java"), source);
+    private static String source(String name, String example) {
+        var source = new StringBuilder("import static org.assertj.core.api.Assertions.*;\n");
+        IMPORT.matcher(example).results().forEach(line -> source.append(line.group()));
+        var body =
+                PORT.matcher(withoutImports(example)).replaceAll(_ -> String.valueOf(Ports.free()));
+        return source
+                + """
+                public record %s(io.minidote.api.Minidote db, java.nio.file.Path folder) {
+                public void run() throws Exception {
+                %s}}
+                """
+                        .formatted(name, body);
+    }
+
+    private void compile(List<String> examples) throws IOException {
+        var files = new String[examples.size()];
+        for (var i = 0; i < files.length; i++) {
+            var name = "Example" + i;
+            files[i] =
+                    Files.writeString(folder.resolve(name + ".java"), source(name, examples.get(i)))
+                            .toString();
+        }
         var errors = new StringWriter();
         var out = new PrintWriter(errors);
-        var exit = ToolProvider.findFirst("javac").orElseThrow().run(out, out, file.toString());
+        var exit = ToolProvider.findFirst("javac").orElseThrow().run(out, out, files);
         assertThat(exit).as(errors::toString).isZero();
     }
 
@@ -87,11 +103,11 @@ class JavaPageTest {
         var classes = new URL[] {folder.toUri().toURL()};
         try (var loader = new URLClassLoader(classes, getClass().getClassLoader());
                 var db = Minidote.inMemory()) {
-            var type = loader.loadClass("Examples");
-            var examples =
+            var type = loader.loadClass(example);
+            var instance =
                     type.getConstructor(Minidote.class, Path.class)
                             .newInstance(db, Files.createDirectory(folder.resolve(example)));
-            type.getMethod(example).invoke(examples);
+            type.getMethod("run").invoke(instance);
         }
     }
 

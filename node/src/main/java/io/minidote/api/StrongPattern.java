@@ -1,0 +1,7 @@
+package io.minidote.api;
+
+/// A pattern of strong keys.
+///
+/// @param pattern a key, or the beginning of keys followed by `*`
+/// @param isInForce false until every member has confirmed it
+public record StrongPattern(String bucket, String pattern, boolean isInForce) {}
