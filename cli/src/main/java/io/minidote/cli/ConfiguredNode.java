@@ -63,21 +63,37 @@ record ConfiguredNode(Configuration configuration) {
         }
     }
 
+    /// The node of `serve --config`.
+    ///
+    /// @throws CommandFailed if the settings cannot be read
+    static ConfiguredNode named(Path file, Map<String, String> environment) {
+        try {
+            return load(Optional.of(file), environment);
+        } catch (IOException | WrongConfiguration unreadable) {
+            throw new CommandFailed(
+                    ExitCode.USAGE, String.valueOf(unreadable.getMessage()), unreadable);
+        }
+    }
+
     /// @param counts whether to use the file of the installed service
     private static ConfiguredNode load(Map<String, String> environment, Predicate<Path> counts)
             throws IOException {
-        var folder = Path.of("");
-        var file =
+        return load(
                 Optional.of(SERVICE)
-                        .filter(each -> !Files.exists(folder.resolve(Configuration.FILE)))
-                        .filter(counts);
+                        .filter(_ -> !Files.exists(Path.of(Configuration.FILE)))
+                        .filter(counts),
+                environment);
+    }
+
+    private static ConfiguredNode load(Optional<Path> file, Map<String, String> environment)
+            throws IOException {
         // The node may have a larger heap than this command.
         var usual = Configuration.defaults();
         var memory =
                 Map.of(
                         Setting.MEMORY_MAX.key(), usual.text(Setting.MEMORY_MAX),
                         Setting.MEMORY_RESERVE.key(), usual.text(Setting.MEMORY_RESERVE));
-        return new ConfiguredNode(Configuration.load(folder, file, environment, memory));
+        return new ConfiguredNode(Configuration.load(Path.of(""), file, environment, memory));
     }
 
     /// Loopback if the node listens there; otherwise its first address.

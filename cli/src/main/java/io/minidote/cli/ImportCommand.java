@@ -202,7 +202,19 @@ final class ImportCommand implements Callable<Integer> {
     private boolean runAtNodes(Sources sources, Progress progress)
             throws IOException, InterruptedException {
         var patience = switches ? timeout.plus(pause).plusSeconds(1) : RespConnection.FOR_EVER;
+        var begins = !switches && !abandon;
+        if (begins) {
+            // A new shard serves once it reaches the others, so they can be asked after that.
+            try (var connection = target.connect()) {
+                TargetNode.awaitServing(connection, progress);
+            }
+        }
         try (var shards = Shards.reach(target, false, patience)) {
+            if (begins) {
+                for (var shard : shards.all()) {
+                    TargetNode.awaitServing(shard.connection(), progress);
+                }
+            }
             var nodes =
                     shards.all().stream()
                             .map(shard -> new TargetNode(shard.connection(), shard.owner()))

@@ -42,6 +42,7 @@ public final class Main implements Runnable {
             List.of(
                     DemoCommand.class,
                     ClusterCommand.class,
+                    InitCommand.class,
                     ServeCommand.class,
                     StatusCommand.class,
                     MembersCommand.class,

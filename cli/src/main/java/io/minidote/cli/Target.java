@@ -116,6 +116,13 @@ final class Target {
                             + " 127.0.0.1:6379 and 6381, where serve and cluster are).")
     private String at = "";
 
+    @Option(
+            names = Serve.CONFIG,
+            paramLabel = "FILE",
+            description =
+                    "The settings of the node, with its address and login, if they lie elsewhere.")
+    private @Nullable Path settings;
+
     @ArgGroup(exclusive = false, heading = "%nTo log in:%n")
     private NodeAccess access = new NodeAccess();
 
@@ -177,6 +184,7 @@ final class Target {
         var other = new Target(patience);
         other.at = address;
         other.access = access;
+        other.settings = settings;
         other.command = command;
         return other;
     }
@@ -292,7 +300,10 @@ final class Target {
         if (reached != null) {
             return List.of(reached);
         }
-        var configured = ConfiguredNode.find(environment).map(Address::of);
+        var configured =
+                settings == null
+                        ? ConfiguredNode.find(environment).map(Address::of)
+                        : Optional.of(Address.of(ConfiguredNode.named(settings, environment)));
         if (!at.isEmpty()) {
             var named = Address.parse(at);
             var own =
@@ -311,6 +322,9 @@ final class Target {
                                     named.user().or(fellow::user),
                                     named.tls() || fellow.tls(),
                                     fellow.configured().or(() -> own)));
+        }
+        if (settings != null) {
+            return configured.stream().toList();
         }
         if (!isReport && ConfiguredNode.hasSettings(environment)) {
             return List.of(Address.of(ConfiguredNode.demand(environment)));

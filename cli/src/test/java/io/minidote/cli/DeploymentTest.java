@@ -206,17 +206,6 @@ class DeploymentTest {
         assertThat(configuration.get(Setting.UNPROTECTED_PORTS)).isEqualTo(OpenPorts.Policy.REFUSE);
     }
 
-    @Test
-    void thePageOnInstallingShowsAProtectedConfiguration() throws IOException {
-        var page = Files.readString(ROOT.resolve("docs/installing.md"));
-        var toml = page.substring(page.indexOf("```toml\n") + 8);
-        var file = folder.resolve("page.toml");
-        Files.writeString(file, toml.substring(0, toml.indexOf("```")));
-        var configuration = Configuration.load(folder, Optional.of(file), Map.of(), Map.of());
-        assertThat(OpenPorts.of(configuration)).isEmpty();
-        assertThat(configuration.get(Setting.NODES)).hasSize(3);
-    }
-
     /// What the archive has beside the program stands in the build, as patterns.
     @Test
     void linksOfTheManualLeadToFilesOfTheArchive() throws IOException {

@@ -49,7 +49,8 @@ class StrongKeysApiTest {
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             var results = new ArrayList<T>();
             var tasks =
-                    cluster.stream().flatMap(db -> Stream.of(db, db))
+                    cluster.stream()
+                            .flatMap(db -> Stream.of(db, db))
                             .<Callable<T>>map(db -> () -> work.apply(db));
             for (var result : threads.invokeAll(tasks.toList())) {
                 results.add(result.get());

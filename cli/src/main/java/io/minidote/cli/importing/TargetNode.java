@@ -10,6 +10,9 @@ public record TargetNode(RespConnection connection, SlotOwner shard) {
 
     static final String INGEST = "MINIDOTE.INGEST";
 
+    private static final int ASK_EVERY_MILLIS = 100;
+    private static final int MOST_ASKED = 600;
+
     /// @param token the layout of the sources, their positions and a serial number, separated by
     ///   semicolons; empty if no import is unfinished
     /// @param obstacle the reason why the import can't resume at this node, or empty
@@ -21,6 +24,29 @@ public record TargetNode(RespConnection connection, SlotOwner shard) {
             return parts.size() == sources.count() + 2 && parts.getFirst().equals(sources.layout())
                     ? parts.subList(1, parts.size() - 1).stream().map(Position::parse).toList()
                     : List.of();
+        }
+    }
+
+    /// Waits for up to a minute while a node answers `LOADING`, as it does just after its start.
+    /// The next request reports any other failure.
+    public static void awaitServing(RespConnection connection, Progress progress)
+            throws InterruptedException {
+        try {
+            for (var asked = 0; ; asked++) {
+                if (!(connection.call("MINIDOTE.CLOCK") instanceof Reply.Failure(var error))
+                        || !error.startsWith("LOADING")) {
+                    return;
+                }
+                if (asked == MOST_ASKED) {
+                    throw new ImportFailed("after a minute the node still answers: " + error);
+                }
+                if (asked == 0) {
+                    progress.note("waiting for the node: %s", error);
+                }
+                Thread.sleep(ASK_EVERY_MILLIS);
+            }
+        } catch (IOException _) {
+            // The connection stays broken.
         }
     }
 

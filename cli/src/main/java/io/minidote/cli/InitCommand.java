@@ -1,0 +1,72 @@
+package io.minidote.cli;
+
+import io.minidote.cli.init.ClusterFolder;
+import io.minidote.cli.init.InitRefused;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/// `minidote init`: writes the settings and secrets of a cluster.
+@Command(
+        name = "init",
+        description = {
+            "Writes a folder for each machine of a secured cluster: settings, certificate and password.",
+            "",
+            "A later run adds machines. It changes no secret and no edited file. Needs openssl.",
+            "",
+            "Examples:",
+            "  minidote init --nodes a@10.0.0.1,b@10.0.0.2,c@10.0.0.3 shop",
+            "  minidote init --nodes d@db4.example.org shop",
+            "  minidote init --shards 2 --nodes a@127.0.0.1:7810,b@127.0.0.1:7820 trial"
+        })
+final class InitCommand implements Callable<Integer> {
+
+    @Spec private CommandSpec spec;
+
+    @Parameters(paramLabel = "FOLDER", description = "A new folder, or that of an earlier run.")
+    private Path folder = Path.of("");
+
+    @Option(
+            names = "--nodes",
+            paramLabel = "LIST",
+            description =
+                    "The machines as NAME@HOST[:PEERS[:REDIS[:HTTP]]], with commas between. The ports are 7800, 6379"
+                            + " and 8080, or follow another port for peers. Further nodes of a host get the next ones.")
+    private List<String> nodes = new ArrayList<>();
+
+    @Option(
+            names = "--shards",
+            paramLabel = "N",
+            description =
+                    "Divide the keys among N shards. Each machine runs a node of each, and a HAProxy.")
+    private @Nullable Integer shards;
+
+    @Option(
+            names = "--ca-key",
+            paramLabel = "FILE",
+            description = "For a later run: the authority's key, if it is not FOLDER/ca.key.")
+    private @Nullable Path caKey;
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        try {
+            new ClusterFolder(folder, spec.commandLine().getOut())
+                    .write(
+                            String.join(",", nodes),
+                            Optional.ofNullable(shards),
+                            Optional.ofNullable(caKey));
+            return ExitCode.OK.number();
+        } catch (InitRefused refused) {
+            throw new CommandFailed(ExitCode.USAGE, String.valueOf(refused.getMessage()), refused);
+        }
+    }
+}

@@ -1,0 +1,125 @@
+package io.minidote.cli.init;
+
+import io.minidote.local.Folders;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/// The authority, the password and the certificates. They are made in a temporary folder, so a
+/// failure leaves the cluster's folder as it was. `minidote-certificates` makes the certificates,
+/// and can renew them later.
+final class Secrets implements AutoCloseable {
+
+    static final String CA = "ca.pem";
+    static final String CA_KEY = "ca.key";
+    static final String PASSWORD = "password";
+    static final String CERTIFICATE = "node.pem";
+    static final String KEY = "node.key";
+
+    private static final int PASSWORD_BYTES = 18;
+
+    private final Path folder;
+    private final Path made = Files.createTempDirectory("minidote-init-");
+
+    /// @param folder of the cluster
+    Secrets(Path folder) throws IOException {
+        this.folder = folder;
+    }
+
+    /// Makes an authority, a password, and a certificate for each machine.
+    void found(List<Member> machines) throws IOException, InterruptedException {
+        issue(machines, List.of());
+        var password = new byte[PASSWORD_BYTES];
+        new SecureRandom().nextBytes(password);
+        Files.writeString(made.resolve(PASSWORD), HexFormat.of().formatHex(password) + "\n");
+    }
+
+    /// Makes certificates of the folder's authority.
+    void add(List<Member> machines, Path caKey) throws IOException, InterruptedException {
+        if (!Files.isReadable(caKey)) {
+            throw new InitRefused(
+                    "%s can't be read; name the authority's key with --ca-key FILE", caKey);
+        }
+        for (var name : List.of(CA, PASSWORD)) {
+            if (!Files.isReadable(folder.resolve(name))) {
+                throw new InitRefused(
+                        "%s can't be read; copy it there from the folder of any node",
+                        folder.resolve(name));
+            }
+        }
+        Files.copy(folder.resolve(CA), made.resolve(CA));
+        issue(machines, List.of("--add", "--ca-key", caKey.toAbsolutePath().toString()));
+    }
+
+    private void issue(List<Member> machines, List<String> options)
+            throws IOException, InterruptedException {
+        var command = new ArrayList<>(List.of(script().toString()));
+        command.addAll(options);
+        command.add("--nodes");
+        command.add(
+                machines.stream()
+                        .map(each -> each.name() + "@" + each.host())
+                        .collect(Collectors.joining(",")));
+        command.add(made.toString());
+        var process = new ProcessBuilder(command).redirectErrorStream(true).start();
+        process.getOutputStream().close();
+        var output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        if (process.waitFor() != 0) {
+            throw new InitRefused("%s", output.strip().replace(made.toString(), folder.toString()));
+        }
+    }
+
+    /// The class path of an installation is `lib/minidote.jar`.
+    private static Path script() {
+        var own = Path.of(System.getProperty("java.class.path")).resolveSibling("..");
+        var script =
+                Path.of(
+                        System.getProperty("minidote.installation", own.toString()),
+                        "bin",
+                        "minidote-certificates");
+        if (!Files.isExecutable(script)) {
+            throw new InitRefused(
+                    "%s is missing; run bin/minidote of a whole installation", script.normalize());
+        }
+        return script;
+    }
+
+    void writeAuthority() throws IOException {
+        for (var name : List.of(CA_KEY, CA, PASSWORD)) {
+            copy(made.resolve(name), folder.resolve(name));
+        }
+    }
+
+    void write(String machine) throws IOException {
+        for (var name : List.of(KEY, CERTIFICATE, CA)) {
+            copy(made.resolve(machine).resolve(name), folder.resolve(machine).resolve(name));
+        }
+        copy(folder.resolve(PASSWORD), folder.resolve(machine).resolve(PASSWORD));
+    }
+
+    /// Keeps an existing file. Only certificates are readable by other users.
+    static void copy(Path from, Path to) throws IOException {
+        if (!GeneratedFiles.exists(to)) {
+            var bytes = Files.readAllBytes(from);
+            var permissions = to.toString().endsWith(".pem") ? "rw-r--r--" : "rw-------";
+            Files.write(
+                    Files.createFile(
+                            to,
+                            PosixFilePermissions.asFileAttribute(
+                                    PosixFilePermissions.fromString(permissions))),
+                    bytes);
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        Folders.delete(made);
+    }
+}

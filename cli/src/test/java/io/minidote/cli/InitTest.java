@@ -1,0 +1,302 @@
+package io.minidote.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.minidote.link.TlsFiles;
+import io.minidote.link.tls.Tls;
+import io.minidote.node.Configuration;
+import io.minidote.node.OpenPorts;
+import io.minidote.node.Setting;
+import io.minidote.programs.Program;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.yaml.snakeyaml.Yaml;
+
+/// The files of `minidote init`. [InstallingPageTest] runs them.
+class InitTest {
+
+    private static final String TWO = "a@10.0.0.1,b@10.0.0.2";
+
+    @TempDir private Path temporary;
+
+    private Path folder;
+    private Shell shell;
+
+    @BeforeEach
+    void chooseFolder() {
+        Program.OPENSSL.require();
+        folder = temporary.resolve("Ada's shop");
+        shell = new Shell(folder);
+    }
+
+    private Said run(String... options) {
+        return Said.by(
+                Stream.concat(Stream.of("init", folder.toString()), Stream.of(options))
+                        .toArray(String[]::new));
+    }
+
+    private String init(String... options) {
+        var said = run(options);
+        assertThat(said.exitCode()).as(said.err()).isZero();
+        return said.out();
+    }
+
+    private void refused(String message, String... options) throws IOException {
+        var before = files();
+        var said = run(options);
+        assertThat(said.err()).contains(message);
+        assertThat(said.exitCode()).isEqualTo(ExitCode.USAGE.number());
+        assertThat(files()).isEqualTo(before);
+    }
+
+    private Map<Path, String> files() throws IOException {
+        var texts = new TreeMap<Path, String>();
+        try (var paths = Files.walk(temporary)) {
+            for (var path : paths.toList()) {
+                texts.put(path, Files.isDirectory(path) ? "" : Files.readString(path));
+            }
+        }
+        return texts;
+    }
+
+    /// Also checks that the node is protected, and that its certificate is for its name.
+    private Configuration load(String node) throws IOException {
+        var settings = Configuration.load(folder.resolve(node).resolve("minidote.toml"));
+        assertThat(OpenPorts.of(settings)).isEmpty();
+        assertThat(settings.get(Setting.REDIS_PASSWORD_FILE).orElseThrow())
+                .hasSameBinaryContentAs(folder.resolve("password"));
+        var tls =
+                new Tls(
+                        settings.get(Setting.NODE_NAME),
+                        new TlsFiles(
+                                settings.get(Setting.PEER_TLS_CERTIFICATE).orElseThrow(),
+                                settings.get(Setting.PEER_TLS_KEY).orElseThrow(),
+                                folder.resolve("ca.pem")));
+        tls.read();
+        assertThat(tls.isUnnamed()).isFalse();
+        return settings;
+    }
+
+    @Test
+    void eachMachineGetsAProtectedNode() throws Exception {
+        var said =
+                init(
+                        "--nodes",
+                        "a@10.0.0.1, b@DB2.Example.org.:7800:6380,c@[FD00:0::3]:7900,",
+                        "--nodes",
+                        "d@fd00::4");
+        assertThat(said)
+                .contains("Ada'\\''s shop/c' '[fd00::3]:'", "ssh fd00::4 d/service start")
+                .doesNotContain(shell.run("cat password"));
+        for (var node : "abcd".split("", 4)) {
+            assertThat(load(node).text(Setting.NODES))
+                    .isEqualTo(
+                            "a@10.0.0.1:7800,b@db2.example.org:7800,c@[fd00::3]:7900,d@[fd00::4]:7800");
+        }
+        assertThat(load("a").get(Setting.REDIS_HOST)).isEqualTo("0.0.0.0");
+        assertThat(load("b").get(Setting.HTTP_NAMES)).containsExactly("db2.example.org");
+        assertThat(load("c").get(Setting.PEER_HOST)).isEqualTo("::");
+        assertThat(folder.resolve("clients.txt"))
+                .hasContent(
+                        "rediss://10.0.0.1:6379\nrediss://db2.example.org:6380\nrediss://[fd00::3]:7901\nrediss://[fd00::4]:6379\n");
+        assertThat(new Yaml().<Object>load(shell.run("cat prometheus.yml")).toString())
+                .contains(
+                        "targets=[10.0.0.1:8080, db2.example.org:8080, [fd00::3]:7902, [fd00::4]:8080]");
+        shell.run(
+                """
+                verify() { openssl verify -x509_strict -trusted ca.pem "$@"; }
+                verify -verify_ip 10.0.0.1 a/node.pem && verify -verify_hostname db2.example.org b/node.pem &&
+                    verify -verify_ip fd00::3 c/node.pem && ! verify -verify_ip 10.0.0.1 c/node.pem
+                """);
+        assertThat(
+                        shell.run("stat -c %a . a ca.key password a/node.key a/password a/service")
+                                .lines())
+                .containsExactly("700", "700", "600", "600", "600", "600", "755");
+        assertThat(shell.run("ls -A a").lines())
+                .containsExactly(
+                        "ca.pem", "minidote.toml", "node.key", "node.pem", "password", "service");
+    }
+
+    @Test
+    void nodesOfOneHostGetPortsOfTheirOwn() throws Exception {
+        init("--shards", "2", "--nodes", "a@localhost:7801,b@127.0.0.1:7802,c@[::1]");
+        init("--nodes", "d@127.0.0.1");
+        assertThat(shell.run("tail -n +3 machines.txt | tr -s ' '"))
+                .isEqualTo(
+                        """
+                        a 127.0.0.1 7801 7803 7804 s1 7805
+                        a 127.0.0.1 7806 7807 7808 s2 7809
+                        b 127.0.0.1 7802 7810 7811 s1 7812
+                        b 127.0.0.1 7813 7814 7815 s2 7816
+                        c [::1] 7800 6379 8080 s1 7001
+                        c [::1] 7801 6380 8081 s2 7002
+                        d 127.0.0.1 7800 6379 8080 s1 7003
+                        d 127.0.0.1 7817 6380 8081 s2 7004\
+                        """);
+        assertThat(load("b/s2").text(Setting.NODES))
+                .isEqualTo("a@127.0.0.1:7806,b@127.0.0.1:7813,c@[::1]:7801,d@127.0.0.1:7817");
+        assertThat(load("b/s2").get(Setting.REDIS_HOST)).isEqualTo("127.0.0.1");
+        refused("e needs 127.0.0.1:7809, which a uses", "--nodes", "e@localhost:7809");
+        Program.HAPROXY.require();
+        shell.run("/usr/sbin/haproxy -c -f a/haproxy.cfg");
+    }
+
+    @Test
+    void sitesShareTheMapAndPreferTheirOwnNodes() throws Exception {
+        init("--shards", "2", "--nodes", TWO);
+        assertThat(load("b/s2").shards().orElseThrow().own().address()).isEqualTo("127.0.0.1:7002");
+        assertThat(load("b/s2").text(Setting.SHARD_MAP))
+                .isEqualTo(load("a/s1").text(Setting.SHARD_MAP));
+        assertThat(folder.resolve("clients.txt")).hasContent("rediss://127.0.0.1:7001");
+        var balancer = Files.readAllLines(folder.resolve("b/haproxy.cfg"));
+        assertThat(balancer)
+                .endsWith(
+                        "    bind 127.0.0.1:7002",
+                        "    server b 10.0.0.2:6380 port 8081 on-marked-up shutdown-backup-sessions",
+                        "    server a 10.0.0.1:6380 port 8081 backup rise 6")
+                .containsAll(
+                        Files.readAllLines(Path.of("../deploy/haproxy/haproxy.cfg")).stream()
+                                .takeWhile(line -> !line.startsWith("listen"))
+                                .filter(line -> !line.strip().startsWith("#"))
+                                .toList());
+        refused("has 2; to change that", "--shards", "3");
+    }
+
+    @Test
+    void aLaterRunAddsAMachineAndKeepsSecretsAndEdits() throws Exception {
+        init("--nodes", TWO);
+        var before = files();
+        assertThat(init("--nodes", TWO)).doesNotContain("wrote", "updated /", "kept");
+        assertThat(files()).isEqualTo(before);
+
+        var edited =
+                shell.run(
+                        "echo 'databases = 4' >>b/minidote.toml; echo mine >b/minidote.toml.new; cat b/minidote.toml");
+        var secrets = "cat ca.* password [ab]/{password,node.*,ca.pem}";
+        var known = shell.run("chmod 600 a/minidote.toml; " + secrets);
+        assertThat(init("--nodes", "b@10.0.0.2,c@10.0.0.3"))
+                .contains(
+                        "updated " + folder.resolve("a/minidote.toml"),
+                        "b/minidote.toml.new2",
+                        "c/service start")
+                .doesNotContain("b/service start");
+        assertThat(shell.run(secrets)).isEqualTo(known);
+        assertThat(shell.run("cat b/minidote.toml")).isEqualTo(edited);
+        assertThat(shell.run("cat b/minidote.toml.new; stat -c %a a/minidote.toml"))
+                .isEqualTo("mine\n600");
+        assertThat(folder.resolve("b/minidote.toml.new2")).content().contains("c@10.0.0.3:7800");
+        assertThat(load("c").get(Setting.NODES)).hasSize(3).isEqualTo(load("a").get(Setting.NODES));
+
+        before = files();
+        assertThat(init()).contains("which was edited").doesNotContain(".new");
+        assertThat(files()).isEqualTo(before);
+        refused("has b@10.0.0.2:7800:6379:8080 already", "--nodes", "b@10.0.0.9");
+        refused("has b@10.0.0.2:7800:6379:8080 already", "--nodes", "b@10.0.0.2:7801");
+        refused("has no shards", "--shards", "2");
+    }
+
+    @Test
+    void foldersAndTheAuthoritysKeyMayHaveMoved() throws Exception {
+        init("--nodes", TWO);
+        shell.run("mv b ca.key ..");
+        folder = Files.move(folder, temporary.resolve("moved"));
+        shell = new Shell(folder);
+        var key = temporary.resolve("ca.key").toString();
+        refused("--ca-key FILE", "--nodes", "c@10.0.0.3");
+        refused("is not the key", "--nodes", "c@10.0.0.3", "--ca-key", temporary + "/b/node.key");
+        assertThat(init("--nodes", "c@10.0.0.3", "--ca-key", key))
+                .contains("skipped " + folder.resolve("b"));
+        assertThat(folder.resolve("b")).doesNotExist();
+        assertThat(load("../b").get(Setting.NODES)).hasSize(2);
+
+        shell.run("mkdir b; mv a/node.key ..");
+        refused("a/node.key is missing", "--ca-key", key);
+        shell.run("mv ../node.key a");
+        init("--ca-key", key);
+        shell.run("minidote-certificates --renew --ca-key ../ca.key .");
+        assertThat(load("b").get(Setting.NODES)).hasSize(3);
+
+        shell.run("echo other >a/password");
+        assertThat(init()).contains("a/password, which differs");
+        shell.run("rm password");
+        refused("copy it there", "--nodes", "d@10.0.0.4", "--ca-key", key);
+        shell.run("rm machines.txt");
+        refused("no machines.txt of an earlier run", "--nodes", "d@10.0.0.4");
+    }
+
+    @Test
+    void theListOfMachinesCanBeEdited() throws Exception {
+        init("--nodes", TWO);
+        var list = folder.resolve("machines.txt");
+        Files.writeString(list, "\uFEFF# ours\r\na\t10.0.0.1 7800 6390 8080  # beside Valkey");
+        init("--nodes", "c@10.0.0.3");
+        assertThat(list).content().contains("beside Valkey\nc ");
+        assertThat(load("a").get(Setting.REDIS_PORT)).isEqualTo(6390);
+        assertThat(load("a").text(Setting.NODES)).isEqualTo("a@10.0.0.1:7800,c@10.0.0.3:7800");
+        refused("b exists already", "--nodes", "b@10.0.0.2");
+        for (var wrong :
+                Map.of(
+                                "a 10.0.0.1 7800",
+                                "three ports",
+                                "a h 1 2 3 s2 4",
+                                "each shard",
+                                "a h 1 2 2",
+                                "uses already",
+                                "",
+                                "no nodes")
+                        .entrySet()) {
+            Files.writeString(list, wrong.getKey());
+            refused(wrong.getValue());
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    ,                        | name the machines
+                    10.0.0.1                 | is not NAME@HOST
+                    ../a@10.0.0.1            | is no name
+                    ..@10.0.0.1              | is no name
+                    password@10.0.0.1        | the name of a file
+                    a@10.0.0.1,a@10.0.0.2    | twice
+                    a@10.0.0.1,A@10.0.0.2    | twice
+                    a@                       | is no host
+                    a@10.0.0.256             | is no host
+                    a@10.0.1                 | is no host
+                    a@db"1                   | is no host
+                    a@-db                    | is no host
+                    a@[fd00::1%eth0]         | is no host
+                    a@0.0.0.0                | can't connect
+                    a@[::]:7800              | can't connect
+                    a@fd00::1:7800           | in brackets
+                    a@db:0                   | is no port
+                    a@db:                    | is no port
+                    a@db:65536               | is no port
+                    a@db:http                | is not HOST
+                    a@db:65535               | too few
+                    a@db:7801,b@DB:7801      | uses already
+                    a@localhost,b@10.0.0.2   | can't reach loopback
+                    """)
+    void mistakesAreNamedAndWriteNothing(String nodes, String message) throws IOException {
+        refused(message, "--nodes", nodes);
+    }
+
+    @Test
+    void otherMistakesWriteNothing() throws IOException {
+        refused("expected 1 to 256", "--nodes", TWO, "--shards", "0");
+        refused("--ca-key is for", "--nodes", TWO, "--ca-key", "ca.key");
+        Files.writeString(folder, "a file");
+        refused("is no folder", "--nodes", TWO);
+    }
+}
