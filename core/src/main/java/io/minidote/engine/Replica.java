@@ -302,12 +302,16 @@ public final class Replica {
             case Input.Connected(var peer) -> {
                 peerReports.connected(peer);
                 comparisonHandler.connected(peer);
+                strongHandler.lost(peer);
             }
             case Input.Disconnected(var peer) -> {
                 peerReports.disconnected(peer);
                 expiryCollector.beginSpan();
             }
-            case Input.Lost(var peer) -> context.transit.lost(peer);
+            case Input.Lost(var peer) -> {
+                context.transit.lost(peer);
+                strongHandler.lost(peer);
+            }
             case Input.Arriving(var peer) -> context.transit.arriving(peer);
             case Input.Received(var envelope) -> receive(envelope);
             case Input.Persisted(var appends) -> context.outbox.persisted(appends);

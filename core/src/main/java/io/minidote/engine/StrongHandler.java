@@ -123,6 +123,13 @@ final class StrongHandler {
         }
     }
 
+    /// Messages for the peer of this name may have been lost.
+    void lost(String peer) {
+        if (participant != null) {
+            participant.lost(peer);
+        }
+    }
+
     /// A transaction of another origin has been applied.
     void applied(Tagged<Transaction> tagged) {
         if (participant != null

@@ -16,11 +16,13 @@ import io.minidote.replica.Intent;
 import io.minidote.replica.ReadMark;
 import io.minidote.replica.Response;
 import io.minidote.replica.Settings;
+import io.minidote.state.Location;
 import io.minidote.strong.Host;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Gives the package of strong keys its access to the replica.
@@ -129,6 +131,11 @@ final class StrongHost implements Host {
     @Override
     public boolean touched(List<ReadMark> marks) {
         return context.watches.touched(marks);
+    }
+
+    @Override
+    public boolean hasChanged(VectorClock since, Predicate<Location> key) {
+        return context.watches.hasChanged(since, key);
     }
 
     @Override

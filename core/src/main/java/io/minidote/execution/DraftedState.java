@@ -3,16 +3,20 @@ package io.minidote.execution;
 import io.minidote.base.Bytes;
 import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
+import io.minidote.clock.ReplicaId;
 import io.minidote.membership.Membership;
 import io.minidote.replica.ReadMark;
 import io.minidote.state.Bucket;
 import io.minidote.state.Location;
 import io.minidote.state.Slot;
 import io.minidote.state.StrongKeys;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.SortedSet;
 
 /// The working state with transactions that are drafted, but not applied. It is valid until the
 /// working state changes.
@@ -22,6 +26,9 @@ public final class DraftedState implements BaseState {
 
     private final WorkingState state;
     private final Map<Location, Changed> changed = new LinkedHashMap<>();
+
+    private final Set<Location> read = new HashSet<>(); // never iterated
+    private boolean hasReadMore;
 
     public DraftedState(WorkingState state) {
         this.state = state;
@@ -39,6 +46,7 @@ public final class DraftedState implements BaseState {
 
     /// Whether a drafted transaction has changed one of these keys since it was read.
     public boolean touched(List<ReadMark> marks) {
+        marks.forEach(mark -> read.add(new Location(mark.bucket(), mark.key())));
         for (var mark : marks) {
             var change = changed.get(new Location(mark.bucket(), mark.key()));
             if (change != null && !mark.since().contains(change.by())) {
@@ -48,14 +56,37 @@ public final class DraftedState implements BaseState {
         return false;
     }
 
+    /// Whether a request has opened this key.
+    public boolean hasRead(Location location) {
+        return read.contains(location);
+    }
+
+    /// Whether a request depends on more than the keys that it has opened.
+    public boolean hasReadMoreThanKeys() {
+        return hasReadMore;
+    }
+
+    /// Notes such a request.
+    public void readMoreThanKeys() {
+        hasReadMore = true;
+    }
+
+    @Override
+    public SortedSet<ReplicaId> remaining() {
+        readMoreThanKeys();
+        return state.remaining();
+    }
+
     @Override
     public Slot slot(Location location) {
+        read.add(location);
         var change = changed.get(location);
         return change == null ? state.slot(location) : change.slot();
     }
 
     @Override
     public Bucket bucket(Bytes bucket, HybridTime time) {
+        readMoreThanKeys();
         var drafted = new LinkedHashSet<Bytes>();
         for (var location : changed.keySet()) {
             if (location.bucket().equals(bucket)) {

@@ -64,10 +64,15 @@ final class EntryDraft {
     private boolean isFull;
 
     EntryDraft(Host host, ReplicaId group, HybridTime groupTime) {
+        this(host, group, groupTime, host.delivered());
+    }
+
+    /// @param after the dependencies; see [Backlog] if they lack delivered events
+    EntryDraft(Host host, ReplicaId group, HybridTime groupTime, VectorClock after) {
         this.host = host;
         this.group = group;
         state = new DraftedState(host.state());
-        after = host.delivered();
+        this.after = after;
         head = host.head(group);
         unconfirmed = Rules.unconfirmed(host);
         this.groupTime = groupTime;
@@ -86,6 +91,15 @@ final class EntryDraft {
                         .formatted(mostBytes(host)));
     }
 
+    boolean dependsOn(VectorClock events) {
+        return after.covers(events);
+    }
+
+    /// The state as the calls have read it.
+    DraftedState state() {
+        return state;
+    }
+
     boolean isEmpty() {
         return notes.isEmpty() && frames.isEmpty();
     }
@@ -100,6 +114,7 @@ final class EntryDraft {
             return null;
         }
         if (intent instanceof Rules.Removal(var rule)) {
+            state.readMoreThanKeys();
             return remove(rule);
         }
         var builder =
@@ -112,6 +127,7 @@ final class EntryDraft {
                         host.toldTime().max(head.time()));
         builder.holdExpiry(groupTime.millis());
         var known = request.flatMap(named -> named.outcomeIn(host.state().answers()));
+        known.ifPresent(_ -> state.readMoreThanKeys());
         var result =
                 switch (known.orElseGet(() -> intent.on(builder))) {
                     case Intent.Outcome.Done(Response response) -> response;
@@ -204,6 +220,7 @@ final class EntryDraft {
 
     /// Records that all members have confirmed a rule, if there is room.
     void putInForce(StrongFact added) {
+        state.readMoreThanKeys();
         if (fits(0)) {
             notes.add(
                     new StrongFact(

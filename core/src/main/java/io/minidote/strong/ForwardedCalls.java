@@ -54,6 +54,14 @@ final class ForwardedCalls {
         return calls.isEmpty() || host.now().isAfter(heard.plus(host.timeout()));
     }
 
+    /// The events that the node had at its calls, as far as these can run here.
+    VectorClock seen() {
+        return calls.values().stream()
+                .map(Call::after)
+                .takeWhile(host.delivered()::covers)
+                .reduce(VectorClock.EMPTY, VectorClock::join);
+    }
+
     /// Runs the next calls, as far as they can run here and fit the entry.
     ///
     /// @return whether the first one needs a turn of its node
@@ -65,7 +73,7 @@ final class ForwardedCalls {
         }
         var results = new ArrayList<Object>();
         for (var call = calls.get(next);
-                call != null && host.delivered().covers(call.after());
+                call != null && draft.dependsOn(call.after());
                 call = calls.get(next + results.size())) {
             var intent = call.command().isEmpty() ? null : host.intent(call.command().get());
             if (intent == null && results.isEmpty()) {

@@ -15,9 +15,11 @@ import io.minidote.replica.Intent;
 import io.minidote.replica.ReadMark;
 import io.minidote.replica.Response;
 import io.minidote.replica.Settings;
+import io.minidote.state.Location;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The replica, as the parts of this package use it.
@@ -63,6 +65,9 @@ public interface Host {
 
     /// See [io.minidote.replica.Writing#touched].
     boolean touched(List<ReadMark> marks);
+
+    /// Whether a delivered event that `since` lacks may have changed an object at such a key.
+    boolean hasChanged(VectorClock since, Predicate<Location> key);
 
     /// The maximum length of a frame that every member accepts.
     int mostBytes();

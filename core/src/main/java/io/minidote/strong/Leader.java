@@ -3,6 +3,7 @@ package io.minidote.strong;
 import io.minidote.base.Decoded;
 import io.minidote.base.Durations;
 import io.minidote.clock.ReplicaId;
+import io.minidote.clock.VectorClock;
 import io.minidote.replica.Action;
 import io.minidote.state.StrongFact;
 import java.time.Instant;
@@ -26,12 +27,17 @@ final class Leader {
     private final Quorum quorum;
     private final OwnCalls own;
     private final GroupTime time;
+    private final Backlog backlog;
     private final EndedQueues ended;
 
     /// By the name of the node.
     private final Map<String, ForwardedCalls> forwarded = new TreeMap<>();
 
     private @Nullable GroupEntry entry;
+
+    /// Whether the entry is not proposed, and one without the [Backlog] could replace it.
+    private boolean mayYield;
+
     private Instant made = Instant.MIN;
     private Instant nextProposal = Instant.MIN;
     private Instant nextQuestion = Instant.MIN;
@@ -50,6 +56,7 @@ final class Leader {
         this.quorum = quorum;
         this.own = own;
         this.time = time;
+        backlog = new Backlog(host, quorum);
         ended = new EndedQueues(host, quorum.group);
     }
 
@@ -94,16 +101,25 @@ final class Leader {
 
     private void begin(GroupEntry next) {
         entry = next;
+        mayYield = false;
         hasTurn = null;
         made = host.now();
         nextProposal = Instant.MIN;
         nextQuestion = Instant.MIN;
     }
 
-    /// Drops the entry if it has counted or never will, or if its calls were given up.
+    /// Drops the entry if it has counted or never will, or if its calls were given up. One that
+    /// still waits for a majority gives way to the calls of other nodes.
     void endEntry() {
         if (entry != null
                 && (entry.base() != counter() || host.now().isAfter(made.plus(host.timeout())))) {
+            entry = null;
+        }
+        if (entry != null
+                && mayYield
+                && !forwarded.isEmpty()
+                && host.now().isAfter(made.plus(host.settings().limits().retryAfter()))) {
+            backlog.begin(entry.after());
             entry = null;
         }
     }
@@ -120,7 +136,7 @@ final class Leader {
         if (counter() == 0) {
             // The first entry has no calls. It makes all later ones follow the earlier groups.
             if (Rules.awaited(host).isEmpty()) {
-                begin(draft().end());
+                begin(draft(host.delivered()).end());
             }
             return;
         }
@@ -134,9 +150,9 @@ final class Leader {
         }
     }
 
-    private EntryDraft draft() {
+    private EntryDraft draft(VectorClock after) {
         var now = time.now();
-        var draft = new EntryDraft(host, quorum.group, now);
+        var draft = new EntryDraft(host, quorum.group, now, after);
         if (counter() > 0) {
             ended.removeOn(draft, now);
         }
@@ -150,7 +166,29 @@ final class Leader {
 
     private void makeEntry() {
         forwarded.values().removeIf(ForwardedCalls::isOver);
-        var draft = draft();
+        var hasBacklog = backlog.exists();
+        if (hasBacklog) {
+            var after = backlog.without(forwarded.values(), own);
+            var draft = runCalls(after);
+            if (draft.isEmpty()) {
+                return;
+            }
+            if (backlog.isUntouched(draft.state(), after)) {
+                begin(draft.end());
+                return;
+            }
+        }
+        var draft = runCalls(host.delivered());
+        var pause = Durations.times(host.settings().limits().reportEvery(), PAUSE);
+        if (!draft.isEmpty() || host.now().isAfter(made.plus(pause)) && holdsBack()) {
+            begin(draft.end());
+            mayYield = !hasBacklog;
+        }
+    }
+
+    private EntryDraft runCalls(VectorClock after) {
+        turns.clear();
+        var draft = draft(after);
         var askers = List.copyOf(forwarded.values());
         drafts++;
         for (var i = 0; i <= askers.size(); i++) {
@@ -162,10 +200,7 @@ final class Leader {
                 turns.add(askers.get(index).asker);
             }
         }
-        var pause = Durations.times(host.settings().limits().reportEvery(), PAUSE);
-        if (!draft.isEmpty() || host.now().isAfter(made.plus(pause)) && holdsBack()) {
-            begin(draft.end());
-        }
+        return draft;
     }
 
     /// Whether stability, or the removal of expired content, waits for another entry.
@@ -190,6 +225,7 @@ final class Leader {
         var again = host.now().plus(host.settings().limits().retryAfter());
         if (quorum.majorityHas(entry.after())) {
             nextProposal = again;
+            mayYield = false;
             host.emit(new Action.Propose(quorum.group, entry.bytes()));
         } else if (!host.now().isBefore(nextQuestion) && host.published().covers(entry.after())) {
             nextQuestion = again;

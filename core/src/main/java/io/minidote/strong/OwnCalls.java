@@ -14,11 +14,13 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The calls of this replica that have no answer yet, in the order of their numbers. They are sent
-/// again until `strong.timeout` is over.
+/// again until `strong.timeout` is over: short ones after a while, and long ones only to a new
+/// leader or after a loss of the link. On a slow link, their copies would queue behind them.
 final class OwnCalls {
     private static final class Call {
         final long number;
@@ -60,6 +62,9 @@ final class OwnCalls {
             this.answer = answer;
         }
     }
+
+    /// Calls of this length together count as long.
+    private static final int LONG_BYTES = 16 << 10;
 
     private static final Intent UNREADABLE =
             _ -> new Intent.Outcome.Refused("this node has no door that reads commands");
@@ -107,6 +112,14 @@ final class OwnCalls {
                         answer));
     }
 
+    /// The events that this replica had at its first calls, as far as they meet a condition.
+    VectorClock seen(Predicate<VectorClock> condition) {
+        return calls.values().stream()
+                .map(call -> call.after)
+                .takeWhile(condition)
+                .reduce(VectorClock.EMPTY, VectorClock::join);
+    }
+
     /// Runs as many calls as fit an entry.
     void runOn(EntryDraft draft) {
         if (calls.isEmpty()) {
@@ -114,6 +127,9 @@ final class OwnCalls {
         }
         var results = new ArrayList<Object>();
         for (var call : calls.values()) {
+            if (!draft.dependsOn(call.after)) {
+                break;
+            }
             var intent = call.command.isPresent() ? host.intent(call.command.get()) : call.intent;
             var result = draft.run(intent == null ? UNREADABLE : intent);
             if (result == null) {
@@ -134,7 +150,8 @@ final class OwnCalls {
     /// Sends the calls that the leader lacks.
     void send(Consumer<Message> leader) {
         if (!host.now().isBefore(progressed.plus(host.settings().limits().retryAfter()))) {
-            sendAgain();
+            progressed = host.now();
+            sent = sentBytes() < LONG_BYTES ? 0 : sent;
         }
         var commands = new ArrayList<Optional<Bytes>>();
         var bytes = 0;
@@ -153,6 +170,12 @@ final class OwnCalls {
             sent = call.number;
         }
         flush(commands, leader);
+    }
+
+    private long sentBytes() {
+        return calls.headMap(sent, true).values().stream()
+                .mapToLong(call -> call.command.map(Bytes::length).orElse(0))
+                .sum();
     }
 
     private void flush(List<Optional<Bytes>> commands, Consumer<Message> leader) {

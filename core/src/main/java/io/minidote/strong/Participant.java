@@ -148,6 +148,13 @@ public final class Participant {
         }
     }
 
+    /// Messages for the peer of this name may have been lost.
+    public void lost(String peer) {
+        if (quorum.status.leader().filter(it -> it.name().equals(peer)).isPresent()) {
+            own.sendAgain();
+        }
+    }
+
     public void committed(Bytes bytes) {
         if (GroupEntry.read(group, bytes) instanceof Decoded.Value<GroupEntry>(var entry)
                 && entry.last() > counter()) {

@@ -26,6 +26,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The watches and their objects, recent changes, and messages to be published.
@@ -228,6 +230,24 @@ public final class Watches {
                                                         && !low.contains(step.last()))
                                         .map(WatchStep.Delivered::objects)
                                         .toList());
+    }
+
+    /// Whether a delivered transaction that `since` lacks has changed an object at such a key, even
+    /// invisibly. True if they are no longer remembered.
+    public boolean hasChanged(VectorClock since, Predicate<Location> key) {
+        var published = past.since(since, shown);
+        return published.isEmpty()
+                || Stream.concat(published.get().steps().stream(), coming.stream())
+                        .anyMatch(step ->
+                                switch (step) {
+                                    case WatchStep.Delivered it ->
+                                            !since.contains(it.last())
+                                                    && it.objects().all().stream()
+                                                            .map(Location::of)
+                                                            .anyMatch(key);
+                                    case WatchStep.Announced _ -> false;
+                                    case WatchStep.Merged(var merged) -> !since.covers(merged);
+                                });
     }
 
     /// Lets the history exceed its limit by `bytes`.
