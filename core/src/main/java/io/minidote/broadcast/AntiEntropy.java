@@ -48,6 +48,7 @@ public final class AntiEntropy {
     /// @param connected whether the link has a connection to it
     /// @param clock the clock that it has reported
     /// @param unacknowledged bytes of this replica's transactions that it has not acknowledged
+    /// @param unsent estimated bytes of those that wait behind them, for room in the window
     /// @param reportedAgo time since its latest report; empty before the first
     public record PeerState(
             ReplicaId replica,
@@ -55,6 +56,7 @@ public final class AntiEntropy {
             VectorClock clock,
             VectorClock stable,
             long unacknowledged,
+            long unsent,
             Optional<Duration> reportedAgo) {}
 
     /// Maximum origins that one peer may pull at a time; it requests the others later.
@@ -109,8 +111,15 @@ public final class AntiEntropy {
                                 peer.clock.orElse(VectorClock.EMPTY),
                                 peer.stable,
                                 peer.inFlightBytes,
+                                unsent(peer),
                                 peer.reported.map(at -> Duration.between(at, now))))
                 .toList();
+    }
+
+    /// Assumes that the waiting events are as large as those in flight.
+    private long unsent(Peer peer) {
+        var inFlight = Math.max(1, peer.sent - peer.has(self));
+        return (long) ((double) peer.inFlightBytes / inFlight * Math.max(0, persisted - peer.sent));
     }
 
     /// Calls `action` with each peer that has reported its clock.

@@ -147,6 +147,15 @@ class AntiEntropyTest {
 
     /// A peer of an earlier release asks for it each second, until all of it has arrived.
     @Test
+    void theBacklogBeyondTheWindowIsEstimated() {
+        acknowledge(PEER, clock(0, 0));
+        own(1, 8);
+
+        var peer = antiEntropy.peers().getFirst();
+        assertThat(peer.unsent()).isEqualTo(3_000);
+    }
+
+    @Test
     void aTransactionIsNotSentAgainWhileItIsOnItsWay() {
         tick(0, clock(0, 0));
         acknowledge(PEER, clock(0, 0));

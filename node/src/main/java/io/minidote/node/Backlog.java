@@ -17,6 +17,9 @@ public record Backlog(long bytes, Optional<Duration> catchUp) {
 
     static Backlog of(Status replica, String name, LinkStatus.Peer link) {
         var bytes = link.queuedBytes() + link.line().unfinishedBytes();
+        for (var peer : replica.peers()) {
+            bytes += peer.replica().name().equals(name) ? peer.unsent() : 0;
+        }
         for (var transfer : replica.states().giving()) {
             if (transfer.peer().name().equals(name)) {
                 bytes += replica.memory().used() * (100 - transfer.percent()) / 100;
