@@ -4,11 +4,13 @@ import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.ReplicaId;
 import io.minidote.link.ConsumerLock;
+import io.minidote.link.Priority;
 import io.minidote.replica.Input;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -71,6 +73,9 @@ public final class Mailbox {
     /// About the bytes that a frame takes in a message beside its own.
     private static final int FRAME_OVERHEAD = 8;
 
+    /// Beyond this number of bytes of messages, urgent ones pass bulk data, as they do on the link.
+    private static final int BACKLOG_BYTES = 1 << 20;
+
     private final int mostRequests;
     private final long mostBytes;
     private final ConsumerLock lock = new ConsumerLock();
@@ -93,6 +98,9 @@ public final class Mailbox {
     private int patient;
 
     private long bytes;
+
+    /// Whether an urgent message has come behind a backlog since the latest [#take].
+    private boolean hasUrgentBehind;
 
     /// Whether requests passed messages in the latest [#take].
     private boolean overtook;
@@ -206,6 +214,7 @@ public final class Mailbox {
     /// Drops the message when it does not fit beside others: it will be asked for again. One is
     /// always taken, however large. A peer with messages here may not have more than is left for
     /// the others. So one peer that floods the mailbox fills half of it, and two fill a third each.
+    /// Messages of Raft have a small reserve beyond that.
     ///
     /// The consumer is not woken, as for requests.
     public void offer(Input.Received message, int length) {
@@ -254,10 +263,12 @@ public final class Mailbox {
         try {
             var from = message.envelope().from();
             var mine = held.getOrDefault(from, 0L);
-            var left = mostBytes - bytes - length;
+            var isRaft = message.envelope().message() instanceof PeerMessage.Consensus;
+            var left = mostBytes - bytes - length + (isRaft ? mostBytes / 16 : 0);
             if (bytes > 0 && (left < 0 || mine > 0 && mine + length > left)) {
                 dropped++;
             } else {
+                hasUrgentBehind |= bytes > BACKLOG_BYTES && !isBulk(message);
                 messages++;
                 lasting += canWait || isBrief(message) ? 0 : 1;
                 bytes += length;
@@ -318,6 +329,10 @@ public final class Mailbox {
     List<Mail> take(int most, long mostBytes) {
         lock.lock();
         try {
+            if (hasUrgentBehind) {
+                hasUrgentBehind = false;
+                moveUrgentAhead();
+            }
             var taken = new ArrayList<Mail>(Math.min(most, mails.size()));
             var passed = new ArrayList<Mail>(0);
             var takenBytes = 0L;
@@ -370,6 +385,31 @@ public final class Mailbox {
         } finally {
             lock.unlock();
         }
+    }
+
+    private static boolean isBulk(Input.Received message) {
+        return Priority.of(message.envelope().message()) == Priority.BULK;
+    }
+
+    /// Urgent messages keep their order, and pass no change of their own peer's connection.
+    private void moveUrgentAhead() {
+        var ahead = new ArrayDeque<Mail>(mails.size());
+        var behind = new ArrayList<Mail>();
+        var changed = new HashSet<String>();
+        for (var mail : mails) {
+            switch (mail) {
+                case Mail.Event(_, Input.Connected(var peer)) -> changed.add(peer);
+                case Mail.Event(_, Input.Disconnected(var peer)) -> changed.add(peer);
+                default -> {}
+            }
+            var passes =
+                    mail instanceof Mail.Message message
+                            && !isBulk(message.input())
+                            && !changed.contains(message.input().envelope().from().name());
+            (passes ? ahead : behind).add(mail);
+        }
+        ahead.addAll(behind);
+        mails = ahead;
     }
 
     /// Such an event keeps its place among the messages.

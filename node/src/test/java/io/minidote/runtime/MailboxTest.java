@@ -172,6 +172,28 @@ class MailboxTest {
     }
 
     @Test
+    void urgentMessagesPassABacklogAndRaftFindsRoomBesideIt() {
+        var large = new Mailbox(10, 4_000 * KIB);
+        var busy = new ReplicaId("busy", 1);
+        var updates = new PeerMessage.Updates(busy, List.of(), false);
+        for (var i = 0; i < 2_000; i++) {
+            large.offer(new Input.Received(new Envelope(busy, 1, updates)), KIB);
+        }
+        var raft =
+                new Input.Received(new Envelope(busy, 1, new PeerMessage.Consensus(Bytes.EMPTY)));
+        large.offer(raft, 100);
+        large.put(1, new Input.Connected("new"));
+        large.offer(from("new"), 100);
+        large.offer(from("other"), 100);
+
+        var first = large.take(100, KIB);
+        assertThat(first).map(MailboxTest::name).containsExactly("busy", "other");
+        assertThat(((Mailbox.Mail.Message) first.getFirst()).input()).isEqualTo(raft);
+        assertThat(large.drain()).map(MailboxTest::name).endsWith("busy", "Connected", "new");
+        assertThat(large.dropped()).isZero();
+    }
+
+    @Test
     void aLargeMessageIsTakenInParts() {
         var origin = new ReplicaId("a", 1);
         var frames =
