@@ -27,6 +27,12 @@ interface EntryForm<K, V> {
 
     boolean isNothing(K key, V value);
 
+    /// Whether a value is only the trace of a removal: readers don't see it, a reset doesn't name
+    /// it, and it goes when the removal is stable.
+    default boolean isTrace(V value) {
+        return false;
+    }
+
     /// Whether a value stays an object, because each use would take too long to decode it.
     default boolean isLarge(V value) {
         return false;

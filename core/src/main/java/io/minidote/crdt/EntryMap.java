@@ -34,41 +34,6 @@ final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed> imple
     /// @param beside another entry with the same name, such as the expiry of a string
     private record Decoded<K, V>(K key, V value, @Nullable Decoded<K, V> beside) {}
 
-    /// A summary of [EntryForm#dots].
-    ///
-    /// @param dots covers those of all entries
-    /// @param named the number of entries that a reset must name
-    /// @param index null unless the map is large
-    private record Bound(VectorClock dots, int named, @Nullable ResetIndex index) {
-        static final Bound NONE = new Bound(VectorClock.EMPTY, 0, null);
-
-        /// The summary after the change of an entry.
-        ///
-        /// @param more its dots now
-        /// @param size of the map
-        Bound with(long place, boolean wasNamed, @Nullable DotSet more, int size) {
-            if (more == null) {
-                return wasNamed
-                        ? this
-                        : new Bound(
-                                dots,
-                                named + 1,
-                                index == null ? null : index.withNamed(place, size));
-            }
-            var changed = wasNamed && index != null ? index.withoutNamed(place, named - 1) : index;
-            var clock = dots;
-            for (var dot : more.list()) {
-                clock = clock.with(dot);
-            }
-            return new Bound(
-                    clock,
-                    wasNamed ? named - 1 : named,
-                    changed == null || more.isEmpty()
-                            ? changed
-                            : changed.withChange(place, dots, size));
-        }
-    }
-
     private final EntryForm<K, V> form;
     private final ByteTree tree;
 
@@ -82,7 +47,11 @@ final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed> imple
     private final DotSet awaited;
 
     /// Null in a small map from a record, which is quickly searched instead.
-    private final @Nullable Bound bound;
+    private final @Nullable EntryBound bound;
+
+    /// A copy of the entries that are no [traces][EntryForm#isTrace]; null unless most entries await
+    /// stability. It does not count as weight.
+    private final @Nullable ByteTree living;
 
     /// The entry that was used last: a command needs its entry several times. Threads replace it
     /// without ordering.
@@ -95,7 +64,8 @@ final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed> imple
             PersistentMap<K, V> large,
             Waits<K> waits,
             DotSet awaited,
-            @Nullable Bound bound) {
+            @Nullable EntryBound bound,
+            @Nullable ByteTree living) {
         this.form = form;
         this.tree = tree;
         this.numbers = numbers;
@@ -103,6 +73,7 @@ final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed> imple
         this.waits = waits;
         this.awaited = awaited;
         this.bound = bound;
+        this.living = living;
     }
 
     static <K extends Comparable<K> & Weighed, V extends Weighed> EntryMap<K, V> empty(
@@ -114,7 +85,8 @@ final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed> imple
                 PersistentMap.empty(),
                 Waits.none(),
                 DotSet.EMPTY,
-                Bound.NONE);
+                EntryBound.NONE,
+                null);
     }
 
     int size() {
@@ -131,6 +103,17 @@ final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed> imple
     /// For readers of names alone.
     ByteTree tree() {
         return tree;
+    }
+
+    /// The entries, perhaps without the traces of removals. These are at most three quarters of a
+    /// large tree.
+    ByteTree living() {
+        return living == null ? tree : living;
+    }
+
+    /// Whether most entries are traces. Then a reset changes the others instead of copying these.
+    boolean isSparse() {
+        return living().size() < size() / 2;
     }
 
     private TreeCursor seek(K key) {
@@ -204,9 +187,9 @@ final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed> imple
         }
     }
 
-    /// In the order of keys.
-    void forEachSorted(BiConsumer<K, V> action) {
-        tree.forEachByName(entry -> decode(entry, action));
+    /// The [#living] entries in the order of keys.
+    void forEachLiving(BiConsumer<K, V> action) {
+        living().forEachByName(entry -> decode(entry, action));
     }
 
     /// Passes the keys of this map and another one to `action`, each once with its value here.
@@ -220,7 +203,7 @@ final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed> imple
         }
     }
 
-    /// See [PersistentMap#walk].
+    /// See [PersistentMap#walk]. A walk that takes all entries at once may skip the traces.
     long walk(long place, int count, Consumer<TreeEntry> action) {
         PersistentMap.checkWalk(count);
         if (!PersistentMap.isPlace(place)) {
@@ -228,7 +211,8 @@ final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed> imple
         }
         var left = count;
         var before = -1L;
-        for (var at = tree.seek(place, Bytes.EMPTY); at.hasEntry(); at.next()) {
+        var entries = count >= size() ? living() : tree;
+        for (var at = entries.seek(place, Bytes.EMPTY); at.hasEntry(); at.next()) {
             if (left-- <= 0 && at.order() != before) {
                 return at.order();
             }
@@ -250,30 +234,31 @@ final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed> imple
         return awaited.isEmpty() ? Collections.emptySet() : waits.due(stable);
     }
 
-    private Bound bound() {
+    private EntryBound bound() {
         if (bound != null) {
             return bound;
         }
-        var all = new Bound[] {Bound.NONE};
+        var all = new EntryBound[] {EntryBound.NONE};
         forEach((_, value) -> all[0] = all[0].with(0, false, form.dots(value), 0));
         return all[0];
     }
 
     /// The bound with an index if the map is large, and without one if it has become small.
-    private Bound indexedBound() {
+    private EntryBound indexedBound() {
         var all = bound();
         if (all.index() != null) {
-            return size() < ResetIndex.FROM / 2 ? new Bound(all.dots(), all.named(), null) : all;
+            return size() < ResetIndex.FROM / 2 ? new EntryBound(all.dots(), all.named(), null) : all;
         }
         if (size() < ResetIndex.FROM) {
             return all;
         }
         var index = new ResetIndex[] {ResetIndex.of(all.dots(), all.named(), size())};
         if (index[0].named() != null) {
-            forEachNamed(
-                    (key, _) -> index[0] = index[0].withNamed(PersistentMap.place(key), size()));
+            BiConsumer<K, V> add =
+                    (key, _) -> index[0] = index[0].withNamed(PersistentMap.place(key), size());
+            forEachToRead(all, null, named(add));
         }
-        return new Bound(all.dots(), all.named(), index[0]);
+        return new EntryBound(all.dots(), all.named(), index[0]);
     }
 
     /// Whether a reset must name some entries: see [EntryForm#dots].
@@ -281,16 +266,21 @@ final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed> imple
         return bound().named() > 0;
     }
 
-    /// Passes these entries to `action`.
+    /// Passes these entries to `action`, perhaps without the traces.
     void forEachNamed(BiConsumer<K, V> action) {
-        forEachToRead(
-                bound(),
-                null,
-                (key, value) -> {
-                    if (form.dots(value) == null) {
-                        action.accept(key, value);
-                    }
-                });
+        if (isSparse()) {
+            forEachLiving(named(action));
+        } else {
+            forEachToRead(bound(), null, named(action));
+        }
+    }
+
+    private BiConsumer<K, V> named(BiConsumer<K, V> action) {
+        return (key, value) -> {
+            if (form.dots(value) == null) {
+                action.accept(key, value);
+            }
+        };
     }
 
     /// Passes the entries to `action` of which a reset may leave something.
@@ -300,7 +290,7 @@ final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed> imple
     }
 
     /// See [ResetIndex#places].
-    private void forEachToRead(Bound all, @Nullable Stamp reset, BiConsumer<K, V> action) {
+    private void forEachToRead(EntryBound all, @Nullable Stamp reset, BiConsumer<K, V> action) {
         if (reset == null && all.named() == 0) {
             return;
         }
@@ -318,6 +308,28 @@ final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed> imple
         }
     }
 
+    /// The [#living] entries for this map, after a change that has left them as `kept`.
+    private @Nullable ByteTree findLiving(@Nullable TreeEditor kept) {
+        var unstable = (long) waits.waits().size();
+        if (tree.isSmall() || 4 * unstable <= (kept == null ? 3L : 2L) * size()) {
+            return null;
+        }
+        if (kept != null) {
+            return kept.build();
+        }
+        var found = ByteTree.NARROW.edit();
+        for (var at = tree.at(0); at.hasEntry(); at.next()) {
+            var in = reader(at);
+            if (!form.isTrace(value(form.readKey(at.name(), in), at, in))) {
+                found.put(
+                        at.order(),
+                        at.name(),
+                        at.value());
+            }
+        }
+        return found.build();
+    }
+
     // --- changes
 
     Editor<K, V> edit() {
@@ -329,16 +341,18 @@ final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed> imple
 
         private final EntryMap<K, V> base;
         private final TreeEditor tree;
+        private final @Nullable TreeEditor living;
         private @Nullable CausalWriter out;
         private PersistentMap<K, V> large;
         private @Nullable WaitsEditor<K> waits;
-        private @Nullable Bound bound;
+        private @Nullable EntryBound bound;
         private @Nullable Decoded<K, V> latest;
         private boolean isChanged;
 
         private Editor(EntryMap<K, V> base) {
             this.base = base;
             tree = base.tree.edit();
+            living = base.living == null ? null : base.living.edit();
             large = base.large;
             bound = base.bound;
             latest = base.latest;
@@ -352,10 +366,16 @@ final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed> imple
                 large = large.without(key);
             }
             var isNothing = form.isNothing(key, after);
-            if (isNothing) {
+            var encoded = isNothing ? null : encode(key, after);
+            if (encoded == null) {
                 tree.remove(place, form.name(key));
             } else {
-                tree.put(place, form.name(key), encode(key, after));
+                tree.put(place, form.name(key), encoded);
+            }
+            if (living != null && encoded != null && !form.isTrace(after)) {
+                living.put(place, form.name(key), encoded);
+            } else if (living != null && !form.isTrace(before)) {
+                living.remove(place, form.name(key));
             }
             if (bound != null) {
                 var wasNamed =
@@ -410,10 +430,11 @@ final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed> imple
             var waits = this.waits == null ? base.waits : this.waits.build();
             var awaited = waits == base.waits ? base.awaited : waits.firsts();
             var map =
-                    new EntryMap<>(base.form, tree.build(), numbers, large, waits, awaited, bound);
+                    new EntryMap<>(base.form, tree.build(), numbers, large, waits, awaited, bound, null);
             var indexed = bound == null && map.tree.isSmall() ? null : map.indexedBound();
-            if (indexed != bound) {
-                map = new EntryMap<>(base.form, map.tree, numbers, large, waits, awaited, indexed);
+            var alive = map.findLiving(living);
+            if (indexed != bound || alive != null) {
+                map = new EntryMap<>(base.form, map.tree, numbers, large, waits, awaited, indexed, alive);
             }
             map.latest = latest;
             return map;
@@ -495,7 +516,7 @@ final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed> imple
             waits = new Waits<>(PersistentSortedSet.of(all));
         }
         return new EntryMap<>(
-                form, tree, numbers, PersistentMap.empty(), waits, waits.firsts(), null);
+                form, tree, numbers, PersistentMap.empty(), waits, waits.firsts(), null, null);
     }
 
     /// The numbers of the replicas may differ.
@@ -531,7 +552,7 @@ final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed> imple
     @Override
     public String toString() {
         var text = new StringJoiner(", ", "{", "}");
-        forEachSorted((key, value) -> text.add(key + "=" + value));
+        tree.forEachByName(entry -> decode(entry, (key, value) -> text.add(key + "=" + value)));
         return text.toString();
     }
 }

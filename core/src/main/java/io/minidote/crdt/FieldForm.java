@@ -74,6 +74,11 @@ record FieldForm(Predicate<DataType<?, ?, ?>> may)
     }
 
     @Override
+    public boolean isTrace(Crdt<?, ?, ?> object) {
+        return object instanceof StringValue string && !string.exists();
+    }
+
+    @Override
     public boolean isLarge(Crdt<?, ?, ?> object) {
         var isCopied = object instanceof StringValue string && string.edits().isEmpty();
         return object.weight() > (isCopied ? ByteTree.SMALL_BYTES : LIGHT);

@@ -1,5 +1,6 @@
 package io.minidote.crdt;
 
+import io.minidote.base.ByteTree;
 import io.minidote.base.Bytes;
 import io.minidote.base.Weighed;
 import io.minidote.clock.CausalReader;
@@ -219,6 +220,10 @@ record Fields(
         if (resets.stream().anyMatch(reset -> reset.field().type() == Deletions.TYPE)) {
             return apply(resets, stamp).clear(List.of(), stamp);
         }
+        if (objects.isSparse()) {
+            var rest = apply(resets, stamp);
+            return rest.change(rest.living(), (_, object) -> withoutSeen(object, stamp));
+        }
         var left = new TreeMap<Field<?, ?, ?>, Crdt<?, ?, ?>>();
         objects.forEachLeftBy(
                 stamp,
@@ -415,14 +420,23 @@ record Fields(
 
     /// All fields in ascending order, including those that clients do not see.
     List<Field<?, ?, ?>> fields() {
-        var fields = new ArrayList<Field<?, ?, ?>>(objects.size());
-        objects.tree().forEachByName(entry -> fields.add(objects.key(entry)));
+        return fields(objects.tree());
+    }
+
+    /// The same, perhaps without removed strings.
+    List<Field<?, ?, ?>> living() {
+        return fields(objects.living());
+    }
+
+    private List<Field<?, ?, ?>> fields(ByteTree entries) {
+        var fields = new ArrayList<Field<?, ?, ?>>(entries.size());
+        entries.forEachByName(entry -> fields.add(objects.key(entry)));
         return fields;
     }
 
     <S extends Crdt<S, O, E>, O, E> void forEach(
             DataType<S, O, E> type, BiConsumer<Bytes, S> action) {
-        objects.forEachSorted(shown(type, action));
+        objects.forEachLiving(shown(type, action));
     }
 
     /// Looks at `count` fields of any type, from a place on: see
@@ -448,16 +462,16 @@ record Fields(
         return strings == objects.size();
     }
 
-    /// Passes the object at an index to `action`, if clients see it and it has this type.
+    /// Passes the living object at an index to `action`, if clients see it and it has this type.
     <S extends Crdt<S, O, E>, O, E> void at(
             int index, DataType<S, O, E> type, BiConsumer<Bytes, S> action) {
         objects.decode(
-                objects.tree().at(Objects.checkIndex(index, objects.size())), shown(type, action));
+                objects.living().at(Objects.checkIndex(index, objects.living().size())), shown(type, action));
     }
 
     SortedMap<Field<?, ?, ?>, Object> value() {
         var values = new TreeMap<Field<?, ?, ?>, Object>();
-        objects.forEach((field, object) -> {
+        objects.forEachLiving((field, object) -> {
             if (isHidden(field) || isLeftOver(field)) {
                 return;
             }
@@ -477,7 +491,7 @@ record Fields(
     /// See [Crdt#anew].
     Optional<List<Field.Change<?, ?, ?>>> anew() {
         var changes = new ArrayList<Field.Change<?, ?, ?>>(shown);
-        for (var field : fields()) {
+        for (var field : living()) {
             var more = anew(field);
             if (more.isEmpty()) {
                 return Optional.empty();

@@ -81,6 +81,11 @@ record MemberScore(Adjusted<Given> adjusted, double shown) implements Weighed {
         }
 
         @Override
+        public boolean isTrace(MemberScore score) {
+            return !score.exists();
+        }
+
+        @Override
         public DotSet awaitsStability(MemberScore score) {
             return score.adjusted.awaitsStability(ConcurrentScores.beaten(score.adjusted));
         }

@@ -354,14 +354,14 @@ public record RecursiveResetMap(Fields fields)
         return fields.onlyStrings();
     }
 
-    /// Number of objects, including expiries and those that clients do not see.
+    /// Number of objects, including expiries and some that clients do not see.
     public int objects() {
-        return fields.objects().size();
+        return fields.objects().living().size();
     }
 
     /// The bytes that a read of all fields copies at most.
     public long bytes() {
-        return fields.objects().tree().bytes();
+        return fields.objects().living().bytes();
     }
 
     /// Passes one of the [#objects] to `action`, if it is a string that clients see.
@@ -375,7 +375,7 @@ public record RecursiveResetMap(Fields fields)
             case Operation.Update(var change) -> prepare(change, self);
             case Operation.Assign assign -> Prepared.as(FieldAssignments.prepare(assign, fields));
             case Operation.Remove(var gone) -> reset(withLives(gone), self);
-            case Operation.Reset() -> reset(fields.fields(), self);
+            case Operation.Reset() -> reset(fields.living(), self);
             case Operation.Delete(var gone) ->
                     Prepared.as(
                             new Effect.Remove(

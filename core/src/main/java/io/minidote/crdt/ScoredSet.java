@@ -11,7 +11,6 @@ import io.minidote.clock.VectorClock;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -436,8 +435,15 @@ public final class ScoredSet implements Crdt<ScoredSet, ScoredSet.Operation, Sco
     }
 
     private ScoredSet reset(List<Seen> increased, Stamp stamp) {
-        var increases = new HashMap<Bytes, List<OriginTotals.Seen>>(); // never iterated
+        var increases = new LinkedHashMap<Bytes, List<OriginTotals.Seen>>();
         increased.forEach(seen -> increases.put(seen.member(), seen.increases()));
+        if (members.isSparse()) {
+            ranking().forEach(each -> increases.putIfAbsent(each.member(), List.of()));
+            var editor = new ScoreEditor(this);
+            increases.forEach(
+                    (member, seen) -> editor.change(member, one -> one.reset(seen, stamp)));
+            return editor.build();
+        }
         var rest = new ScoreEditor(EMPTY);
         members.forEachLeftBy(
                 stamp,
