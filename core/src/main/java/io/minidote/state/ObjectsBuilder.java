@@ -368,6 +368,7 @@ public final class ObjectsBuilder implements Weighed {
         return new Objects(buckets.build(), weight, counts, counted, maker);
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private void settle(Bytes name, KeyMap.Editor<Slot> keys) {
         if (keys.isEmpty()) {
             oldBytes += keys.moreOldBytes(true);
@@ -376,7 +377,7 @@ public final class ObjectsBuilder implements Weighed {
             var before = keys.build();
             var after = KeyMap.arrange(before, this, FORM, layout);
             buckets.put(name, after);
-            oldBytes += keys.moreOldBytes(false);
+            oldBytes += keys.moreOldBytes(after != before);
             weight += weight(name, after.size(), after) - weight(name, before.size(), before);
         }
     }

@@ -7,6 +7,7 @@ import io.minidote.base.Weighed;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
 import io.minidote.clock.ReplicaNumbers;
+import java.lang.ref.WeakReference;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.IntConsumer;
@@ -32,6 +33,13 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
     /// Bytes that may wait for a collection before it is requested.
     private static final long MUCH = 16 << 20;
 
+    /// A table that has lost most of its content is replaced if it had this many chunks of it, and
+    /// if the rest is so small that the copy delays no update for long.
+    private static final int WORTH_CHUNKS = 32;
+
+    private static final int MOST_COPIED_CHUNKS = 64;
+    private static final int MOST_COPIED_KEYS = 16_384;
+
     private final Layout layout;
     private final Object owner;
     private final Form<V> form;
@@ -53,6 +61,12 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
 
     /// The weight of the newest version's content.
     private long weight;
+
+    private int greatestSize;
+    private long greatestWeight;
+
+    /// The table that this one has replaced, until its memory is collected.
+    private WeakReference<Table<V>> predecessor = new WeakReference<>(null);
 
     /// Number of changes since the last [#build].
     private int changes;
@@ -101,6 +115,22 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
 
     boolean isOwned(Object editor, TableView<V> view) {
         return editor == owner && view == built;
+    }
+
+    /// A table never returns chunks. So one that has lost most of its keys is replaced by a copy.
+    ///
+    /// @return the view itself, or that of the copy
+    TableView<V> fitted(Object editor, TableView<V> view) {
+        var chunk = (long) layout.chunkBytes();
+        if (!isOwned(editor, view)
+                || greatestWeight < WORTH_CHUNKS * chunk
+                || size > Math.min(greatestSize / 4, MOST_COPIED_KEYS)
+                || weight > Math.min(greatestWeight / 4, MOST_COPIED_CHUNKS * chunk)) {
+            return view;
+        }
+        var copy = of(view, owner, form, layout);
+        copy.predecessor = new WeakReference<>(this);
+        return copy.build();
     }
 
     TableReader<V> reader() {
@@ -345,7 +375,11 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
             views.add(built, version);
             version++;
             retired.reclaim(2 * changes + 64, version);
-            if (retired.keptBytes() > MUCH + weight / 4 || retired.suspectsPins()) {
+            greatestSize = Math.max(greatestSize, size);
+            greatestWeight = Math.max(greatestWeight, weight);
+            if (retired.keptBytes() > MUCH + weight / 4
+                    || retired.suspectsPins()
+                    || !predecessor.refersTo(null)) {
                 layout.wantsCollection().run();
             }
             changes = 0;

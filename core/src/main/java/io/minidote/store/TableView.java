@@ -27,6 +27,11 @@ final class TableView<V extends Weighed> implements KeyMap<V> {
         this.weight = weight;
     }
 
+    /// See [Table#fitted].
+    TableView<V> fitted(Object owner) {
+        return table.fitted(owner, this);
+    }
+
     long version() {
         return version;
     }
