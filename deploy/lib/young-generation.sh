@@ -1,4 +1,4 @@
-# Sizes the young generation by the processors and the memory that this process may use. Sourced by bin/minidote.
+# Limits the young generation by the processors and the memory that this process may use. Sourced by bin/minidote.
 
 # Sets `young` to MiB: 64 for each processor, at most an eighth of a container's memory, and at least 128.
 # $1: the processors that the process may run on. $2: the folder with proc and sys, for tests.

@@ -2,6 +2,7 @@ package io.minidote.cli;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
 import com.sun.management.ThreadMXBean;
+import java.lang.management.BufferPoolMXBean;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
@@ -10,13 +11,13 @@ import java.time.Duration;
 import java.util.List;
 
 /// Keeps as much room in the heap as the node has allocated in the last ten seconds, up to the
-/// young generation and a share of the old objects.
+/// [YoungGeneration] and a share of the old objects.
 ///
 /// G1 sizes the heap in proportion to its content. That leaves a busy node with little data no room
 /// for a young generation, and lets a calm node with much data hold memory that it does not use.
 final class HeapRoom {
 
-    private static final Duration LOOK_EVERY = Duration.ofMillis(250);
+    static final Duration LOOK_EVERY = Duration.ofMillis(250);
 
     /// Allocations count for this number of looks.
     static final int LOOKS = 40;
@@ -38,8 +39,17 @@ final class HeapRoom {
         /// The objects that have survived a collection, garbage included.
         long content();
 
+        /// The buffers outside the heap.
+        long outside();
+
         /// A number that changes with each marking, also with those that G1 begins.
         long markings();
+
+        /// The number of young collections so far.
+        long collections();
+
+        /// Their time.
+        long pausedMillis();
 
         /// Sets the bounds of the free share, in percent, for all later markings.
         void keepFree(int least, int most);
@@ -52,12 +62,17 @@ final class HeapRoom {
     }
 
     private final Heap heap;
-    private final long young;
+    private final YoungGeneration generation;
 
-    /// A ring of the allocated bytes at the latest looks.
-    private final long[] totals = new long[LOOKS];
+    /// The size that the young generation should have.
+    private long young;
 
-    private int oldest;
+    // The sums at the latest look.
+    private long allocated;
+    private long collections;
+    private long pausedMillis;
+
+    private boolean isBusy;
 
     private long markings = -1;
     private long totalAtMarking;
@@ -81,9 +96,9 @@ final class HeapRoom {
     /// The size below which the heap does not shrink.
     private final long smallest;
 
-    HeapRoom(Heap heap, long young, long smallest) {
+    HeapRoom(Heap heap, long mostYoung, long smallest) {
         this.heap = heap;
-        this.young = young;
+        generation = new YoungGeneration(mostYoung);
         this.smallest = smallest;
     }
 
@@ -119,22 +134,37 @@ final class HeapRoom {
 
     /// @param total the bytes that the node has allocated since its start
     void look(long total) {
-        var recent = total - totals[oldest];
-        totals[oldest] = total;
-        oldest = (oldest + 1) % LOOKS;
-        var room = aim(total, recent);
-        looksUntilShrinking = Math.max(looksUntilShrinking - 1, recent < young ? 0 : SETTLING);
+        generation.look(
+                total - allocated,
+                heap.collections() - collections,
+                heap.pausedMillis() - pausedMillis);
+        allocated = total;
+        young = generation.size(Math.min(live, heap.content()) + heap.outside());
+        var recent = generation.recent();
+        var wasBusy = isBusy;
+        isBusy = recent >= young;
+        looksUntilShrinking = wasBusy && !isBusy ? SETTLING : Math.max(0, looksUntilShrinking - 1);
+        // The upper bound of a busy node is loose: memory that comes back costs page faults.
+        var room = aim(total, recent, isBusy ? 2 : 1);
         var size = heap.size();
         var free = size - heap.content();
         if (free < Math.min(recent, young) * 3 / 4) {
             if (size != largest && (isCompact || isFreed(total))) {
-                isCompact &= recent < young;
+                isCompact &= !isBusy;
                 heap.mark();
                 largest = heap.size() == size && size < live + room / 2 ? size : 0;
             }
-        } else if (looksUntilShrinking == 0 && size > Math.max(live + 2 * room, smallest + room)) {
+        } else if (looksUntilShrinking == 0 && isTooLarge(size, room)) {
             shrink(total, recent);
         }
+        // The collections of this method are no cost of the load.
+        collections = heap.collections();
+        pausedMillis = heap.pausedMillis();
+    }
+
+    private boolean isTooLarge(long size, long room) {
+        var spare = isBusy ? room / 4 : room;
+        return size > Math.max(live + room, smallest) + spare;
     }
 
     private boolean isFreed(long total) {
@@ -150,7 +180,7 @@ final class HeapRoom {
             var before = heap.size();
             heap.compact();
             live = heap.content();
-            var room = aim(total, recent);
+            var room = aim(total, recent, 1);
             heap.mark();
             if (before - heap.size() < room / 2) {
                 break;
@@ -158,11 +188,13 @@ final class HeapRoom {
         }
         largest = 0;
         isCompact = true;
-        looksUntilShrinking = heap.size() < begin - 2 * LEAST_ROOM ? SETTLING : 6 * LOOKS;
+        var hasShrunk = heap.size() < begin - 2 * LEAST_ROOM;
+        looksUntilShrinking = !hasShrunk ? 6 * LOOKS : isBusy ? LOOKS : SETTLING;
     }
 
+    /// @param slack the next marking leaves at most this multiple of the room
     /// @return the room that the next marking leaves above the live objects
-    private long aim(long total, long recent) {
+    private long aim(long total, long recent, int slack) {
         var content = heap.content();
 
         if (markings != heap.markings()) {
@@ -172,10 +204,9 @@ final class HeapRoom {
         }
         lowest = Math.min(lowest, content);
         live = isFreed(total) ? lowest : Math.min(live, lowest);
-        var room = Math.max(LEAST_ROOM + live / 32, Math.min(recent, young + (young + live) / 2));
+        var room = Math.max(LEAST_ROOM + live / 32, Math.min(recent, young + live / 2));
         var least = Math.max(0, live + room - content);
-        // The upper bound of a busy node is loose: memory that comes back costs page faults.
-        var most = recent < young ? room : 2 * room;
+        var most = slack * room;
         heap.keepFree((int) (100 * least / (live + room)), (int) (100 * most / (live + most)));
         return room;
     }
@@ -190,10 +221,18 @@ final class HeapRoom {
                 ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
         private final MemoryPoolMXBean old = pool("G1 Old Gen");
         private final MemoryPoolMXBean survivors = pool("G1 Survivor Space");
+        private final List<BufferPoolMXBean> buffers =
+                ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class);
         private final List<GarbageCollectorMXBean> markers =
                 ManagementFactory.getGarbageCollectorMXBeans().stream()
                         .filter(each -> !each.getName().contains("Young"))
                         .toList();
+
+        private final GarbageCollectorMXBean collector =
+                ManagementFactory.getGarbageCollectorMXBeans().stream()
+                        .filter(each -> !markers.contains(each))
+                        .findFirst()
+                        .orElseThrow(() -> new IllegalArgumentException("no young collector"));
 
         @SuppressWarnings("UnusedVariable") // the compiler must not remove the allocation
         private volatile byte[] garbage = {};
@@ -224,8 +263,26 @@ final class HeapRoom {
         }
 
         @Override
+        public long outside() {
+            return buffers.stream()
+                    .filter(pool -> pool.getName().equals("direct"))
+                    .mapToLong(BufferPoolMXBean::getMemoryUsed)
+                    .sum();
+        }
+
+        @Override
         public long markings() {
             return markers.stream().mapToLong(GarbageCollectorMXBean::getCollectionCount).sum();
+        }
+
+        @Override
+        public long collections() {
+            return collector.getCollectionCount();
+        }
+
+        @Override
+        public long pausedMillis() {
+            return collector.getCollectionTime();
         }
 
         @Override

@@ -22,6 +22,8 @@ class HeapRoomTest {
         int least;
         int most;
         int markings;
+        long collections;
+        long pausedMillis;
 
         @Override
         public long size() {
@@ -34,8 +36,23 @@ class HeapRoomTest {
         }
 
         @Override
+        public long outside() {
+            return 0;
+        }
+
+        @Override
         public long markings() {
             return markings;
+        }
+
+        @Override
+        public long collections() {
+            return collections;
+        }
+
+        @Override
+        public long pausedMillis() {
+            return pausedMillis;
         }
 
         @Override
@@ -65,10 +82,15 @@ class HeapRoomTest {
     private final ModelHeap heap = new ModelHeap();
     private HeapRoom room = new HeapRoom(heap, YOUNG, 0);
     private long total;
+    private long pauseMillis = 200;
 
     private void look(int times, long allocated) {
         for (var i = 0; i < times; i++) {
             total += allocated;
+            if (allocated > MIB) {
+                heap.collections++;
+                heap.pausedMillis += pauseMillis;
+            }
             room.look(total);
         }
     }
@@ -80,6 +102,31 @@ class HeapRoomTest {
 
         assertThat(heap.size - heap.live).isBetween(YOUNG, 2 * YOUNG);
         assertThat(heap.markings).isOne();
+    }
+
+    @Test
+    void busyNodeWithShortPausesStaysSmallDespiteSomeLongOnes() {
+        for (var i = 0; i < 1_000; i++) {
+            pauseMillis = i % 5 == 0 ? 500 : 2;
+            look(1, BUSY);
+        }
+
+        assertThat(heap.size).isEqualTo(64 * MIB);
+        assertThat(heap.markings).isZero();
+    }
+
+    @Test
+    void heapFollowsThePausesWhileTheLoadLasts() {
+        pauseMillis = 20;
+        look(100, BUSY);
+        assertThat(heap.size - heap.live).isBetween(2 * YoungGeneration.LEAST, YOUNG);
+
+        pauseMillis = 2;
+        look(HeapRoom.LOOKS, BUSY);
+        var markings = heap.markings;
+        look(1_000, BUSY);
+        assertThat(heap.size - heap.live).isBetween(YoungGeneration.LEAST, 45 * MIB);
+        assertThat(heap.markings).isEqualTo(markings);
     }
 
     @Test

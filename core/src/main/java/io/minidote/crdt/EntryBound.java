@@ -21,9 +21,7 @@ record EntryBound(VectorClock dots, int named, @Nullable ResetIndex index) {
             return wasNamed
                     ? this
                     : new EntryBound(
-                            dots,
-                            named + 1,
-                            index == null ? null : index.withNamed(place, size));
+                            dots, named + 1, index == null ? null : index.withNamed(place, size));
         }
         var changed = wasNamed && index != null ? index.withoutNamed(place, named - 1) : index;
         var clock = dots;

@@ -49,8 +49,8 @@ final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed> imple
     /// Null in a small map from a record, which is quickly searched instead.
     private final @Nullable EntryBound bound;
 
-    /// A copy of the entries that are no [traces][EntryForm#isTrace]; null unless most entries await
-    /// stability. It does not count as weight.
+    /// A copy of the entries that are no [traces][EntryForm#isTrace]; null unless most entries
+    /// await stability. It does not count as weight.
     private final @Nullable ByteTree living;
 
     /// The entry that was used last: a command needs its entry several times. Threads replace it
@@ -247,7 +247,9 @@ final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed> imple
     private EntryBound indexedBound() {
         var all = bound();
         if (all.index() != null) {
-            return size() < ResetIndex.FROM / 2 ? new EntryBound(all.dots(), all.named(), null) : all;
+            return size() < ResetIndex.FROM / 2
+                    ? new EntryBound(all.dots(), all.named(), null)
+                    : all;
         }
         if (size() < ResetIndex.FROM) {
             return all;
@@ -321,10 +323,7 @@ final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed> imple
         for (var at = tree.at(0); at.hasEntry(); at.next()) {
             var in = reader(at);
             if (!form.isTrace(value(form.readKey(at.name(), in), at, in))) {
-                found.put(
-                        at.order(),
-                        at.name(),
-                        at.value());
+                found.put(at.order(), at.name(), at.value());
             }
         }
         return found.build();
@@ -430,11 +429,15 @@ final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed> imple
             var waits = this.waits == null ? base.waits : this.waits.build();
             var awaited = waits == base.waits ? base.awaited : waits.firsts();
             var map =
-                    new EntryMap<>(base.form, tree.build(), numbers, large, waits, awaited, bound, null);
+                    new EntryMap<>(
+                            base.form, tree.build(), numbers, large, waits, awaited, bound, null);
             var indexed = bound == null && map.tree.isSmall() ? null : map.indexedBound();
             var alive = map.findLiving(living);
             if (indexed != bound || alive != null) {
-                map = new EntryMap<>(base.form, map.tree, numbers, large, waits, awaited, indexed, alive);
+                map =
+                        new EntryMap<>(
+                                base.form, map.tree, numbers, large, waits, awaited, indexed,
+                                alive);
             }
             map.latest = latest;
             return map;

@@ -466,7 +466,8 @@ record Fields(
     <S extends Crdt<S, O, E>, O, E> void at(
             int index, DataType<S, O, E> type, BiConsumer<Bytes, S> action) {
         objects.decode(
-                objects.living().at(Objects.checkIndex(index, objects.living().size())), shown(type, action));
+                objects.living().at(Objects.checkIndex(index, objects.living().size())),
+                shown(type, action));
     }
 
     SortedMap<Field<?, ?, ?>, Object> value() {

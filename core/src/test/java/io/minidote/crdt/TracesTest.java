@@ -53,7 +53,12 @@ class TracesTest {
                                         : new StringValue.Operation.Assign(name));
         map = updated(map, map, new RecursiveResetMap.Operation.Update(change), stamp);
         var add = new ScoredSet.Operation.Add(Map.of(name, new ScoredSet.Score(number)));
-        set = updated(set, set, increments ? new ScoredSet.Operation.Increase(name, 1) : add, stamp);
+        set =
+                updated(
+                        set,
+                        set,
+                        increments ? new ScoredSet.Operation.Increase(name, 1) : add,
+                        stamp);
     }
 
     private void reset(ReplicaId at) {

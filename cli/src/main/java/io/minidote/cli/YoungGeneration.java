@@ -1,0 +1,62 @@
+package io.minidote.cli;
+
+import java.util.Arrays;
+
+/// Chooses the size of the young generation by the cost of collecting it.
+///
+/// A collection copies the objects in use, and these don't depend on the size. So twice the size
+/// halves the collector's share of the time. The best size is the one at which one percent of the
+/// time costs [#PRICE] percent of the resident memory.
+final class YoungGeneration {
+
+    static final long LEAST = 32 << 20;
+
+    private static final double PRICE = 5;
+
+    /// The resident memory of a node without heap and data.
+    private static final long BESIDE_HEAP = 120 << 20;
+
+    private final long most;
+
+    /// A ring of the bytes that were allocated between the latest looks.
+    private final long[] allocated = new long[HeapRoom.LOOKS];
+
+    private int oldest;
+
+    /// A ring of the latest pauses in milliseconds. Their median counts: on a busy machine single
+    /// ones take far longer than their work.
+    private final double[] pauses = new double[9];
+
+    private int oldestPause;
+
+    YoungGeneration(long most) {
+        this.most = most;
+    }
+
+    /// Notes the work since the previous look.
+    void look(long bytes, long collections, long millis) {
+        allocated[oldest] = bytes;
+        oldest = (oldest + 1) % allocated.length;
+        if (collections > 0) {
+            pauses[oldestPause] = (double) millis / collections;
+            oldestPause = (oldestPause + 1) % pauses.length;
+        }
+    }
+
+    /// The bytes that were allocated in the latest looks.
+    long recent() {
+        return Arrays.stream(allocated).sum();
+    }
+
+    /// The fastest look decides, so a pause of the load changes nothing.
+    ///
+    /// @param data the bytes of the old objects, and those outside the heap
+    long size(long data) {
+        var pauseMillis = Arrays.stream(pauses).sorted().toArray()[pauses.length / 2];
+        var perMilli =
+                (double) Arrays.stream(allocated).max().orElseThrow()
+                        / HeapRoom.LOOK_EVERY.toMillis();
+        var best = (long) Math.sqrt(PRICE * (BESIDE_HEAP + data) * pauseMillis * perMilli);
+        return Math.min(most, Math.max(LEAST, best));
+    }
+}
