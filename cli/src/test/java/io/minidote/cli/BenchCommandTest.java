@@ -123,7 +123,7 @@ class BenchCommandTest {
         assertThat(said.out())
                 .contains(
                         "stream, depth 2",
-                        "stream, depth 2, between sites",
+                        "µs a step",
                         "`XLEN $k`, n = 8, expires",
                         "5,000 missed increments",
                         "3 replicas, all write")

@@ -44,7 +44,7 @@ public record Sites() implements Measurement {
                 // The first workload also compiles the code that all have in common.
                 var warmUp =
                         bench.scale().warmUp().multipliedBy(SERVERS * (rows.isEmpty() ? 3L : 1L));
-                try (var trial = new Trial(bench, group, links, workload)) {
+                try (var trial = new Trial(bench, group, workload)) {
                     for (var depth : bench.choice().depths(USUAL_DEPTHS)) {
                         var measured = trial.measure(this, depth, warmUp);
                         warmUp = bench.scale().warmUp();
@@ -80,13 +80,11 @@ public record Sites() implements Measurement {
     private static final class Trial implements AutoCloseable {
         private final Workbench bench;
         private final List<Started> systems;
-        private final SlowLinks links;
         private final Workload workload;
         private final Map<String, SiteClients> clients = new LinkedHashMap<>();
 
-        Trial(Workbench bench, Group group, SlowLinks links, Workload workload) throws IOException {
+        Trial(Workbench bench, Group group, Workload workload) throws IOException {
             this.bench = bench;
-            this.links = links;
             this.workload = workload;
             systems = group.systems();
             var size = bench.scale().keys();
@@ -108,12 +106,7 @@ public record Sites() implements Measurement {
                 clients(system).run(depth, system.equals(systems.getFirst()) ? warmUp : round);
             }
             var work = workload + ", depth " + depth;
-            var quantities =
-                    new ArrayList<>(
-                            List.of(
-                                    new Quantity(work, "µs a step", Map.of()),
-                                    new Quantity(
-                                            work + ", between sites", "bytes a step", Map.of())));
+            var quantities = new ArrayList<>(List.of(new Quantity(work, "µs a step", Map.of())));
             if (Host.showsResidentMemory()) {
                 quantities.add(new Quantity(work + ", largest server", "MiB resident", Map.of()));
             }
@@ -132,14 +125,11 @@ public record Sites() implements Measurement {
         private List<Double> round(Started system, int depth, Duration time)
                 throws IOException, InterruptedException {
             var nanos = processorNanos(system);
-            var bytes = links.carried();
             double steps = clients(system).run(depth, time);
             // The time has a resolution of 10 ms, so a quick round may show none.
             var figures =
                     new ArrayList<>(
-                            List.of(
-                                    Math.max(1, processorNanos(system) - nanos) / 1e3 / steps,
-                                    (links.carried() - bytes) / steps));
+                            List.of(Math.max(1, processorNanos(system) - nanos) / 1e3 / steps));
             if (Host.showsResidentMemory()) {
                 var largest = 0.0;
                 for (var pid : system.pids()) {
