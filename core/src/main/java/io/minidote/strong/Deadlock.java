@@ -10,8 +10,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Notices that a group can't elect a leader without an operator, and words the remedy.
 final class Deadlock {
-    /// The greetings within which other members report newer voters.
-    private static final int FOR_NEWS = 2;
+    /// The greetings within which newer voters become known: from other members, or after a start
+    /// from the first commit.
+    private static final int FOR_NEWS = 5;
 
     /// The greetings within which voters that reach each other elect a leader.
     private static final int FOR_ELECTION = 15;
@@ -59,9 +60,10 @@ final class Deadlock {
         var membership = host.state().membership();
         var voters = quorum.status.voters();
         var forgotten = voters.stream().filter(membership::isForgotten).toList();
+        var expectsNews = membership.remaining().size() > 1 || voters.contains(host.self());
         if (!forgotten.isEmpty()
                 && 2 * forgotten.size() >= voters.size()
-                && (membership.remaining().size() == 1 || hasLasted(leaderless, FOR_NEWS))) {
+                && (!expectsNews || hasLasted(leaderless, FOR_NEWS))) {
             var cause = "no majority is left without the forgotten voters " + names(forgotten);
             var absent = unreachable();
             // They may have a group with newer voters.

@@ -128,6 +128,26 @@ class StrongRoutesTest extends StrongScenario {
                 .contains("bring back " + d.id + ", or stop them and run minidote strong restart");
     }
 
+    /// After a start the library reports the voters from before its last change.
+    @Test
+    void outdatedVotersGiveNoAdviceAtFirst() {
+        List.of("b", "c", "d").forEach(cluster::isolate);
+        elect(a, a);
+        pass(12_000);
+        for (var name : List.of("b", "c", "d")) {
+            var _ = a.forgetByForce(name);
+        }
+        pass(1_000);
+        assertThat(a.view.membership().remaining()).containsExactly(a.id);
+        var group = a.view.strong().group().orElseThrow();
+        var voters = new TreeSet<>(List.of(a.id, b.id));
+        a.step(new Input.GroupChanged(new GroupStatus(group, 9, Optional.empty(), voters, false)));
+        pass(3_000);
+        assertThat(status(a).strong().advice()).isEmpty();
+        pass(3_000);
+        assertThat(status(a).strong().advice()).isPresent();
+    }
+
     @Test
     void restartIsAdvisedWhenReachableVotersElectNoLeader() {
         var group = a.view.strong().group().orElseThrow();

@@ -206,6 +206,7 @@ class ConsoleTest {
         var configuration =
                 Configuration.defaults()
                         .with(Setting.NODE_NAME, "solo")
+                        .with(Setting.STRONG_VOTERS, List.of("Solo"))
                         .with(Setting.STRONG_KEYS, rules);
         try (var node = Node.inMemory(configuration, new MemoryNetwork());
                 var door = HttpDoor.open(HttpDoorOptions.at(0), node)) {
@@ -213,6 +214,8 @@ class ConsoleTest {
             browser.await(
                     "[...document.querySelectorAll('[data-key=strong] dd')].slice(0, 4).map(each => each.textContent).join('|')",
                     "0/lock:*|solo|solo|yes, 1 of 1 voters reachable");
+            assertThat(browser.evaluate("document.body.textContent"))
+                    .contains("strong.voters names Solo, which is no member");
             show("/");
         }
     }

@@ -41,6 +41,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /// A replica inside this program.
 ///
@@ -239,9 +240,16 @@ public final class Minidote extends Database implements AutoCloseable {
     /// is in force.
     ///
     /// @param pattern a key, or the beginning of keys followed by `*`
-    /// @throws NotDone.Refused if the pattern is invalid, or a member does not confirm it in time
+    /// @throws NotDone.Refused if the pattern is invalid or looks like a glob, or a member does not
+    ///   confirm it in time
     public void makeStrong(String bucket, String pattern) {
-        changePattern("add", bucket, pattern);
+        changePattern("add", pattern, "--database", bucket);
+    }
+
+    /// The same for keys that contain characters such as `?` or `[`. Only a `*` at the end is
+    /// special.
+    public void makeStrongLiterally(String bucket, String pattern) {
+        changePattern("add", pattern, "--database", bucket, "--literal");
     }
 
     /// Removes a pattern in the whole cluster, as `minidote strong remove` does. Its keys keep
@@ -249,7 +257,7 @@ public final class Minidote extends Database implements AutoCloseable {
     ///
     /// @throws NotDone.Refused if there is no such pattern, or no majority confirms the removal
     public void removeStrong(String bucket, String pattern) {
-        changePattern("remove", bucket, pattern);
+        changePattern("remove", pattern, "--database", bucket);
     }
 
     /// The patterns that this replica knows, by bucket and pattern.
@@ -263,12 +271,15 @@ public final class Minidote extends Database implements AutoCloseable {
                 .toList();
     }
 
-    private void changePattern(String verb, String bucket, String pattern) {
+    private void changePattern(String... words) {
         var answer = new CompletableFuture<Administration.Answer>();
         node.administration()
-                .run(List.of("strong", verb, pattern, "--database", bucket), answer::complete);
+                .run(
+                        Stream.concat(Stream.of("strong"), Stream.of(words)).toList(),
+                        answer::complete);
         if (answer.join() instanceof Administration.Answer.Refused refused) {
-            throw new NotDone.Refused(refused.why());
+            throw new NotDone.Refused(
+                    refused.why().replace("add --literal", "use makeStrongLiterally"));
         }
     }
 

@@ -60,6 +60,16 @@ class StrongKeysApiTest {
     }
 
     @Test
+    void globIsRefusedUnlessItIsMeantLiterally() {
+        assertThatThrownBy(() -> a.makeStrong("shop", "seat:[ab]*"))
+                .isInstanceOf(NotDone.Refused.class)
+                .hasMessageContaining("use makeStrongLiterally");
+        a.makeStrongLiterally("shop", "seat:[ab]*");
+        assertThat(a.strongPatterns()).contains(new StrongPattern("shop", "seat:[ab]*", true));
+        a.removeStrong("shop", "seat:[ab]*");
+    }
+
+    @Test
     void holdersTakeTurnsAndSeeTheUpdatesOfEarlierOnes() throws Exception {
         var fences = new CopyOnWriteArrayList<Long>();
         race(db -> {
