@@ -54,9 +54,14 @@ record ShardLogin(Configuration configuration) {
     void logIn(RespConnection connection) throws IOException {
         var usual = new ConfiguredNode(configuration).password();
         var own = password().or(() -> usual);
-        if (own.isPresent()
-                && connection.call("AUTH", configuration.get(Setting.SHARD_USER), own.get())
-                        instanceof Reply.Failure
+        if (own.isEmpty()) {
+            return;
+        }
+        var reply = connection.call("AUTH", configuration.get(Setting.SHARD_USER), own.get());
+        if (reply.failsWith("ERR this port speaks TLS")) {
+            throw new IOException("it speaks TLS; set redis.tls.* at all shards");
+        }
+        if (reply instanceof Reply.Failure
                 && usual.isPresent()
                 && configuration.isSet(Setting.SHARD_USER)) {
             var _ = connection.call("AUTH", DEFAULT_USER, usual.get());

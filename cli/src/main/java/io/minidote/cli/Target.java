@@ -141,6 +141,9 @@ final class Target {
     /// The password for a server that demands one, if the options have none.
     private Supplier<Optional<String>> fallback = Optional::empty;
 
+    /// The option that has given [#at].
+    private String option = "--at";
+
     @Spec(Spec.Target.MIXEE)
     private @Nullable CommandSpec command;
 
@@ -158,6 +161,7 @@ final class Target {
     /// Another server, with the password in a file.
     Target at(String address, Path password) {
         var other = at(address);
+        other.option = "--switch";
         other.access = access.withPassword(password, address.startsWith(Address.SECURED));
         return other;
     }
@@ -165,6 +169,7 @@ final class Target {
     /// Another member of the cluster that was reached, with the same user, password and TLS.
     Target atMember(String address) {
         var other = at(address);
+        other.option = "--also";
         other.fellow = Objects.requireNonNull(reached);
         other.typed = typed;
         return other;
@@ -175,6 +180,7 @@ final class Target {
         var other = at(address);
         other.access = address.startsWith(Address.PLAIN) ? access.withoutTls() : access;
         var configured = Objects.requireNonNull(reached).configured();
+        other.option = "--switch";
         other.fallback = () -> configured.flatMap(ConfiguredNode::password);
         return other;
     }
@@ -252,7 +258,7 @@ final class Target {
         var failures = new ArrayList<String>();
         var hint =
                 shard == null
-                        ? option() + " has another address"
+                        ? option + " has another address"
                         : "the command needs every shard at its address in shard.map";
         for (var address : addresses(environment(), isReport)) {
             try {
@@ -275,9 +281,13 @@ final class Target {
                             failed);
                 }
                 failures.add("%s (%s)".formatted(address, failure.text()));
-                if (shard == null && failure.isClosed()) {
+                if (failure.isBroken() && access.tls(address.tls()).isPresent()) {
+                    // The refusal of a client may reset the connection before its alert is read.
                     hint =
-                            option()
+                            "the node may want a client certificate: see --tls-certificate and --tls-key";
+                } else if (shard == null && failure.isClosed()) {
+                    hint =
+                            option
                                     + " takes the port for Redis clients, not one for peers; a load balancer needs a node that is ready";
                 }
             }
@@ -285,10 +295,6 @@ final class Target {
         throw new CommandFailed(
                 ExitCode.UNREACHABLE,
                 "no answer from %s; %s".formatted(String.join(", nor from ", failures), hint));
-    }
-
-    private String option() {
-        return fellow == null ? "--at" : "--also";
     }
 
     /// The addresses to try, in their order. Only a report may come from another node than the

@@ -2,6 +2,7 @@ package io.minidote.cli;
 
 import static io.minidote.cli.ShardsInTest.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.minidote.local.FreePorts;
 import io.minidote.local.Reply;
@@ -20,6 +21,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLHandshakeException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -192,6 +194,34 @@ class SecuredShardsTest {
             var port = "" + server.redis().getPort();
             fails(Said.by("status", "--at", port, "--tls-ca", ca), port, "client certificate");
         }
+    }
+
+    @Test
+    void otherSettingsForTlsKeepWorkingOrAreNamed(@TempDir Path folder) throws Exception {
+        var port = shards.port(1, 0);
+        var otherPeers = Secrets.make(folder, "x").authority().toString();
+        // A certificate that all Redis ports share needs no authority.
+        var shared = settings(1);
+        shared.put("peer.tls.ca", otherPeers);
+        login(folder, shared).connect("127.0.0.1", port).close();
+
+        var foreign = settings(0);
+        foreign.put("peer.tls.ca", otherPeers);
+        assertThatThrownBy(() -> login(folder, foreign).connect("127.0.0.1", port))
+                .isInstanceOf(SSLHandshakeException.class);
+        foreign.put("shard.tls.ca", secrets.authority().toString());
+        login(folder, foreign).connect("127.0.0.1", port).close();
+
+        var plain = settings(0);
+        plain.keySet().removeIf(key -> key.startsWith("redis.tls."));
+        try (var connection = login(folder, plain).connect("127.0.0.1", port)) {
+            assertThatThrownBy(() -> login(folder, plain).logIn(connection))
+                    .hasMessageContaining("it speaks TLS");
+        }
+    }
+
+    private static ShardLogin login(Path folder, Map<String, String> settings) throws IOException {
+        return new ShardLogin(Configuration.load(folder, Optional.empty(), Map.of(), settings));
     }
 
     private static void fails(Said said, String... causes) {

@@ -29,13 +29,13 @@ public record ConnectionFailure(Exception failed) {
             return Optional.empty();
         }
         var said = String.valueOf(failed.getMessage());
+        var cause = causes().toList().getLast().getMessage();
         if (has(CertPathBuilderException.class) || said.contains("trust anchors")) {
             return Optional.of(
-                    "an unknown authority has signed its certificate; %s names that authority"
-                            .formatted(ca));
+                    "an unknown authority has signed its certificate (%s); %s names that authority"
+                            .formatted(cause, ca));
         }
         if (has(CertPathValidatorException.class) || has(CertificateException.class)) {
-            var cause = causes().toList().getLast().getMessage();
             return Optional.of("its certificate is not accepted: %s; see %s".formatted(cause, ca));
         }
         if (said.matches(".*fatal alert: (\\w*certificate\\w*|unknown_ca).*")) {
@@ -57,6 +57,12 @@ public record ConnectionFailure(Exception failed) {
             case SSLException _ when isClosed() -> "the connection was closed";
             default -> said;
         };
+    }
+
+    /// Whether an established connection was reset.
+    public boolean isBroken() {
+        return causes().anyMatch(cause ->
+                String.valueOf(cause.getMessage()).matches("Broken pipe.*|Connection reset.*"));
     }
 
     /// Whether the other side has accepted the connection, and ended it.
