@@ -23,7 +23,7 @@
 ///
 /// It promises: nothing is received that a peer did not send, whole and unchanged; a frozen, dead,
 /// slow or hostile neighbour costs the others nothing and costs us bounded memory; from one peer
-/// messages come in the order sent, as long as a connection lasts. The bytes are in
+/// messages of one priority come in the order sent, as long as a connection lasts. The bytes are in
 /// `docs/contributing/formats.md`.
 ///
 /// Start reading at [io.minidote.link.Link].
