@@ -50,6 +50,9 @@ final class ExpiryRules {
     /// The keys that exist for the request even after the end of their life.
     Predicate<OpenKey> outlives = _ -> false;
 
+    /// The keys whose removal leaves no life behind.
+    Predicate<OpenKey> dropsLife = _ -> false;
+
     /// The key whose string the latest operation has assigned, if its time to live is yet to be
     /// kept. Most assignments are followed by a new one.
     private @Nullable OpenKey assigned;
@@ -211,9 +214,9 @@ final class ExpiryRules {
         });
     }
 
-    void endLife(OpenKey key, boolean leavesLife) {
+    void endLife(OpenKey key) {
         collects = true;
-        this.leavesLife = leavesLife;
+        leavesLife = true;
         clear(key);
     }
 
@@ -330,6 +333,9 @@ final class ExpiryRules {
     /// updates.
     private Expiry.Operation left(OpenKey key) {
         var due = key.newest.deadline();
+        if (dropsLife.test(key)) {
+            return RESET;
+        }
         if (leavesLife) {
             return new Expiry.Operation.Leave(due);
         }

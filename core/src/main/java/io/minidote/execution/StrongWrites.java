@@ -1,6 +1,7 @@
 package io.minidote.execution;
 
 import io.minidote.base.Bytes;
+import io.minidote.clock.VectorClock;
 import io.minidote.crdt.EntryStream;
 import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Key;
@@ -59,7 +60,7 @@ public final class StrongWrites {
     ///
     /// @return whether it needs the group
     boolean note(OpenKey open, Key<?, ?, ?> key, Object operation) {
-        var isStrong = strong.covers(key.bucket(), key.key());
+        var isStrong = covers(open);
         if (!StrongKeys.isLocal(operation)) {
             needsGroup |= isStrong;
             if (isInteractive && (isStrong || key.type() == Sequence.TYPE)) {
@@ -107,10 +108,18 @@ public final class StrongWrites {
     /// Lets the request do without the group where it only prefers it: expired strong lists and
     /// streams still exist for it. It must precede all reads.
     public void forgoGroup() {
-        rules.outlives =
-                key ->
-                        strong.covers(key.location.bucket(), key.location.key())
-                                && isQueue(key.newest);
+        rules.outlives = key -> covers(key) && isQueue(key.newest);
+    }
+
+    /// Prepares a transaction of the group. Its removal of a strong key leaves the life behind only
+    /// if every member knows it: no concurrent addition ends by a life that its client has not
+    /// seen.
+    public void inGroup(VectorClock stable) {
+        rules.dropsLife = key -> covers(key) && !key.newest.get(Expiry.TYPE).isStable(stable);
+    }
+
+    private boolean covers(OpenKey key) {
+        return strong.covers(key.location.bucket(), key.location.key());
     }
 
     public boolean needsGroup() {

@@ -466,10 +466,8 @@ public final class TransactionBuilder implements Writing {
     }
 
     /// Removes the content of an expired key, in a transaction of the group.
-    ///
-    /// @param leavesLife whether concurrent additions that have no life of their own expire, too
-    public void endLife(Location location, boolean leavesLife) {
-        rules.endLife(keys.open(location.bucket(), location.key()), leavesLife);
+    public void endLife(Location location) {
+        rules.endLife(keys.open(location.bucket(), location.key()));
     }
 
     /// Removes a key and its time to live. It must not share its transaction.

@@ -3,7 +3,6 @@ package io.minidote.strong;
 import io.minidote.base.Bytes;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
-import io.minidote.crdt.Expiry;
 import io.minidote.execution.StrongWrites;
 import io.minidote.execution.TransactionBuilder;
 import io.minidote.replica.Intent;
@@ -65,10 +64,9 @@ final class EndedQueues {
         return slot.isOver(now) && StrongWrites.isQueue(slot);
     }
 
-    private Intent removal(Location key) {
-        var isKnown = host.state().slot(key).get(Expiry.TYPE).isStable(host.stability().stable());
+    private static Intent removal(Location key) {
         return writing -> {
-            ((TransactionBuilder) writing).endLife(key, isKnown);
+            ((TransactionBuilder) writing).endLife(key);
             return new Intent.Outcome.Done(Bytes.EMPTY);
         };
     }

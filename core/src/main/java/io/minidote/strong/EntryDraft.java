@@ -125,6 +125,7 @@ final class EntryDraft {
                         stamp(),
                         now,
                         host.toldTime().max(head.time()));
+        builder.strongWrites().inGroup(host.stability().stable());
         builder.holdExpiry(groupTime.millis());
         var known = request.flatMap(named -> named.outcomeIn(host.state().answers()));
         known.ifPresent(_ -> state.readMoreThanKeys());

@@ -106,9 +106,11 @@ class StrongOldViewTest {
         isolate();
         check(c, "RPUSH s:early x", ":2");
         check(a, "PEXPIRE s:short 1000", ":1");
+        check(a, "RPUSH s:taken a; PEXPIRE s:taken 5000; LPOP s:taken", ":1; :1; a");
         doors.passSeconds(12);
-        check(c, "LPUSH s:late x; RPUSH s:short x", ":2; :2");
+        check(c, "LPUSH s:late x; RPUSH s:short x; RPUSH s:taken x", ":2; :2; :1");
         heal();
+        checkEverywhere("LRANGE s:taken 0 -1", "[x]");
         checkEverywhere(
                 "LRANGE s:late 0 -1; TTL s:late; EXISTS s:early; LRANGE s:short 0 -1; TTL s:short",
                 "[x]; :-1; :0; [x]; :-1");
