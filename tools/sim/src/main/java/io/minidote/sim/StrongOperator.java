@@ -29,6 +29,7 @@ final class StrongOperator {
     private final Nodes nodes;
     private final Chance chance;
     private final List<StrongClient> clients = new ArrayList<>();
+    private final MortalQueueClient queues;
     private final Set<ReplicaId> answered = new TreeSet<>();
     private final boolean isRash;
     private final boolean removes;
@@ -47,12 +48,15 @@ final class StrongOperator {
             clients.add(new StrongClient(name, nodes, run, chance.split(), workload));
         }
         clients.forEach(StrongClient::act);
+        queues = new MortalQueueClient(nodes, run, chance.split());
+        queues.act();
         run.agenda.in(AGAIN_MICROS, this::act);
     }
 
     /// @param everyLinkWorks false if the nodes form a chain
     void stop(boolean everyLinkWorks) {
         clients.forEach(StrongClient::stop);
+        queues.stop();
         isCalm = true;
         isChain = !everyLinkWorks;
         // A node that is just starting shows nothing, but may have a group that needs a restart.

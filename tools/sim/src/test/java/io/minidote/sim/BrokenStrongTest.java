@@ -6,8 +6,10 @@ import io.minidote.base.ByteReader;
 import io.minidote.base.Bytes;
 import io.minidote.clock.ReplicaId;
 import io.minidote.execution.InteractiveTransaction;
+import io.minidote.execution.TransactionBuilder;
 import io.minidote.replica.Action;
 import io.minidote.replica.Input;
+import io.minidote.replica.Intent;
 import io.minidote.replica.Response;
 import io.minidote.replica.Settings;
 import io.minidote.sim.BrokenReplicas.Broken;
@@ -26,6 +28,39 @@ class BrokenStrongTest {
                     .within(30)
                     .in(seed ->
                             new SimulationOptions(Simulation.STRONG_FROM + 2 * seed + 1, 3, 3_000));
+
+    @Test
+    void anAdditionRemovesTheContentThatHasExpiredAtItsReplica() {
+        BrokenReplicas.checker("only the group ends lives")
+                .within(SEARCH.seeds())
+                .in(SEARCH.options())
+                .notices(
+                        breaking(real ->
+                                new Broken(real) {
+                                    @Override
+                                    Input input(Input input) {
+                                        return input
+                                                        instanceof
+                                                        Input.Update(
+                                                                var id,
+                                                                var clock,
+                                                                var end,
+                                                                var intent)
+                                                ? new Input.Update(
+                                                        id, clock, end, removingExpired(intent))
+                                                : input;
+                                    }
+                                }));
+    }
+
+    private static Intent removingExpired(Intent intent) {
+        return intent.instead(writing -> {
+            intent.firstKey()
+                    .filter(key -> writing.strong().covers(key.bucket(), key.key()))
+                    .ifPresent(((TransactionBuilder) writing)::endLife);
+            return intent.on(writing);
+        });
+    }
 
     @Test
     void everyCommittedEntryCounts() {

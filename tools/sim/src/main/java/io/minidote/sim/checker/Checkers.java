@@ -25,6 +25,7 @@ public final class Checkers {
                 new P11Bounded(),
                 new P12Intact(),
                 new P14Linearizable(),
+                new OnlyTheGroupEndsLives(),
                 new OneDotOnePayload(),
                 new NoFalseAlarm(),
                 new FaultIsNoticed(),

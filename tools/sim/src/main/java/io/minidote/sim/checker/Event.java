@@ -1,5 +1,6 @@
 package io.minidote.sim.checker;
 
+import io.minidote.base.Bytes;
 import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.Frame;
 import io.minidote.broadcast.Tagged;
@@ -218,6 +219,12 @@ public sealed interface Event {
             long end,
             VectorClock session,
             View published)
+            implements Event {}
+
+    /// Elements of a strong key must never expire.
+    ///
+    /// @param clock covers the request that has decided so
+    record ElementsKept(MortalQueue queue, List<Bytes> elements, VectorClock clock)
             implements Event {}
 
     /// The group of strong keys has not answered for long, although the faults have stopped.
