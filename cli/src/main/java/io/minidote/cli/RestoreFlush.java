@@ -21,6 +21,7 @@ record RestoreFlush(
         if (unfit.isPresent()) {
             throw RestoreCommand.refused(unfit.get().getKey() + ": " + unfit.get().getValue());
         }
+        checkQuorum();
         var reachable = size.check(connection, shard);
         if (!ImportLimits.ask(connection, true).isUpgraded()) {
             throw RestoreCommand.refused("a member has not been upgraded yet: see minidote status");
@@ -44,6 +45,15 @@ record RestoreFlush(
                             checkRight("MINIDOTE.IMPORT", entry.bucket(), entry.key(), "0", "");
                         }
                     });
+        }
+    }
+
+    /// Strong keys can be deleted only with a quorum. The reply also waits until the node has all
+    /// of them.
+    private void checkQuorum() throws IOException {
+        if (connection.call("MINIDOTE.AFTER", "NOW") instanceof Reply.Failure(var error)
+                && error.contains("NOQUORUM")) {
+            throw RestoreCommand.refused("its strong keys need a quorum: " + error);
         }
     }
 

@@ -34,6 +34,24 @@ class StrongBackupTest {
     }
 
     @Test
+    void aRestoreWithoutAQuorumDeletesNothing() throws IOException {
+        var file = folder.resolve("empty.backup").toString();
+        try (var nodes = ShardsInTest.serving(folder, 1, 2, Map.of())) {
+            var port = nodes.port(0, 0);
+            succeeds(port, "backup", file);
+            succeeds(port, "strong", "add", "lock:*");
+            ShardsInTest.eventually(
+                    () -> assertThat(run(port, "strong", "list").out()).contains("2 of 2"));
+            nodes.call(0, 0, "SET", "causal", "v");
+            nodes.stop(0, 1);
+
+            assertThat(run(port, "restore", "--flush", file).err())
+                    .contains("nothing was deleted", "quorum");
+            assertThat(nodes.call(0, 0, "EXISTS", "causal").number()).isOne();
+        }
+    }
+
+    @Test
     void patternsReachEveryShardOfANewDatabaseAndComeBackFromThere() throws IOException {
         var file = folder.resolve("one.backup").toString();
         var sharded = folder.resolve("two.backup").toString();
