@@ -175,7 +175,7 @@ class InitTest {
     void aLaterRunAddsAMachineAndKeepsSecretsAndEdits() throws Exception {
         init("--nodes", TWO);
         var before = files();
-        assertThat(init("--nodes", TWO)).doesNotContain("wrote", "updated /", "kept");
+        assertThat(init("--nodes", TWO)).doesNotContain("wrote", "updated", "kept");
         assertThat(files()).isEqualTo(before);
 
         var edited =

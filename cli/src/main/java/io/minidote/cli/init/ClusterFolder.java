@@ -181,6 +181,9 @@ public final class ClusterFolder {
                         own);
             }
         }
+        if (files.hasUpdated()) {
+            out.println("copy the updated files to their machines, before their next restart");
+        }
     }
 
     /// Restores a missing copy of the password or the authority, and reports a differing one.

@@ -23,6 +23,8 @@ final class GeneratedFiles {
     private final Consumer<String> report;
     private final Map<String, String> written = new TreeMap<>();
 
+    private boolean hasUpdated;
+
     /// @param report gets a line for each file that is replaced, or kept although it is outdated
     GeneratedFiles(Path folder, Consumer<String> report) throws IOException {
         this.folder = folder;
@@ -59,6 +61,7 @@ final class GeneratedFiles {
             return;
         } else if (present.equals(earlier)) {
             replace(file, text);
+            hasUpdated = true;
             report.accept("updated " + file);
         } else if (wanted.equals(earlier)) {
             report.accept("kept %s, which was edited".formatted(file));
@@ -72,6 +75,11 @@ final class GeneratedFiles {
                     "kept %s, which was edited; take over the changes from %s"
                             .formatted(file, beside));
         }
+    }
+
+    /// Whether an earlier text was replaced.
+    boolean hasUpdated() {
+        return hasUpdated;
     }
 
     /// Also true of a link that leads nowhere.

@@ -17,9 +17,6 @@ record NextSteps(Path folder, Plan plan, PrintWriter out) {
         }
         if (isNew) {
             use(machines.getFirst());
-        } else {
-            out.printf(
-                    "%nCopy updated files to their machines. They count from the next start, which can wait.%n");
         }
         out.flush();
     }
