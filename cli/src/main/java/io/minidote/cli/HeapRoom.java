@@ -17,7 +17,7 @@ import java.util.List;
 /// for a young generation, and lets a calm node with much data hold memory that it does not use.
 final class HeapRoom {
 
-    static final Duration LOOK_EVERY = Duration.ofMillis(250);
+    private static final Duration LOOK_EVERY = Duration.ofMillis(250);
 
     /// Allocations count for this number of looks.
     static final int LOOKS = 40;
@@ -51,11 +51,11 @@ final class HeapRoom {
         /// Their time.
         long pausedMillis();
 
-        /// Sets the bounds of the free share, in percent, for all later markings.
+        /// Sets the bounds of the free share, in percent, for the markings that others begin.
         void keepFree(int least, int most);
 
-        /// Returns after a marking, which adapts the size.
-        void mark();
+        /// Returns after a marking, which brings the size within these bounds if the content allows.
+        void mark(long least, long most) throws InterruptedException;
 
         /// Frees the regions that a marking has found partly empty.
         void compact();
@@ -69,6 +69,7 @@ final class HeapRoom {
 
     // The sums at the latest look.
     private long allocated;
+    private long lookedAt;
     private long collections;
     private long pausedMillis;
 
@@ -116,6 +117,7 @@ final class HeapRoom {
                 return;
             }
             var threads = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
+            var runtime = ManagementFactory.getRuntimeMXBean();
             var room =
                     new HeapRoom(
                             jvm,
@@ -124,7 +126,8 @@ final class HeapRoom {
             while (true) {
                 room.look(
                         threads.getTotalThreadAllocatedBytes()
-                                - threads.getCurrentThreadAllocatedBytes());
+                                - threads.getCurrentThreadAllocatedBytes(),
+                        runtime.getUptime());
                 Thread.sleep(LOOK_EVERY);
             }
         } catch (InterruptedException | IllegalArgumentException _) {
@@ -133,29 +136,31 @@ final class HeapRoom {
     }
 
     /// @param total the bytes that the node has allocated since its start
-    void look(long total) {
+    /// @param millis the time since then
+    void look(long total, long millis) throws InterruptedException {
         generation.look(
                 total - allocated,
+                millis - lookedAt,
                 heap.collections() - collections,
                 heap.pausedMillis() - pausedMillis);
         allocated = total;
+        lookedAt = millis;
         young = generation.size(Math.min(live, heap.content()) + heap.outside());
         var recent = generation.recent();
         var wasBusy = isBusy;
         isBusy = recent >= young;
         looksUntilShrinking = wasBusy && !isBusy ? SETTLING : Math.max(0, looksUntilShrinking - 1);
-        // The upper bound of a busy node is loose: memory that comes back costs page faults.
-        var room = aim(total, recent, isBusy ? 2 : 1);
+        var room = aim(total, recent);
         var size = heap.size();
         var free = size - heap.content();
         if (free < Math.min(recent, young) * 3 / 4) {
             if (size != largest && (isCompact || isFreed(total))) {
                 isCompact &= !isBusy;
-                heap.mark();
+                heap.mark(live + room, Math.max(size, live + room));
                 largest = heap.size() == size && size < live + room / 2 ? size : 0;
             }
         } else if (looksUntilShrinking == 0 && isTooLarge(size, room)) {
-            shrink(total, recent);
+            shrink(total, recent, room);
         }
         // The collections of this method are no cost of the load.
         collections = heap.collections();
@@ -173,15 +178,15 @@ final class HeapRoom {
     }
 
     /// G1 leaves a share of the heap unfreed, so a further round on the smaller heap frees more.
-    private void shrink(long total, long recent) {
+    private void shrink(long total, long recent, long firstRoom) throws InterruptedException {
         var begin = heap.size();
-        heap.mark();
+        heap.mark(0, heap.content() + 2 * firstRoom);
         for (var round = 0; round < MOST_COMPACTIONS; round++) {
             var before = heap.size();
             heap.compact();
             live = heap.content();
-            var room = aim(total, recent, 1);
-            heap.mark();
+            var room = aim(total, recent);
+            heap.mark(live + room, live + room);
             if (before - heap.size() < room / 2) {
                 break;
             }
@@ -192,9 +197,8 @@ final class HeapRoom {
         looksUntilShrinking = !hasShrunk ? 6 * LOOKS : isBusy ? LOOKS : SETTLING;
     }
 
-    /// @param slack the next marking leaves at most this multiple of the room
     /// @return the room that the next marking leaves above the live objects
-    private long aim(long total, long recent, int slack) {
+    private long aim(long total, long recent) {
         var content = heap.content();
 
         if (markings != heap.markings()) {
@@ -206,7 +210,8 @@ final class HeapRoom {
         live = isFreed(total) ? lowest : Math.min(live, lowest);
         var room = Math.max(LEAST_ROOM + live / 32, Math.min(recent, young + live / 2));
         var least = Math.max(0, live + room - content);
-        var most = slack * room;
+        // The upper bound of a busy node is loose: memory that comes back costs page faults.
+        var most = isBusy ? 2 * room : room;
         heap.keepFree((int) (100 * least / (live + room)), (int) (100 * most / (live + most)));
         return room;
     }
@@ -216,6 +221,8 @@ final class HeapRoom {
         private static final int MOST_COLLECTIONS = 16;
         private static final int GARBAGE = 128 << 10;
         private static final int MOST_ARRAYS = 1 << 15;
+        private static final int LEAST_FREE_PERCENT = 4;
+        private static final Duration ADJUST_EVERY = Duration.ofMillis(10);
 
         private final HotSpotDiagnosticMXBean options =
                 ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
@@ -296,9 +303,21 @@ final class HeapRoom {
             }
         }
 
+        /// G1 applies its shares to the memory in use near the end of the marking, new objects
+        /// included. So the shares follow that memory meanwhile.
         @Override
-        public void mark() {
-            System.gc();
+        public void mark(long leastSize, long mostSize) throws InterruptedException {
+            var marking = Thread.ofPlatform().daemon().name("minidote-mark").start(System::gc);
+            do {
+                var used = size() - Runtime.getRuntime().freeMemory();
+                keepFree(
+                        freePercent(used, leastSize),
+                        Math.max(LEAST_FREE_PERCENT, freePercent(used, mostSize)));
+            } while (!marking.join(ADJUST_EVERY));
+        }
+
+        private static int freePercent(long used, long size) {
+            return size <= used ? 0 : (int) (100 * (size - used) / size);
         }
 
         /// G1 empties such regions only in the young collections that follow, and a calm node has

@@ -21,6 +21,9 @@ final class YoungGeneration {
     /// A ring of the bytes that were allocated between the latest looks.
     private final long[] allocated = new long[HeapRoom.LOOKS];
 
+    /// The same as bytes in a millisecond.
+    private final long[] rates = new long[HeapRoom.LOOKS];
+
     private int oldest;
 
     /// A ring of the latest pauses in milliseconds. Their median counts: on a busy machine single
@@ -34,11 +37,12 @@ final class YoungGeneration {
     }
 
     /// Notes the work since the previous look.
-    void look(long bytes, long collections, long millis) {
+    void look(long bytes, long millis, long collections, long pausedMillis) {
         allocated[oldest] = bytes;
+        rates[oldest] = bytes / Math.max(1, millis);
         oldest = (oldest + 1) % allocated.length;
         if (collections > 0) {
-            pauses[oldestPause] = (double) millis / collections;
+            pauses[oldestPause] = (double) pausedMillis / collections;
             oldestPause = (oldestPause + 1) % pauses.length;
         }
     }
@@ -53,9 +57,7 @@ final class YoungGeneration {
     /// @param data the bytes of the old objects, and those outside the heap
     long size(long data) {
         var pauseMillis = Arrays.stream(pauses).sorted().toArray()[pauses.length / 2];
-        var perMilli =
-                (double) Arrays.stream(allocated).max().orElseThrow()
-                        / HeapRoom.LOOK_EVERY.toMillis();
+        var perMilli = Arrays.stream(rates).max().orElseThrow();
         var best = (long) Math.sqrt(PRICE * (BESIDE_HEAP + data) * pauseMillis * perMilli);
         return Math.min(most, Math.max(LEAST, best));
     }

@@ -19,8 +19,6 @@ class HeapRoomTest {
         long live = 20 * MIB;
         long garbage;
         boolean isFixed;
-        int least;
-        int most;
         int markings;
         long collections;
         long pausedMillis;
@@ -56,20 +54,13 @@ class HeapRoomTest {
         }
 
         @Override
-        public void keepFree(int least, int most) {
-            this.least = least;
-            this.most = most;
-        }
+        public void keepFree(int least, int most) {}
 
         @Override
-        public void mark() {
+        public void mark(long least, long most) {
             markings++;
             if (!isFixed) {
-                size =
-                        Math.clamp(
-                                size,
-                                content() * 100 / (100 - least),
-                                content() * 100 / (100 - most));
+                size = Math.clamp(size, least, Math.max(most, content() * 104 / 100));
             }
         }
 
@@ -82,21 +73,24 @@ class HeapRoomTest {
     private final ModelHeap heap = new ModelHeap();
     private HeapRoom room = new HeapRoom(heap, YOUNG, 0);
     private long total;
+    private long millis;
+    private long millisOfALook = 250;
     private long pauseMillis = 200;
 
-    private void look(int times, long allocated) {
+    private void look(int times, long allocated) throws InterruptedException {
         for (var i = 0; i < times; i++) {
             total += allocated;
             if (allocated > MIB) {
                 heap.collections++;
                 heap.pausedMillis += pauseMillis;
             }
-            room.look(total);
+            millis += millisOfALook;
+            room.look(total, millis);
         }
     }
 
     @Test
-    void busyNodeWithLittleDataGetsAYoungGenerationAndKeepsItInAPause() {
+    void busyNodeWithLittleDataGetsAYoungGenerationAndKeepsItInAPause() throws InterruptedException {
         look(100, 2 * BUSY);
         look(HeapRoom.LOOKS - 1, 0);
 
@@ -105,7 +99,7 @@ class HeapRoomTest {
     }
 
     @Test
-    void busyNodeWithShortPausesStaysSmallDespiteSomeLongOnes() {
+    void busyNodeWithShortPausesStaysSmallDespiteSomeLongOnes() throws InterruptedException {
         for (var i = 0; i < 1_000; i++) {
             pauseMillis = i % 5 == 0 ? 500 : 2;
             look(1, BUSY);
@@ -116,7 +110,17 @@ class HeapRoomTest {
     }
 
     @Test
-    void heapFollowsThePausesWhileTheLoadLasts() {
+    void aLateLookIsNoFasterLoad() throws InterruptedException {
+        pauseMillis = 2;
+        look(100, BUSY);
+        millisOfALook *= 20;
+        look(1, 20 * BUSY);
+
+        assertThat(heap.markings).isZero();
+    }
+
+    @Test
+    void heapFollowsThePausesWhileTheLoadLasts() throws InterruptedException {
         pauseMillis = 20;
         look(100, BUSY);
         assertThat(heap.size - heap.live).isBetween(2 * YoungGeneration.LEAST, YOUNG);
@@ -130,7 +134,7 @@ class HeapRoomTest {
     }
 
     @Test
-    void calmNodeReturnsRoomAndGarbageOnce() {
+    void calmNodeReturnsRoomAndGarbageOnce() throws InterruptedException {
         heap.live = 200 * MIB;
         heap.garbage = 100 * MIB;
         heap.size = 500 * MIB;
@@ -144,7 +148,7 @@ class HeapRoomTest {
     }
 
     @Test
-    void calmNodeGetsRoomAtTheFirstLookOfALoad() {
+    void calmNodeGetsRoomAtTheFirstLookOfALoad() throws InterruptedException {
         look(100, BUSY);
         look(2 * HeapRoom.LOOKS, CALM);
         assertThat(heap.size - heap.live).isLessThan(BUSY / 4);
@@ -153,7 +157,7 @@ class HeapRoomTest {
     }
 
     @Test
-    void garbageAmongOldObjectsDoesNotMakeTheHeapGrow() {
+    void garbageAmongOldObjectsDoesNotMakeTheHeapGrow() throws InterruptedException {
         for (var i = 0; i < 2_000; i++) {
             var markings = heap.markings;
             heap.garbage += 2 * MIB;
@@ -169,7 +173,7 @@ class HeapRoomTest {
 
     @ParameterizedTest
     @ValueSource(longs = {BUSY, CALM})
-    void heapOfAFixedSizeIsNotMarkedAgainAndAgain(long allocated) {
+    void heapOfAFixedSizeIsNotMarkedAgainAndAgain(long allocated) throws InterruptedException {
         heap.isFixed = true;
         room = new HeapRoom(heap, YOUNG, heap.size);
         look(1_000, allocated);
