@@ -54,7 +54,8 @@ final class HeapRoom {
         /// Sets the bounds of the free share, in percent, for the markings that others begin.
         void keepFree(int least, int most);
 
-        /// Returns after a marking, which brings the size within these bounds if the content allows.
+        /// Returns after a marking, which brings the size within these bounds if the content
+        /// allows.
         void mark(long least, long most) throws InterruptedException;
 
         /// Frees the regions that a marking has found partly empty.

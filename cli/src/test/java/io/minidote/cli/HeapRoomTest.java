@@ -90,7 +90,8 @@ class HeapRoomTest {
     }
 
     @Test
-    void busyNodeWithLittleDataGetsAYoungGenerationAndKeepsItInAPause() throws InterruptedException {
+    void busyNodeWithLittleDataGetsAYoungGenerationAndKeepsItInAPause()
+            throws InterruptedException {
         look(100, 2 * BUSY);
         look(HeapRoom.LOOKS - 1, 0);
 
