@@ -184,7 +184,8 @@ public sealed interface Input {
     /// The link may have lost messages for the peer of this name.
     record Lost(String peer) implements Input {}
 
-    /// Bytes of an incomplete message are arriving from the peer of this name.
+    /// Bytes of an incomplete message are arriving from the peer of this name, or its messages wait
+    /// in a backlog of this node.
     record Arriving(String peer) implements Input {}
 
     record Received(Envelope envelope) implements Input {}

@@ -458,6 +458,18 @@ public final class Mailbox {
         }
     }
 
+    /// The names of the peers whose messages wait here in a backlog.
+    List<String> backlogged() {
+        lock.lock();
+        try {
+            return bytes > BACKLOG_BYTES
+                    ? held.keySet().stream().map(ReplicaId::name).toList()
+                    : List.of();
+        } finally {
+            lock.unlock();
+        }
+    }
+
     /// How many requests wait.
     public int requests() {
         lock.lock();

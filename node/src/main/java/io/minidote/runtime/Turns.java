@@ -158,6 +158,9 @@ final class Turns {
             toldExpelled = !toldExpelled;
             inputs.add(new Input.Expelled(toldExpelled));
         }
+        for (var peer : node.mailbox.backlogged()) {
+            inputs.add(new Input.Arriving(peer)); // or its updates would be pulled from others
+        }
         for (var mail : mails) {
             switch (mail) {
                 case Mailbox.Mail.Request(var request, _, _) -> inputs.add(admit(request));

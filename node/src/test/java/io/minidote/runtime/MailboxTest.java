@@ -116,6 +116,17 @@ class MailboxTest {
                         time -> assertThat(time.clock()).isAfterOrEqualTo(NOON.plusMillis(2)));
     }
 
+    @Test
+    void namesThePeersWhoseMessagesWaitInABacklog() {
+        var large = new Mailbox(10, 8 << 20);
+        large.offer(from("a"), 1);
+        assertThat(large.backlogged()).isEmpty();
+        large.offer(from("b"), 2 << 20);
+        assertThat(large.backlogged()).containsExactly("a", "b");
+        assertThat(large.take(10, 8 << 20)).hasSize(2);
+        assertThat(large.backlogged()).isEmpty();
+    }
+
     private static Input.Received timeOfDay(Instant clock) {
         return new Input.Received(
                 new Envelope(
