@@ -15,6 +15,8 @@ class SimulationTest {
 
     static final int SEEDS = Integer.getInteger("minidote.seeds", 40);
 
+    private static final int SPARE_SEEDS = 400;
+
     @Test
     void allPromisesHoldOverManySeeds() {
         var runs = new ArrayList<>(runsThatOnceFailed());
@@ -37,6 +39,17 @@ class SimulationTest {
         for (var result : results(runs)) {
             assertThat(result.failure()).as(result.report()).isEmpty();
             tally.add(result.tally());
+        }
+
+        // A change of the replicas changes each run, so a remembered seed may lose its rare event.
+        for (var seed = 2_000L; seed < 2_000 + SPARE_SEEDS && !tally.zeros().isEmpty(); seed++) {
+            var result = Simulation.run(SimulationOptions.of(seed));
+            assertThat(result.failure()).as(result.report()).isEmpty();
+            var missing = tally.zeros();
+            tally.add(result.tally());
+            if (!tally.zeros().equals(missing)) {
+                System.out.printf("seed %d in seeds.txt saves a search for %s%n", seed, missing);
+            }
         }
 
         var counts = new StringBuilder();
