@@ -354,7 +354,7 @@ class ImportTest extends ImportFixture {
         var authority = "--source-tls-ca=" + files.ca();
         var refused =
                 Map.of(
-                        "certification path", List.of("rediss://:hunter2%40%2F@localhost:" + port),
+                        "unknown authority", List.of("rediss://:hunter2%40%2F@localhost:" + port),
                         "subject alternative",
                                 List.of("rediss://:hunter2%40%2F@127.0.0.1:" + port, authority),
                         "wants a password", List.of(source.url()),
