@@ -101,11 +101,8 @@ final class EditLog implements Iterable<Entry>, Weighed {
         if (block.endsBy(entry.place())) {
             return blocks.without(block).with(block.with(List.of(entry)));
         }
-        var entries =
-                block.entries(
-                        Folded
-                                .NOTHING); // an interactive transaction took its rank from an old
-                                           // view
+        // An interactive transaction took its rank from an old view.
+        var entries = block.entries(Folded.NOTHING);
         entries.add(entry);
         entries.sort(null);
         return blocks.without(block).with(block.withOnly(entries));
