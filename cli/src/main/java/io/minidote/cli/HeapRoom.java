@@ -178,7 +178,8 @@ final class HeapRoom {
                 > COLLECTIONS_TO_FREE * Math.min(young, heap.size() - heap.content());
     }
 
-    /// G1 leaves a share of the heap unfreed, so a further round on the smaller heap frees more.
+    /// G1 leaves a share of the heap unfreed, so a further round on the smaller heap frees more. A
+    /// busy node has no time for that.
     private void shrink(long total, long recent, long firstRoom) throws InterruptedException {
         var begin = heap.size();
         heap.mark(0, heap.content() + 2 * firstRoom);
@@ -188,7 +189,7 @@ final class HeapRoom {
             live = heap.content();
             var room = aim(total, recent);
             heap.mark(live + room, live + room);
-            if (before - heap.size() < room / 2) {
+            if (isBusy || before - heap.size() < room / 2) {
                 break;
             }
         }

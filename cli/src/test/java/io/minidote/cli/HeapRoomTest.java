@@ -130,7 +130,7 @@ class HeapRoomTest {
         look(HeapRoom.LOOKS, BUSY);
         var markings = heap.markings;
         look(1_000, BUSY);
-        assertThat(heap.size - heap.live).isBetween(YoungGeneration.LEAST, 45 * MIB);
+        assertThat(heap.size - heap.live).isBetween(YoungGeneration.LEAST, 50 * MIB);
         assertThat(heap.markings).isEqualTo(markings);
     }
 
