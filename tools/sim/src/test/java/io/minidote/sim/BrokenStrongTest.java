@@ -32,6 +32,7 @@ class BrokenStrongTest {
     @Test
     void anAdditionRemovesTheContentThatHasExpiredAtItsReplica() {
         BrokenReplicas.checker("only the group ends lives")
+                .from(3)
                 .within(SEARCH.seeds())
                 .in(SEARCH.options())
                 .notices(
@@ -64,7 +65,7 @@ class BrokenStrongTest {
 
     @Test
     void everyCommittedEntryCounts() {
-        SEARCH.from(4)
+        SEARCH.from(8)
                 .notices(
                         new Subject.Maker() {
                             @Override
@@ -82,7 +83,7 @@ class BrokenStrongTest {
 
     @Test
     void lockIsRefusedWithoutAnEntry() {
-        SEARCH.from(4)
+        SEARCH.from(7)
                 .notices(
                         breaking(real ->
                                 new Broken(real) {
@@ -127,7 +128,7 @@ class BrokenStrongTest {
 
     @Test
     void commandWithoutResultIsSaidNotToHaveHappened() {
-        SEARCH.from(4)
+        SEARCH.from(6)
                 .notices(
                         breaking(real ->
                                 new Broken(real) {
