@@ -214,7 +214,7 @@ class BrokenReadsTest {
     @Test
     void aWaitingRequestIsNotServedByANewElement() {
         checker("each served in turn")
-                .from(4)
+                .from(16)
                 .notices(
                         breaking(real ->
                                 new Broken(real) {

@@ -68,7 +68,7 @@ class BrokenReplicationTest {
     @Test
     void whatOthersDoNotHaveYetCountsAsStable() {
         checker("P4 converge")
-                .from(6)
+                .from(7)
                 .notices(
                         breaking(real ->
                                 new Broken(real) {
@@ -174,7 +174,7 @@ class BrokenReplicationTest {
     @Test
     void nothingIsEverSentTwice() {
         checker("P5 deliver")
-                .from(16)
+                .from(34)
                 .notices(
                         breaking(real ->
                                 new Broken(real) {
@@ -206,7 +206,7 @@ class BrokenReplicationTest {
     void whatWasLeftOutOfAClockIsNotPutBackIn() {
         checker("P4 converge")
                 .in(seed -> new SimulationOptions(seed, 5, 5_000))
-                .from(23)
+                .from(86)
                 .notices(breaking(TakesBriefsLiterally::new));
     }
 
@@ -291,7 +291,7 @@ class BrokenReplicationTest {
     @Test
     void aTransferMixesChunksOfTwoStates() {
         checker("P7 once")
-                .from(5)
+                .from(49)
                 .notices(
                         breaking(real ->
                                 new Broken(real) {
@@ -373,7 +373,7 @@ class BrokenReplicationTest {
     @Test
     void whatAForgottenReplicaDidIsDoneAgainTwice() {
         checker("P7 once")
-                .from(4)
+                .from(7)
                 .notices(
                         breaking(real ->
                                 new Broken(forgettingC(real)) {

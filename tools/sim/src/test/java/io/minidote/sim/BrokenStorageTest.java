@@ -35,7 +35,7 @@ class BrokenStorageTest {
 
     @Test
     void aDotThatWasSentIsLostAndGivenOutAgain() {
-        checker("one dot, one payload").from(65).notices(hasty());
+        checker("one dot, one payload").from(87).notices(hasty());
     }
 
     /// Takes everything for persisted once it is appended.

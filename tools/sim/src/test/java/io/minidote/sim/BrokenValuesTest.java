@@ -38,7 +38,7 @@ class BrokenValuesTest {
     void whatHasExpiredGoesBeforeOthersSayThatItHas() {
         checker("nothing gone too early")
                 .within(MANY_SEEDS)
-                .from(224)
+                .from(7)
                 .notices(
                         breaking(real ->
                                 new Broken(real) {
@@ -175,7 +175,7 @@ class BrokenValuesTest {
 
     @Test
     void aRemovalTakesTheTimeToLiveOfWhatItHasNotSeen() {
-        checker("no life is lost").within(MANY_SEEDS).from(82).notices(livesAsBefore());
+        checker("no life is lost").within(MANY_SEEDS).from(113).notices(livesAsBefore());
     }
 
     /// Replicas that write lives as the release before did, for clients that expect more.

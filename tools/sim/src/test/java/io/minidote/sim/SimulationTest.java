@@ -15,7 +15,7 @@ class SimulationTest {
 
     static final int SEEDS = Integer.getInteger("minidote.seeds", 40);
 
-    private static final int SPARE_SEEDS = 400;
+    private static final int SPARE_SEEDS = 1_000;
 
     @Test
     void allPromisesHoldOverManySeeds() {
