@@ -26,9 +26,7 @@ public final class Group implements Closeable {
 
         /// Sends a large message, or one that must arrive after those. Other messages may overtake
         /// it.
-        default void sendInOrder(ReplicaId to, Bytes message) {
-            send(to, message);
-        }
+        void sendInOrder(ReplicaId to, Bytes message);
 
         /// Takes an input for the replica.
         void tell(Input.OfGroup input);

@@ -10,11 +10,25 @@ import java.util.function.Supplier;
 record RelayingHost(Group.Host node, Supplier<GroupPlan> plan) implements Group.Host {
     @Override
     public void send(ReplicaId to, Bytes message) {
-        if (plan.get().relayed().contains(to)) {
-            node.tell(new Input.Relay(plan.get().group(), to, message));
-        } else {
+        if (!relay(to, message)) {
             node.send(to, message);
         }
+    }
+
+    @Override
+    public void sendInOrder(ReplicaId to, Bytes message) {
+        if (!relay(to, message)) {
+            node.sendInOrder(to, message);
+        }
+    }
+
+    /// @return false if the member is reached directly
+    private boolean relay(ReplicaId to, Bytes message) {
+        var isRelayed = plan.get().relayed().contains(to);
+        if (isRelayed) {
+            node.tell(new Input.Relay(plan.get().group(), to, message));
+        }
+        return isRelayed;
     }
 
     /// The node does not see the requests of a relayed member.

@@ -106,6 +106,11 @@ class GuardsTest implements Group.Host {
     }
 
     @Override
+    public void sendInOrder(ReplicaId to, Bytes bytes) {
+        send(to, bytes);
+    }
+
+    @Override
     public void send(ReplicaId to, Bytes bytes) {
         if (GroupMessage.read(bytes)
                 instanceof Decoded.Value<GroupMessage>(GroupMessage.Raft message)) {

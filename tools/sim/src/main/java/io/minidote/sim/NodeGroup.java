@@ -98,6 +98,11 @@ final class NodeGroup implements Group.Host {
     }
 
     @Override
+    public void sendInOrder(ReplicaId to, Bytes message) {
+        send(to, message);
+    }
+
+    @Override
     public void send(ReplicaId to, Bytes message) {
         if (!to.name().equals(node.name())) {
             node.network()
