@@ -305,7 +305,7 @@ class JGroupsLinkTest extends DiscoveryContract {
                     .isZero();
             out.write(framed(new LinkFrame.Beat(true)));
 
-            within(() -> assertThat(atB.hints().subList(0, 3)).containsExactly("+a", "-a", "+a"));
+            within(() -> assertThat(atB.hints()).startsWith("+a", "-a", "+a"));
         }
         assertThat(b.status().strangers()).isZero();
     }
