@@ -149,7 +149,7 @@ final class Transmitter implements AutoCloseable {
         peer.sentBytes.addAndGet(bytes);
     }
 
-    /// Sends a frame at once, whatever window and rate allow.
+    /// Sends a frame at once, regardless of window and rate.
     void say(LinkFrame frame, int sizeHint) throws Exception {
         var plain = frame.encode(sizeHint);
         var wire = hasAsked && isAccepted && plain.length >= SHORTEST_PACKED ? pack(plain) : plain;

@@ -23,7 +23,7 @@ final class SlowLinks {
     private final double speed;
     private final long delayMicros;
 
-    /// Whether the first two nodes have the slowest link, whatever the others have.
+    /// Whether the first two nodes have the slowest link, regardless of the other links.
     private final boolean hasSlowPair;
 
     /// By the names of sender and receiver.
