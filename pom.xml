@@ -40,7 +40,9 @@
         <module>addons/testing</module>
         <module>addons/spring</module>
         <module>addons/bom</module>
-        <module>tools/local</module>
+        <module>client</module>
+        <module>migration</module>
+        <module>local</module>
         <module>tools/torture</module>
         <module>tools/benchmark</module>
         <module>tools/benchmark-programs</module>
@@ -157,6 +159,16 @@
             <dependency>
                 <groupId>io.minidote</groupId>
                 <artifactId>minidote-history</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.minidote</groupId>
+                <artifactId>minidote-client</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.minidote</groupId>
+                <artifactId>minidote-migration</artifactId>
                 <version>${project.version}</version>
             </dependency>
             <dependency>

@@ -46,6 +46,10 @@
         </dependency>
         <dependency>
             <groupId>io.minidote</groupId>
+            <artifactId>minidote-migration</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>io.minidote</groupId>
             <artifactId>minidote-local</artifactId>
         </dependency>
         <dependency>

@@ -5,7 +5,9 @@ module io.minidote.cli {
     requires info.picocli;
     requires io.minidote.benchmark;
     requires io.minidote.core;
+    requires io.minidote.client;
     requires io.minidote.local;
+    requires io.minidote.migration;
     requires io.minidote.torture;
     requires io.minidote.storage;
     requires io.minidote.node;

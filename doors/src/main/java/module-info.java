@@ -16,18 +16,18 @@ module io.minidote.doors {
     requires org.slf4j;
 
     exports io.minidote.doors.heap to
-            io.minidote.cli;
+            io.minidote.migration;
     exports io.minidote.doors.redis;
     exports io.minidote.doors.redis.backup to
-            io.minidote.cli;
+            io.minidote.migration;
     exports io.minidote.doors.redis.data to
             io.minidote.http;
     exports io.minidote.doors.redis.ingest to
-            io.minidote.cli;
+            io.minidote.migration;
     exports io.minidote.doors.redis.options;
     exports io.minidote.doors.redis.protocol;
     exports io.minidote.doors.redis.rdb to
-            io.minidote.cli;
+            io.minidote.migration;
     exports io.minidote.doors.redis.statistics;
     exports io.minidote.doors.sockets to
             io.minidote.cli,

@@ -7,6 +7,8 @@ import io.minidote.benchmark.texts.Trace;
 import io.minidote.benchmark.workload.Choice;
 import io.minidote.benchmark.workload.DataSet;
 import io.minidote.benchmark.workload.Workload;
+import io.minidote.client.CommandFailed;
+import io.minidote.client.ExitCode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,5 +1,7 @@
 package io.minidote.cli;
 
+import io.minidote.client.CommandFailed;
+import io.minidote.client.ExitCode;
 import io.minidote.history.History;
 import io.minidote.history.HistoryReader;
 import io.minidote.history.HistoryWriter;

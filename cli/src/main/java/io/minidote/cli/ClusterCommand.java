@@ -1,5 +1,8 @@
 package io.minidote.cli;
 
+import io.minidote.client.CommandFailed;
+import io.minidote.client.DurationConverter;
+import io.minidote.client.ExitCode;
 import io.minidote.link.Bandwidth;
 import io.minidote.local.ClusterCertificate;
 import io.minidote.local.Folders;

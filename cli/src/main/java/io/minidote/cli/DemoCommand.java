@@ -1,6 +1,7 @@
 package io.minidote.cli;
 
 import io.minidote.cli.demo.Demo;
+import io.minidote.client.ExitCode;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;

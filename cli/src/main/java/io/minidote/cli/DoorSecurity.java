@@ -1,7 +1,9 @@
 package io.minidote.cli;
 
 import io.minidote.base.Bytes;
-import io.minidote.base.SavedText;
+import io.minidote.client.CommandFailed;
+import io.minidote.client.ExitCode;
+import io.minidote.client.PasswordFile;
 import io.minidote.doors.redis.RedisDoor;
 import io.minidote.doors.redis.options.DoorTls;
 import io.minidote.link.UnusableTls;
@@ -10,7 +12,6 @@ import io.minidote.node.Configuration;
 import io.minidote.node.OpenPorts;
 import io.minidote.node.Setting;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Map;
@@ -26,7 +27,6 @@ final class DoorSecurity implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DoorSecurity.class);
 
     private static final long RENEW_SECONDS = 2;
-    private static final int LONGEST_PASSWORD = 4096;
 
     private final Configuration configuration;
     private final Optional<Tls> tls;
@@ -100,35 +100,7 @@ final class DoorSecurity implements AutoCloseable {
     }
 
     private static Bytes read(Path file) throws IOException {
-        return Bytes.of(firstLine(file));
-    }
-
-    /// The password in the first line of a file.
-    static String firstLine(Path file) throws IOException {
-        if (!Files.exists(file)) {
-            throw new IOException("there is no such file");
-        }
-        if (!Files.isReadable(file) || Files.isDirectory(file)) {
-            throw new IOException(
-                    "user %s can't read it".formatted(System.getProperty("user.name")));
-        }
-        try (var in = Files.newInputStream(file)) {
-            // UTF-32 takes four bytes for each character, and for the mark.
-            var text = SavedText.decode(in.readNBytes(4 * (LONGEST_PASSWORD + 2)));
-            var line = text.lines().findFirst().orElse("");
-            if (line.isEmpty()) {
-                throw new IOException("its first line is empty; expected a password");
-            }
-            if (line.length() > LONGEST_PASSWORD) {
-                throw new IOException(
-                        "its first line has more than %d characters; expected a password"
-                                .formatted(LONGEST_PASSWORD));
-            }
-            if (line.contains("\uFFFD") || text.contains("\0")) {
-                throw new IOException("its first line is no text in UTF-8; save the file as UTF-8");
-            }
-            return line;
-        }
+        return Bytes.of(PasswordFile.read(file));
     }
 
     Optional<Bytes> password() {

@@ -2,6 +2,8 @@ package io.minidote.cli;
 
 import io.minidote.cli.init.ClusterFolder;
 import io.minidote.cli.init.InitRefused;
+import io.minidote.client.CommandFailed;
+import io.minidote.client.ExitCode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

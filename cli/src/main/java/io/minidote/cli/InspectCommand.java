@@ -1,5 +1,7 @@
 package io.minidote.cli;
 
+import io.minidote.client.CommandFailed;
+import io.minidote.client.ExitCode;
 import io.minidote.storage.DataDirectory;
 import io.minidote.storage.FileDisk;
 import io.minidote.storage.Inspection;

@@ -1,5 +1,7 @@
 package io.minidote.cli;
 
+import io.minidote.client.CommandFailed;
+import io.minidote.client.Target;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.List;

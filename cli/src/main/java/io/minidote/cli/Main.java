@@ -1,5 +1,12 @@
 package io.minidote.cli;
 
+import io.minidote.client.CommandFailed;
+import io.minidote.client.Environment;
+import io.minidote.client.ExitCode;
+import io.minidote.migration.backup.BackupCommand;
+import io.minidote.migration.backup.RestoreCommand;
+import io.minidote.migration.exporting.ExportCommand;
+import io.minidote.migration.importing.ImportCommand;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -35,7 +42,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
         commandListHeading = "%nCommands:%n",
         optionListHeading = "%nOptions:%n",
         usageHelpAutoWidth = true)
-public final class Main implements Runnable {
+public final class Main implements Runnable, Environment {
 
     /// In the order of `--help`.
     private static final List<Class<?>> COMMANDS =
@@ -137,8 +144,8 @@ public final class Main implements Runnable {
                 && command.getSimpleName().equalsIgnoreCase(name + "Command");
     }
 
-    /// The environment, without the variables of the command itself.
-    Map<String, String> settings() {
+    @Override
+    public Map<String, String> settings() {
         var settings = new TreeMap<>(environment);
         settings.remove(DEBUG_VARIABLE);
         return settings;

@@ -1,5 +1,8 @@
 package io.minidote.cli;
 
+import io.minidote.client.DurationConverter;
+import io.minidote.client.ExitCode;
+import io.minidote.client.Target;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;

@@ -1,10 +1,12 @@
 package io.minidote.cli;
 
+import io.minidote.client.CommandFailed;
+import io.minidote.client.ExitCode;
+import io.minidote.client.Reply;
+import io.minidote.client.RespConnection;
 import io.minidote.local.Folders;
 import io.minidote.local.FreePorts;
 import io.minidote.local.NodePlace;
-import io.minidote.local.Reply;
-import io.minidote.local.RespConnection;
 import io.minidote.node.Configuration;
 import io.minidote.node.Setting;
 import java.io.IOException;

@@ -1,5 +1,8 @@
 package io.minidote.cli;
 
+import io.minidote.client.CommandFailed;
+import io.minidote.client.ConfiguredNode;
+import io.minidote.client.ExitCode;
 import io.minidote.clock.ReplicaId;
 import io.minidote.local.NodeProcess;
 import io.minidote.node.Configuration;
@@ -23,8 +26,6 @@ import java.util.TreeMap;
 /// @param flags the settings on the command line, by their keys
 /// @param stopWithParent whether the node stops when standard input ends
 record Serve(Optional<Path> file, Map<String, String> flags, boolean stopWithParent) {
-
-    static final String CONFIG = "--config";
 
     Serve {
         flags = Map.copyOf(flags);
@@ -67,7 +68,7 @@ record Serve(Optional<Path> file, Map<String, String> flags, boolean stopWithPar
             }
         }
         var stopWithParent = given.remove(NodeProcess.STOP_WITH_PARENT, "");
-        var file = Optional.ofNullable(given.remove(CONFIG));
+        var file = Optional.ofNullable(given.remove(ConfiguredNode.OPTION));
         return given.isEmpty() && !file.equals(Optional.of(""))
                 ? Optional.of(new Serve(file.map(Path::of), flags, stopWithParent))
                 : Optional.empty();

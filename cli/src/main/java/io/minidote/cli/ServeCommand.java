@@ -1,5 +1,8 @@
 package io.minidote.cli;
 
+import io.minidote.client.ConfiguredNode;
+import io.minidote.client.Environment;
+import io.minidote.client.ExitCode;
 import io.minidote.local.NodeProcess;
 import io.minidote.node.Configuration;
 import io.minidote.node.Setting;
@@ -44,10 +47,10 @@ import picocli.CommandLine.Spec;
 final class ServeCommand implements Callable<Integer> {
 
     @Spec private CommandSpec spec;
-    @ParentCommand private Main main;
+    @ParentCommand private Environment environment;
 
     @Option(
-            names = Serve.CONFIG,
+            names = ConfiguredNode.OPTION,
             paramLabel = "FILE",
             description = "The file to read instead of ./" + Configuration.FILE + ".")
     private @Nullable Path file;
@@ -97,10 +100,10 @@ final class ServeCommand implements Callable<Integer> {
         var serve = new Serve(Optional.ofNullable(file), flags(), stopWithParent);
         var out = spec.commandLine().getOut();
         if (print) {
-            out.print(serve.configuration(Path.of(""), main.settings()).print());
+            out.print(serve.configuration(Path.of(""), environment.settings()).print());
             out.flush();
         } else {
-            serve.run(main.settings(), out);
+            serve.run(environment.settings(), out);
         }
         return ExitCode.OK.number();
     }

@@ -1,6 +1,9 @@
 package io.minidote.cli;
 
 import io.minidote.base.Durations;
+import io.minidote.client.CommandFailed;
+import io.minidote.client.ExitCode;
+import io.minidote.client.ShardLogin;
 import io.minidote.clock.ReplicaId;
 import io.minidote.doors.redis.RedisDoor;
 import io.minidote.doors.redis.options.RedisDoorOptions;

@@ -1,10 +1,11 @@
 package io.minidote.cli;
 
 import io.minidote.base.Bytes;
+import io.minidote.client.ConnectionFailure;
+import io.minidote.client.Reply;
+import io.minidote.client.RespConnection;
+import io.minidote.client.ShardLogin;
 import io.minidote.doors.redis.RedisDoor;
-import io.minidote.local.ConnectionFailure;
-import io.minidote.local.Reply;
-import io.minidote.local.RespConnection;
 import io.minidote.node.OwnShard;
 import io.minidote.node.ShardReport;
 import io.minidote.shard.Shard;

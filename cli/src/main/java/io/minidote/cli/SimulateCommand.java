@@ -1,5 +1,6 @@
 package io.minidote.cli;
 
+import io.minidote.client.ExitCode;
 import io.minidote.sim.Campaign;
 import io.minidote.sim.Measurement;
 import io.minidote.sim.SimulationOptions;

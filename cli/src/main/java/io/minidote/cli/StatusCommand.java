@@ -1,5 +1,7 @@
 package io.minidote.cli;
 
+import io.minidote.client.ExitCode;
+import io.minidote.client.Target;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;

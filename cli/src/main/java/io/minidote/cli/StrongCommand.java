@@ -1,6 +1,11 @@
 package io.minidote.cli;
 
-import io.minidote.local.RespConnection;
+import io.minidote.client.CommandFailed;
+import io.minidote.client.DurationConverter;
+import io.minidote.client.ExitCode;
+import io.minidote.client.RespConnection;
+import io.minidote.client.Shards;
+import io.minidote.client.Target;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

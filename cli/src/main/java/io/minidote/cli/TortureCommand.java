@@ -1,5 +1,8 @@
 package io.minidote.cli;
 
+import io.minidote.client.CommandFailed;
+import io.minidote.client.DurationConverter;
+import io.minidote.client.ExitCode;
 import io.minidote.torture.Torture;
 import io.minidote.torture.TortureOptions;
 import io.minidote.torture.fault.FaultKind;

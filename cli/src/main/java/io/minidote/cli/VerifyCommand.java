@@ -1,5 +1,7 @@
 package io.minidote.cli;
 
+import io.minidote.client.ExitCode;
+import io.minidote.client.Target;
 import io.minidote.node.ComparisonReport;
 import java.util.List;
 import java.util.concurrent.Callable;

@@ -2,6 +2,8 @@ package io.minidote.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.minidote.client.ExitCode;
+import io.minidote.client.Target;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;

@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
 import static org.awaitility.Awaitility.await;
 
+import io.minidote.client.ExitCode;
+import io.minidote.client.RespConnection;
 import io.minidote.local.FreePorts;
-import io.minidote.local.RespConnection;
+import io.minidote.migration.backup.BackupContents;
+import io.minidote.migration.backup.BackupFile;
 import io.minidote.node.Configuration;
 import io.minidote.node.Setting;
 import java.io.IOException;

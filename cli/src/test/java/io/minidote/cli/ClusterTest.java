@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.minidote.client.ExitCode;
 import io.minidote.local.FreePorts;
 import io.minidote.local.LocalCluster;
 import java.nio.file.Path;

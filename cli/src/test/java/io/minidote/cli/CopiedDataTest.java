@@ -5,6 +5,7 @@ import static io.minidote.cli.Operator.says;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.minidote.client.ExitCode;
 import io.minidote.local.Folders;
 import io.minidote.local.FreePorts;
 import io.minidote.local.NodePlace;

@@ -2,8 +2,8 @@ package io.minidote.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.minidote.client.RespConnection;
 import io.minidote.local.NodeProcess;
-import io.minidote.local.RespConnection;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.ExecutorService;

@@ -3,6 +3,7 @@ package io.minidote.cli;
 import static java.util.stream.Collectors.toMap;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.minidote.client.ExitCode;
 import io.minidote.node.Configuration;
 import io.minidote.node.OpenPorts;
 import io.minidote.node.Setting;

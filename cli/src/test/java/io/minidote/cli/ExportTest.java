@@ -3,9 +3,9 @@ package io.minidote.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.minidote.client.Reply;
+import io.minidote.client.RespConnection;
 import io.minidote.local.FreePorts;
-import io.minidote.local.Reply;
-import io.minidote.local.RespConnection;
 import io.minidote.node.Setting;
 import io.minidote.programs.Program;
 import io.minidote.programs.RedisServer;

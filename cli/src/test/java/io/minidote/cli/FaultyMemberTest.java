@@ -7,11 +7,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.minidote.benchmark.system.SnapshotDamage;
+import io.minidote.client.ExitCode;
+import io.minidote.client.Reply;
 import io.minidote.local.FreePorts;
 import io.minidote.local.LocalCluster;
 import io.minidote.local.NodePlace;
 import io.minidote.local.NodeProcess;
-import io.minidote.local.Reply;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;

@@ -2,6 +2,7 @@ package io.minidote.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.minidote.client.ExitCode;
 import io.minidote.link.TlsFiles;
 import io.minidote.link.tls.Tls;
 import io.minidote.node.Configuration;

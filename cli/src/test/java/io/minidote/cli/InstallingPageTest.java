@@ -3,10 +3,10 @@ package io.minidote.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.minidote.client.RespConnection;
 import io.minidote.link.tls.Tls;
 import io.minidote.local.FreePorts;
 import io.minidote.local.NodePlace;
-import io.minidote.local.RespConnection;
 import io.minidote.node.Configuration;
 import io.minidote.node.Setting;
 import io.minidote.programs.Program;

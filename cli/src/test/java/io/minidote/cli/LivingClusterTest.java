@@ -8,6 +8,7 @@ import static io.minidote.cli.Operator.signal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.minidote.client.ExitCode;
 import io.minidote.clock.ReplicaId;
 import io.minidote.local.FreePorts;
 import io.minidote.local.LocalCluster;

@@ -3,12 +3,12 @@ package io.minidote.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.minidote.client.Reply;
+import io.minidote.client.RespConnection;
 import io.minidote.local.FreePorts;
 import io.minidote.local.LocalCluster;
 import io.minidote.local.NodePlace;
 import io.minidote.local.NodeProcess;
-import io.minidote.local.Reply;
-import io.minidote.local.RespConnection;
 import io.minidote.local.Surroundings;
 import io.minidote.torture.verdict.Agreement;
 import java.io.IOException;

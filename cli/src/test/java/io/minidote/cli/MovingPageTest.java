@@ -2,6 +2,7 @@ package io.minidote.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.minidote.client.ExitCode;
 import io.minidote.local.FreePorts;
 import io.minidote.local.NodePlace;
 import io.minidote.programs.Program;

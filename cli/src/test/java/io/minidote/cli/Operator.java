@@ -2,8 +2,8 @@ package io.minidote.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.minidote.client.Reply;
 import io.minidote.local.NodeProcess;
-import io.minidote.local.Reply;
 import java.util.ArrayList;
 import java.util.List;
 import tools.jackson.databind.JsonNode;

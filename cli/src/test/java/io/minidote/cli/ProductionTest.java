@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.minidote.client.Reply;
 import io.minidote.local.LocalCluster;
 import io.minidote.local.NodePlace;
 import io.minidote.local.NodeProcess;
-import io.minidote.local.Reply;
 import io.minidote.local.Surroundings;
 import java.io.IOException;
 import java.nio.file.Path;

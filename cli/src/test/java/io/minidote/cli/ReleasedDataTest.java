@@ -6,8 +6,8 @@ import static io.minidote.cli.Released.THIRD;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.minidote.client.Reply;
 import io.minidote.local.FreePorts;
-import io.minidote.local.Reply;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -3,9 +3,9 @@ package io.minidote.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.minidote.client.Reply;
 import io.minidote.local.FreePorts;
 import io.minidote.local.NodePlace;
-import io.minidote.local.Reply;
 import java.io.IOException;
 import java.net.Proxy;
 import java.net.URI;

@@ -1,8 +1,8 @@
 package io.minidote.cli;
 
+import io.minidote.client.RespConnection;
 import io.minidote.link.tls.Tls;
 import io.minidote.local.NodePlace;
-import io.minidote.local.RespConnection;
 import io.minidote.programs.Program;
 import java.io.IOException;
 import java.nio.file.Files;

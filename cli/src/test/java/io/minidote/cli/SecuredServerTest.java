@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.minidote.client.ConfiguredNode;
+import io.minidote.client.ExitCode;
+import io.minidote.client.Reply;
+import io.minidote.client.RespConnection;
 import io.minidote.link.tls.Tls;
 import io.minidote.local.ClusterCertificate;
-import io.minidote.local.Reply;
-import io.minidote.local.RespConnection;
 import io.minidote.node.Configuration;
 import io.minidote.node.Setting;
 import io.minidote.programs.Program;

@@ -4,8 +4,10 @@ import static io.minidote.cli.ShardsInTest.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.minidote.client.ExitCode;
+import io.minidote.client.Reply;
+import io.minidote.client.ShardLogin;
 import io.minidote.local.FreePorts;
-import io.minidote.local.Reply;
 import io.minidote.node.Configuration;
 import java.io.IOException;
 import java.net.InetAddress;

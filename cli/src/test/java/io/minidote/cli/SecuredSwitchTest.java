@@ -3,8 +3,8 @@ package io.minidote.cli;
 import static io.minidote.cli.ShardsInTest.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.minidote.client.RespConnection;
 import io.minidote.local.NodePlace;
-import io.minidote.local.RespConnection;
 import io.minidote.programs.Program;
 import io.minidote.programs.RedisServer;
 import java.io.IOException;

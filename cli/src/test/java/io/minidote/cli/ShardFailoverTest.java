@@ -4,10 +4,10 @@ import static io.minidote.cli.ShardsInTest.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.minidote.client.RespConnection;
 import io.minidote.local.LocalCluster;
 import io.minidote.local.NodePlace;
 import io.minidote.local.NodeProcess;
-import io.minidote.local.RespConnection;
 import io.minidote.local.Surroundings;
 import io.minidote.programs.Program;
 import java.io.IOException;

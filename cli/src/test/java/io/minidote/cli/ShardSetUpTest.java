@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.minidote.base.Bytes;
+import io.minidote.client.Reply;
+import io.minidote.client.RespConnection;
 import io.minidote.link.tls.Tls;
 import io.minidote.local.ClusterCertificate;
 import io.minidote.local.NodePlace;
-import io.minidote.local.Reply;
-import io.minidote.local.RespConnection;
 import io.minidote.node.Configuration;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -3,10 +3,10 @@ package io.minidote.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.minidote.client.Reply;
+import io.minidote.client.RespConnection;
 import io.minidote.local.NodePlace;
 import io.minidote.local.PortBlock;
-import io.minidote.local.Reply;
-import io.minidote.local.RespConnection;
 import io.minidote.node.Configuration;
 import io.minidote.node.Node;
 import io.minidote.replica.ReplicaAccess;

@@ -3,7 +3,7 @@ package io.minidote.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.api.Minidote;
-import io.minidote.local.Reply;
+import io.minidote.client.Reply;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;

@@ -2,6 +2,7 @@ package io.minidote.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.minidote.client.ExitCode;
 import org.junit.jupiter.api.Test;
 
 class SimulateTest {

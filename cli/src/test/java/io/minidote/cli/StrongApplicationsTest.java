@@ -2,8 +2,8 @@ package io.minidote.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.minidote.local.Reply;
-import io.minidote.local.RespConnection;
+import io.minidote.client.Reply;
+import io.minidote.client.RespConnection;
 import io.minidote.programs.Program;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -2,10 +2,10 @@ package io.minidote.cli;
 
 import static org.awaitility.Awaitility.await;
 
+import io.minidote.client.Reply;
+import io.minidote.client.RespConnection;
 import io.minidote.local.FreePorts;
 import io.minidote.local.LocalCluster;
-import io.minidote.local.Reply;
-import io.minidote.local.RespConnection;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -3,6 +3,9 @@ package io.minidote.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.minidote.client.CommandFailed;
+import io.minidote.client.NodeAccess;
+import io.minidote.client.Target;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

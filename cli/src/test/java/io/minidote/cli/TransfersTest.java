@@ -5,11 +5,12 @@ import static io.minidote.cli.Operator.status;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.minidote.client.ExitCode;
+import io.minidote.client.Reply;
 import io.minidote.local.FreePorts;
 import io.minidote.local.LocalCluster;
 import io.minidote.local.NodePlace;
 import io.minidote.local.NodeProcess;
-import io.minidote.local.Reply;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -212,7 +212,7 @@ final class Edits implements Weighed {
         return last.isEmpty() ? folded.rank() : last.last().rank;
     }
 
-    Edits with(Entry entry) {
+    public Edits with(Entry entry) {
         return new Edits(folded, settled, open.with(entry), cache.before(entry));
     }
 

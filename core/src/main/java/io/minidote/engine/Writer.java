@@ -73,7 +73,7 @@ final class Writer {
     /// The objects that the running commit requires to be unchanged.
     private List<Key<?, ?, ?>> unchanged = List.of();
 
-    Writer(ReplicaContext context) {
+    public Writer(ReplicaContext context) {
         this.context = context;
         limit = new FrameLimit(context);
         shared = new SharedTransaction(context, this);

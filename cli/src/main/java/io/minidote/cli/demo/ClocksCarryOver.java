@@ -1,6 +1,6 @@
 package io.minidote.cli.demo;
 
-import io.minidote.local.Reply;
+import io.minidote.client.Reply;
 import java.io.IOException;
 
 /// A client takes its clock from one replica to another, and reads its own write there.

@@ -1,6 +1,6 @@
 package io.minidote.cli.demo;
 
-import io.minidote.local.Reply;
+import io.minidote.client.Reply;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

@@ -1,13 +1,13 @@
 package io.minidote.cli.demo;
 
 import io.minidote.base.Decoded;
+import io.minidote.client.Reply;
+import io.minidote.client.RespConnection;
 import io.minidote.clock.VectorClock;
 import io.minidote.codec.ClockText;
 import io.minidote.local.FreePorts;
 import io.minidote.local.LocalCluster;
 import io.minidote.local.NodeProcess;
-import io.minidote.local.Reply;
-import io.minidote.local.RespConnection;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

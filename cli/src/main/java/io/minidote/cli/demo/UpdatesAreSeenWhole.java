@@ -1,7 +1,7 @@
 package io.minidote.cli.demo;
 
-import io.minidote.local.Reply;
-import io.minidote.local.RespConnection;
+import io.minidote.client.Reply;
+import io.minidote.client.RespConnection;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

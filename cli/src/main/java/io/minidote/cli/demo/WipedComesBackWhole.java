@@ -1,8 +1,8 @@
 package io.minidote.cli.demo;
 
+import io.minidote.client.Reply;
 import io.minidote.local.Folders;
 import io.minidote.local.NodeProcess;
-import io.minidote.local.Reply;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,8 +1,8 @@
 package io.minidote.torture;
 
+import io.minidote.client.Reply;
+import io.minidote.client.RespConnection;
 import io.minidote.local.NodeProcess;
-import io.minidote.local.Reply;
-import io.minidote.local.RespConnection;
 import io.minidote.torture.environment.Chance;
 import io.minidote.torture.environment.Nodes;
 import io.minidote.torture.verdict.StrongHistory;

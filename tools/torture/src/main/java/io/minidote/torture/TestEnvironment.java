@@ -1,9 +1,9 @@
 package io.minidote.torture;
 
 import io.minidote.api.Minidote;
+import io.minidote.client.Reply;
 import io.minidote.local.ClusterCertificate;
 import io.minidote.local.NodeProcess;
-import io.minidote.local.Reply;
 import io.minidote.node.Administration;
 import io.minidote.node.Configuration;
 import io.minidote.torture.client.Endpoint;

@@ -8,7 +8,7 @@ import io.minidote.benchmark.system.Contender;
 import io.minidote.benchmark.system.Fill;
 import io.minidote.benchmark.system.Minidote;
 import io.minidote.benchmark.system.Started;
-import io.minidote.local.RespConnection;
+import io.minidote.client.RespConnection;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;

@@ -5,7 +5,7 @@ import io.minidote.benchmark.system.RedisBenchmark;
 import io.minidote.benchmark.system.RedisBenchmark.Command;
 import io.minidote.benchmark.system.RedisBenchmark.Load;
 import io.minidote.benchmark.system.Started;
-import io.minidote.local.Reply;
+import io.minidote.client.Reply;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;

@@ -7,7 +7,7 @@ import io.minidote.benchmark.system.Fill;
 import io.minidote.benchmark.system.Minidote;
 import io.minidote.benchmark.system.Redis;
 import io.minidote.benchmark.system.Started;
-import io.minidote.local.Reply;
+import io.minidote.client.Reply;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -5,7 +5,7 @@ import io.minidote.benchmark.system.Replication;
 import io.minidote.benchmark.system.Started;
 import io.minidote.benchmark.workload.Steps;
 import io.minidote.benchmark.workload.Workload;
-import io.minidote.local.RespConnection;
+import io.minidote.client.RespConnection;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

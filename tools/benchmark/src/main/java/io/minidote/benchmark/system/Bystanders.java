@@ -1,7 +1,7 @@
 package io.minidote.benchmark.system;
 
+import io.minidote.client.RespConnection;
 import io.minidote.local.NodePlace;
-import io.minidote.local.RespConnection;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

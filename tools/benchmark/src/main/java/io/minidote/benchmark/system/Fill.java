@@ -1,8 +1,8 @@
 package io.minidote.benchmark.system;
 
 import io.minidote.benchmark.report.Numbers;
-import io.minidote.local.Reply;
-import io.minidote.local.RespConnection;
+import io.minidote.client.Reply;
+import io.minidote.client.RespConnection;
 import java.io.IOException;
 import java.util.List;
 

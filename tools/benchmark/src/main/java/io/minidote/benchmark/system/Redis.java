@@ -1,9 +1,9 @@
 package io.minidote.benchmark.system;
 
+import io.minidote.client.Reply;
+import io.minidote.client.RespConnection;
 import io.minidote.local.FreePorts;
 import io.minidote.local.NodePlace;
-import io.minidote.local.Reply;
-import io.minidote.local.RespConnection;
 import io.minidote.local.Shell;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;

@@ -1,6 +1,6 @@
 package io.minidote.benchmark.system;
 
-import io.minidote.local.RespConnection;
+import io.minidote.client.RespConnection;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;

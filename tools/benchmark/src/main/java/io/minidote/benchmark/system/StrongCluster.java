@@ -1,9 +1,9 @@
 package io.minidote.benchmark.system;
 
+import io.minidote.client.Reply;
+import io.minidote.client.RespConnection;
 import io.minidote.local.FreePorts;
 import io.minidote.local.LocalCluster;
-import io.minidote.local.Reply;
-import io.minidote.local.RespConnection;
 import io.minidote.local.SlowLinks;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,8 +1,8 @@
 package io.minidote.torture.client;
 
+import io.minidote.client.Reply;
+import io.minidote.client.RespConnection;
 import io.minidote.history.Operation;
-import io.minidote.local.Reply;
-import io.minidote.local.RespConnection;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

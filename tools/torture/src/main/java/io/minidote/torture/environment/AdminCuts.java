@@ -1,9 +1,9 @@
 package io.minidote.torture.environment;
 
+import io.minidote.client.Reply;
+import io.minidote.client.RespConnection;
 import io.minidote.local.NodePlace;
 import io.minidote.local.PortBlock;
-import io.minidote.local.Reply;
-import io.minidote.local.RespConnection;
 import io.minidote.local.SlowLinks;
 import io.minidote.local.Surroundings;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package io.minidote.torture.environment;
 
+import io.minidote.client.Reply;
+import io.minidote.client.RespConnection;
 import io.minidote.local.NodePlace;
-import io.minidote.local.Reply;
-import io.minidote.local.RespConnection;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.minidote.torture.environment;
 
+import io.minidote.client.Reply;
 import io.minidote.local.NodeProcess;
-import io.minidote.local.Reply;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;

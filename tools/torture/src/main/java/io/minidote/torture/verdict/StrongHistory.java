@@ -1,7 +1,7 @@
 package io.minidote.torture.verdict;
 
+import io.minidote.client.Reply;
 import io.minidote.history.judge.Linearizability;
-import io.minidote.local.Reply;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,7 +2,7 @@ package io.minidote.torture.verdict;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.minidote.local.Reply;
+import io.minidote.client.Reply;
 import io.minidote.torture.verdict.StrongHistory.Verb;
 import java.time.Duration;
 import java.util.Optional;

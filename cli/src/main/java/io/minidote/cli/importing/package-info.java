@@ -1,6 +1,0 @@
-/// Copies the data of Redis or Valkey into a running node.
-///
-/// [FileImport], [Replication] and [ScanImport] read items from a source. They pass them to a
-/// [Destination]: the [Loader] of a node, or a [DryRun]. [Switchover] ends an import that follows
-/// its source.
-package io.minidote.cli.importing;

@@ -1,0 +1,80 @@
+package io.minidote.client;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Connections to one node of each shard of a database. A cluster without shards counts as one
+/// shard.
+public record Shards(List<Member> all) implements AutoCloseable {
+
+    public static final String ONE_SHARD = "--one-shard";
+
+    /// @param target opens further connections to the same address
+    public record Member(Target target, RespConnection connection, SlotOwner owner) {}
+
+    /// Uses the target for its own shard, and the addresses of its map for the others.
+    ///
+    /// @param onlyOwn whether to leave out the other shards
+    /// @throws CommandFailed if a shard can't be reached
+    public static Shards connect(Target target, boolean onlyOwn, Duration patience)
+            throws IOException {
+        var first = target.connect().inBytes();
+        var shards = new Shards(new ArrayList<>());
+        try {
+            for (var owner : owners(first)) {
+                if (owner.isAsked()) {
+                    shards.all.add(new Member(target, first.waiting(patience), owner));
+                } else if (!onlyOwn) {
+                    shards.add(target.atShard(owner.host(), owner.port()), owner, patience);
+                }
+            }
+            return shards;
+        } catch (IOException | CommandFailed failed) {
+            first.close();
+            shards.close();
+            throw failed;
+        }
+    }
+
+    /// The same for a command whose other I/O errors are those of files.
+    public static Shards reach(Target target, boolean onlyOwn, Duration patience) {
+        try {
+            return connect(target, onlyOwn, patience);
+        } catch (IOException lost) {
+            throw CommandFailed.lost(lost, "nothing was changed");
+        }
+    }
+
+    private void add(Target target, SlotOwner owner, Duration patience) throws IOException {
+        var connection = target.connect().inBytes();
+        all.add(new Member(target, connection, owner));
+        if (owners(connection).stream()
+                .noneMatch(own -> own.isAsked() && own.slots().equals(owner.slots()))) {
+            throw new CommandFailed(
+                    ExitCode.FAILED,
+                    "from this machine, an address in shard.map leads to another server"
+                            + owner.place());
+        }
+        connection.waiting(patience);
+    }
+
+    /// Every user may send HELLO, so a user with few rights can't take one shard for the whole
+    /// database.
+    public static boolean isShard(RespConnection connection) throws IOException {
+        return connection.call("HELLO") instanceof Reply.Many(var words)
+                && words.contains(new Reply.Text("shard"));
+    }
+
+    private static List<SlotOwner> owners(RespConnection connection) throws IOException {
+        return isShard(connection)
+                ? SlotOwner.parse(connection.call("CLUSTER", "NODES").orFail().text())
+                : List.of(SlotOwner.ONLY);
+    }
+
+    @Override
+    public void close() {
+        all.forEach(member -> member.connection().close());
+    }
+}

@@ -1,0 +1,25 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+    <modelVersion>4.0.0</modelVersion>
+    <parent>
+        <groupId>io.minidote</groupId>
+        <artifactId>minidote</artifactId>
+        <version>0.1.0-SNAPSHOT</version>
+    </parent>
+    <artifactId>minidote-migration</artifactId>
+    <name>Minidote migration</name>
+    <description>Moves data in and out: backup, restore, import and export.</description>
+
+    <dependencies>
+        <dependency>
+            <groupId>io.minidote</groupId>
+            <artifactId>minidote-client</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>io.minidote</groupId>
+            <artifactId>minidote-doors</artifactId>
+        </dependency>
+    </dependencies>
+</project>

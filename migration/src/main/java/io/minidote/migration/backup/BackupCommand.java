@@ -1,0 +1,190 @@
+package io.minidote.migration.backup;
+
+import io.minidote.client.CommandFailed;
+import io.minidote.client.ExitCode;
+import io.minidote.client.Reply;
+import io.minidote.client.RespConnection;
+import io.minidote.client.Shards;
+import io.minidote.client.Target;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/// `minidote backup`: saves the data of a running cluster in one file.
+@Command(
+        name = "backup",
+        description = {
+            "Saves all data of a running cluster in one file: the data that the node had at one moment,"
+                    + " with whole transactions and nothing without its cause. The cluster continues to"
+                    + " work. Of a database with shards it saves all, each at a moment of its own.",
+            "",
+            "`minidote restore` brings it back, into this or another cluster. Users and their passwords"
+                    + " are in the file only with --users. The patterns of strong keys are always in it.",
+            "",
+            "Examples:",
+            "  minidote backup monday.backup",
+            "  minidote backup --at db1.example.org:6379 /backups/monday.backup",
+            "  minidote backup --moment 2026-01-31T08:30:00Z before-the-accident.backup"
+        })
+public final class BackupCommand implements Callable<Integer> {
+
+    @Spec private CommandSpec spec;
+    @Mixin private Target target = new Target();
+
+    @Option(
+            names = "--moment",
+            paramLabel = "TIME",
+            description =
+                    "Save an earlier moment, as far back as the node's history reaches (default: now).")
+    private @Nullable String moment;
+
+    @Option(
+            names = "--users",
+            description = "Also save the users, with the hashes of their passwords.")
+    private boolean users;
+
+    @Option(names = Shards.ONE_SHARD, description = "Save only the shard of the node.")
+    private boolean oneShard;
+
+    @Parameters(
+            paramLabel = "FILE",
+            description = "The file to write; an existing one is replaced.")
+    private Path file;
+
+    @Override
+    public Integer call() throws IOException {
+        var line = spec.commandLine();
+        var keys = save(target, oneShard, Optional.ofNullable(moment), users, file, line.getErr());
+        line.getOut()
+                .println(
+                        String.format(
+                                Locale.ROOT,
+                                "saved %,d keys in %s (%,d bytes)",
+                                keys,
+                                file,
+                                Files.size(file)));
+        return ExitCode.OK.number();
+    }
+
+    /// Saves the data of a database to a file.
+    ///
+    /// @param moment a time or clock, for the data of an earlier moment
+    /// @return the number of keys
+    static long save(
+            Target target,
+            boolean oneShard,
+            Optional<String> moment,
+            boolean users,
+            Path file,
+            PrintWriter err)
+            throws IOException {
+        try (var shards = Shards.connect(target, oneShard, RespConnection.FOR_EVER)) {
+            var exports = new ArrayList<Export>();
+            for (var shard : shards.all()) {
+                exports.add(begin(shard, moment, users));
+            }
+            var patterns = BackupPatterns.of(shards, err);
+            var progress =
+                    new ProgressLine(err, "saved", exports.stream().mapToLong(Export::keys).sum());
+            try (var backup =
+                    new BackupFile.Writer(
+                            file,
+                            exports.stream().map(Export::clock).collect(Collectors.joining(",")))) {
+                var selection = new BackupSelection(err);
+                var keys = 0L;
+                for (var export : exports) {
+                    var connection = export.shard().connection();
+                    // Requests the next entries while the present ones are written.
+                    connection.send("MINIDOTE.EXPORT", "NEXT");
+                    connection.flush();
+                    for (var entries = entries(connection.receive());
+                            !entries.isEmpty();
+                            entries = entries(connection.receive())) {
+                        connection.send("MINIDOTE.EXPORT", "NEXT");
+                        connection.flush();
+                        for (var entry : entries) {
+                            if (selection.takes(entry, export.shard().owner())) {
+                                backup.add(entry);
+                                keys += entry.continues() ? 0 : 1;
+                            }
+                        }
+                        progress.at(keys);
+                    }
+                    connection.close(); // releases the view
+                    for (var user : export.users()) {
+                        if (selection.takes(user, export.shard().owner())) {
+                            backup.add(user);
+                        }
+                    }
+                }
+                patterns.write(backup);
+                backup.complete();
+                return keys;
+            }
+        } catch (FileSystemException failed) {
+            throw failed;
+        } catch (IOException lost) {
+            throw CommandFailed.lost(lost, "no backup was written");
+        }
+    }
+
+    /// The moment of one shard.
+    private record Export(
+            Shards.Member shard, String clock, long keys, List<BackupFile.Entry> users) {}
+
+    private static Export begin(Shards.Member shard, Optional<String> moment, boolean users)
+            throws IOException {
+        var connection = shard.connection();
+        var lines =
+                users
+                        ? call(connection, moment, "ACL", "LIST").orFail().texts()
+                        : List.<String>of();
+        var begun = call(connection, moment, "MINIDOTE.EXPORT", "BEGIN", "PARTS");
+        if (begun.failsWith("ERR wrong number of arguments")) { // from an earlier release
+            begun = call(connection, moment, "MINIDOTE.EXPORT", "BEGIN");
+        }
+        var head = begun.orFail().many();
+        return new Export(
+                shard,
+                head.get(0).text(),
+                head.get(1).number(),
+                lines.stream().map(BackupUsers::entry).toList());
+    }
+
+    private static Reply call(RespConnection connection, Optional<String> moment, String... command)
+            throws IOException {
+        var words = new ArrayList<>(List.of(command));
+        moment.ifPresent(then -> words.addAll(0, List.of("MINIDOTE.AT", then)));
+        return connection.call(words);
+    }
+
+    /// @param reply to MINIDOTE.EXPORT NEXT
+    public static List<BackupFile.Entry> entries(Reply reply) {
+        var words = reply.orFail().many();
+        var entries = new ArrayList<BackupFile.Entry>();
+        for (var i = 0; i < words.size(); i += 4) {
+            entries.add(
+                    new BackupFile.Entry(
+                            words.get(i).text(),
+                            words.get(i + 1).text(),
+                            words.get(i + 2).number(),
+                            words.get(i + 3).text()));
+        }
+        return entries;
+    }
+}

@@ -1,0 +1,125 @@
+package io.minidote.migration.backup;
+
+import io.minidote.client.SlotOwner;
+import io.minidote.doors.redis.backup.Part;
+import io.minidote.doors.redis.backup.Piece;
+import java.io.IOException;
+import java.math.BigInteger;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/// The result of reading a whole backup, before anything is changed.
+public final class BackupContents {
+
+    final Path file;
+    final BackupUsers users = new BackupUsers();
+    final BackupPatterns patterns = new BackupPatterns();
+
+    /// The keys whose data is damaged, or of a later release.
+    final Set<BackupFile.Name> damaged = new LinkedHashSet<>();
+
+    /// The value of each `counter_b`.
+    final Map<BackupFile.Name, BigInteger> bounded = new HashMap<>();
+
+    /// Empty unless the backup was read thoroughly.
+    public final RestoredSize size = new RestoredSize();
+
+    private long keys;
+    private long largestPiece;
+    private boolean hasConcurrentValues;
+    private Optional<BackupFile.Name> last = Optional.empty();
+
+    /// @param thoroughly whether to build each value as a node would, and to measure it
+    /// @throws CommandFailed if the file is incomplete or no backup
+    public BackupContents(Path file, boolean thoroughly) throws IOException {
+        this.file = file;
+        BackupFile.read(
+                file,
+                entry -> {
+                    if (entry.isUser()) {
+                        users.add(entry);
+                    } else if (entry.isPattern()) {
+                        patterns.add(entry);
+                    } else if (!add(entry, thoroughly)) {
+                        damaged.add(entry.name());
+                    }
+                });
+    }
+
+    private boolean add(BackupFile.Entry entry, boolean thoroughly) {
+        var before = last;
+        last = Optional.of(entry.name());
+        keys += entry.continues() ? 0 : 1;
+        var read = entry.part();
+        if (read.isEmpty() || entry.expires() < 0 || entry.continues() && !last.equals(before)) {
+            return false;
+        }
+        var part = read.get();
+        part.boundedValue().ifPresent(value -> bounded.put(entry.name(), value));
+        largestPiece = Math.max(largestPiece, largestPiece(entry, part));
+        hasConcurrentValues |= part.pieces().stream().anyMatch(Piece::isConcurrent);
+        return !thoroughly || size.add(entry, part);
+    }
+
+    private static long largestPiece(BackupFile.Entry entry, Part part) {
+        return entry.name().bytes()
+                + part.pieces().stream().mapToLong(Piece::indivisibleBytes).max().orElse(0);
+    }
+
+    /// The size of each shard's part, if the backup was read thoroughly.
+    List<RestoredSize> sizes(List<SlotOwner> shards) throws IOException {
+        if (shards.equals(List.of(SlotOwner.ONLY))) {
+            return List.of(size);
+        }
+        var sizes = shards.stream().map(_ -> new RestoredSize()).toList();
+        BackupFile.read(
+                file,
+                entry -> {
+                    var slot = entry.name().slot();
+                    for (var i = 0; i < shards.size(); i++) {
+                        if (shards.get(i).owns(slot)
+                                && entry.isKey()
+                                && !damaged.contains(entry.name())) {
+                            sizes.get(i).add(entry, entry.part().orElseThrow());
+                        }
+                    }
+                });
+        return sizes;
+    }
+
+    long keys() {
+        return keys;
+    }
+
+    boolean hasConcurrentValues() {
+        return hasConcurrentValues;
+    }
+
+    /// The keys of a shard that can't be restored in parts of at most `most` bytes, each with the
+    /// reason.
+    Map<BackupFile.Name, String> unfit(long most, SlotOwner shard) throws IOException {
+        var unfit = new LinkedHashMap<BackupFile.Name, String>();
+        damaged.forEach(name -> unfit.put(name, "its data is damaged, or of a later release"));
+        if (largestPiece > most) {
+            BackupFile.read(
+                    file,
+                    entry -> {
+                        long bytes = entry.part().map(part -> largestPiece(entry, part)).orElse(0L);
+                        if (bytes > most) {
+                            unfit.put(
+                                    entry.name(),
+                                    "one element takes %,d bytes, and the cluster accepts %,d: raise limit.value at every node"
+                                            .formatted(bytes, most));
+                        }
+                    });
+        }
+        unfit.keySet().removeIf(name -> !shard.owns(name.slot()));
+        return unfit;
+    }
+}

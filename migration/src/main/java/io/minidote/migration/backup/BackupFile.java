@@ -1,0 +1,297 @@
+package io.minidote.migration.backup;
+
+import io.minidote.base.Bytes;
+import io.minidote.client.CommandFailed;
+import io.minidote.client.ExitCode;
+import io.minidote.doors.redis.backup.Part;
+import io.minidote.doors.users.Users;
+import io.minidote.shard.Slots;
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.EOFException;
+import java.io.FilterInputStream;
+import java.io.FilterOutputStream;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Optional;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.GZIPOutputStream;
+import java.util.zip.ZipException;
+
+/// A file with the data of all keys at one moment. `docs/contributing/formats.md` describes its
+/// bytes.
+///
+/// Texts have one character for each byte. The file is compressed by gzip, whose checksum covers
+/// all of it. It ends with the number of its entries, so an incomplete file is recognized.
+public final class BackupFile {
+
+    private static final String MAGIC = "MINIDOTE BACKUP 1\n";
+    private static final int BUFFER = 1 << 16;
+
+    /// The bucket of the entries that are users.
+    static final String USERS = Users.BUCKET.text();
+
+    public record Name(String bucket, String key) {
+
+        /// [Slots#NONE] for the data that each shard has for itself, such as functions and users.
+        int slot() {
+            return Slots.of(BackupFile.bytes(bucket), BackupFile.bytes(key));
+        }
+
+        public long bytes() {
+            return (long) bucket.length() + key.length();
+        }
+
+        @Override
+        public String toString() {
+            return BackupFile.bytes("'%s' in %s".formatted(key, bucket))
+                    .text()
+                    .replaceAll("\\p{Cntrl}", "?");
+        }
+    }
+
+    /// A key, a part of a large key, a user, or a pattern of strong keys.
+    ///
+    /// @param expires in milliseconds since 1970; 0 without an expiry
+    public record Entry(String bucket, String key, long expires, String data) {
+
+        public Name name() {
+            return new Name(bucket, key);
+        }
+
+        boolean isUser() {
+            return bucket.equals(USERS);
+        }
+
+        boolean isPattern() {
+            return bucket.equals(BackupPatterns.BUCKET);
+        }
+
+        boolean isKey() {
+            return !isUser() && !isPattern();
+        }
+
+        boolean isPart() {
+            return Part.isPart(head());
+        }
+
+        /// Whether it continues the key of the entry before it.
+        boolean continues() {
+            return Part.isContinuation(head());
+        }
+
+        private Bytes head() {
+            return bytes(data.substring(0, Math.min(data.length(), Part.HEAD)));
+        }
+
+        /// Empty if the data is damaged, or of a later release.
+        Optional<Part> part() {
+            return Part.read(bytes(data));
+        }
+
+        public Entry with(Part part) {
+            return new Entry(
+                    bucket,
+                    key,
+                    expires,
+                    new String(part.write().toArray(), StandardCharsets.ISO_8859_1));
+        }
+    }
+
+    public static Bytes bytes(String text) {
+        return Bytes.owning(text.getBytes(StandardCharsets.ISO_8859_1));
+    }
+
+    @FunctionalInterface
+    interface Visitor {
+        void visit(Entry entry) throws IOException;
+    }
+
+    private BackupFile() {}
+
+    /// Adds the file's name to an error, which distinguishes it from an error of the connection.
+    private static FileSystemException named(Path file, IOException failed) {
+        return failed instanceof FileSystemException named
+                ? named
+                : new FileSystemException(file.toString(), null, failed.getMessage());
+    }
+
+    private static final class Output extends FilterOutputStream {
+
+        private final Path file;
+
+        Output(Path file) throws IOException {
+            super(Files.newOutputStream(file));
+            this.file = file;
+        }
+
+        @Override
+        public void write(byte[] bytes, int from, int length) throws IOException {
+            try {
+                out.write(bytes, from, length);
+            } catch (IOException failed) {
+                throw named(file, failed);
+            }
+        }
+    }
+
+    private static final class Input extends FilterInputStream {
+
+        private final Path file;
+
+        Input(Path file) throws IOException {
+            super(Files.newInputStream(file));
+            this.file = file;
+        }
+
+        @Override
+        public int read(byte[] bytes, int from, int length) throws IOException {
+            try {
+                return in.read(bytes, from, length);
+            } catch (IOException failed) {
+                throw named(file, failed);
+            }
+        }
+    }
+
+    /// Writes a backup under a temporary name. The file gets its final name when it is complete.
+    public static final class Writer implements AutoCloseable {
+
+        private final Path file;
+        private final Path unfinished;
+        private final DataOutputStream out;
+        private long entries;
+        private boolean isComplete;
+
+        public Writer(Path file, String clock) throws IOException {
+            this.file = file;
+            unfinished = file.resolveSibling(file.getFileName() + ".unfinished");
+            create(unfinished);
+            out =
+                    new DataOutputStream(
+                            new BufferedOutputStream(
+                                    new GZIPOutputStream(new Output(unfinished), BUFFER), BUFFER));
+            out.writeBytes(MAGIC);
+            write(clock);
+        }
+
+        /// Creates a file that only its owner can read, like the data directory.
+        public static void create(Path file) throws IOException {
+            var folder = file.toAbsolutePath().resolveSibling("");
+            if (!Files.isDirectory(folder)) {
+                throw new NoSuchFileException(folder.toString());
+            }
+            Files.deleteIfExists(file);
+            var permissions =
+                    PosixFilePermissions.asFileAttribute(
+                            PosixFilePermissions.fromString("rw-------"));
+            try {
+                Files.createFile(file, permissions);
+            } catch (UnsupportedOperationException _) {
+                Files.createFile(file); // the file system has no such permissions
+            }
+        }
+
+        public void add(Entry entry) throws IOException {
+            out.writeByte(1);
+            write(entry.bucket());
+            write(entry.key());
+            out.writeLong(entry.expires());
+            write(entry.data());
+            entries++;
+        }
+
+        /// Gives the file its final name.
+        public void complete() throws IOException {
+            out.writeByte(0);
+            out.writeLong(entries);
+            out.close();
+            try (var channel = FileChannel.open(unfinished)) {
+                channel.force(true);
+            } catch (IOException failed) {
+                throw named(unfinished, failed);
+            }
+            Files.move(
+                    unfinished,
+                    file,
+                    StandardCopyOption.ATOMIC_MOVE,
+                    StandardCopyOption.REPLACE_EXISTING);
+            isComplete = true;
+        }
+
+        private void write(String text) throws IOException {
+            var bytes = text.getBytes(StandardCharsets.ISO_8859_1);
+            out.writeInt(bytes.length);
+            out.write(bytes);
+        }
+
+        @Override
+        public void close() throws IOException {
+            if (!isComplete) {
+                try {
+                    out.close();
+                } finally {
+                    Files.deleteIfExists(unfinished);
+                }
+            }
+        }
+    }
+
+    /// Reads a complete backup.
+    ///
+    /// @throws CommandFailed if the file is incomplete or no backup
+    static void read(Path file, Visitor visitor) throws IOException {
+        try (var in =
+                new DataInputStream(
+                        new BufferedInputStream(
+                                new GZIPInputStream(
+                                        new BufferedInputStream(new Input(file), BUFFER)),
+                                BUFFER))) {
+            var magic = new String(in.readNBytes(MAGIC.length()), StandardCharsets.ISO_8859_1);
+            if (!magic.equals(MAGIC)) {
+                throw refused(file, "is not a backup that this release knows");
+            }
+            var _ = text(in, file); // skips the clock, which is only informative
+            var entries = 0L;
+            while (in.readByte() == 1) {
+                var bucket = text(in, file);
+                var key = text(in, file);
+                var expires = in.readLong();
+                visitor.visit(new Entry(bucket, key, expires, text(in, file)));
+                entries++;
+            }
+            if (in.readLong() != entries || in.read() >= 0) {
+                throw refused(file, "is damaged: the number of its entries is wrong");
+            }
+        } catch (EOFException _) {
+            throw refused(file, "is cut short");
+        } catch (ZipException damaged) {
+            throw refused(file, "is no backup, or damaged: " + damaged.getMessage());
+        }
+    }
+
+    private static String text(DataInputStream in, Path file) throws IOException {
+        var length = in.readInt();
+        if (length < 0) {
+            throw refused(file, "is damaged: a text has %d bytes".formatted(length));
+        }
+        var bytes = in.readNBytes(length);
+        if (bytes.length < length) {
+            throw new EOFException();
+        }
+        return new String(bytes, StandardCharsets.ISO_8859_1);
+    }
+
+    private static CommandFailed refused(Path file, String why) {
+        return new CommandFailed(ExitCode.DATA_REFUSED, file + " " + why);
+    }
+}

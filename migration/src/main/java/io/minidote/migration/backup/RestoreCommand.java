@@ -1,0 +1,290 @@
+package io.minidote.migration.backup;
+
+import io.minidote.client.CommandFailed;
+import io.minidote.client.ExitCode;
+import io.minidote.client.RespConnection;
+import io.minidote.client.Shards;
+import io.minidote.client.Target;
+import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/// `minidote restore`: restores the data of keys from a backup, or from an earlier moment.
+@Command(
+        name = "restore",
+        description = {
+            "Gives each key of a backup the data it had then, in the cluster of a running node. All nodes"
+                    + " of the cluster receive it. Keys that are not in the backup stay, unless --flush is given."
+                    + " With shards, each key goes to the owner of its slot.",
+            "",
+            "The file is read to its end before anything is changed, and --flush deletes nothing unless the"
+                    + " cluster can take the whole backup. If the work is interrupted, start it again.",
+            "",
+            "Examples:",
+            "  minidote restore monday.backup",
+            "  minidote restore --flush --at 6382 monday.backup",
+            "  minidote restore --check monday.backup             needs no node",
+            "  minidote restore --moment 2026-01-31T08:30:00Z     from the node's own history"
+        })
+public final class RestoreCommand implements Callable<Integer> {
+
+    /// Maximum number of problems in the output.
+    private static final int SHOWN = 20;
+
+    @Spec private CommandSpec spec;
+    @Mixin private Target target = new Target();
+
+    @Option(
+            names = "--flush",
+            description = "Delete all keys of all buckets first, scripts and functions included.")
+    private boolean flush;
+
+    @Option(
+            names = "--check",
+            description =
+                    "Change nothing: only check the file, and with --flush that the cluster can take it.")
+    private boolean check;
+
+    @Option(
+            names = "--users",
+            description =
+                    "Also restore the users. With --flush, delete the users that the backup lacks.")
+    private boolean users;
+
+    @Option(
+            names = "--moment",
+            paramLabel = "TIME",
+            description =
+                    "Restore an earlier moment of this cluster, as far back as the node's history reaches.")
+    private @Nullable String moment;
+
+    @Option(names = Shards.ONE_SHARD, description = "Restore only the slots of the node's shard.")
+    private boolean oneShard;
+
+    @Parameters(paramLabel = "FILE", arity = "0..1", description = "The backup.")
+    private @Nullable Path file;
+
+    private long sent;
+
+    /// The work at one shard.
+    private record Share(
+            Shards.Member shard,
+            ImportLimits limits,
+            RestorePipeline pipeline,
+            RestoredKeys keys,
+            List<List<String>> userRequests) {
+        RestoreFlush deletion(BackupContents backup) {
+            return new RestoreFlush(shard.connection(), shard.owner(), limits, backup);
+        }
+    }
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        var line = spec.commandLine();
+        if ((file == null) == (moment == null)) {
+            throw new ParameterException(line, "Missing argument: either FILE or --moment");
+        }
+        if (file != null) {
+            return run(file).number();
+        }
+        var saved = Files.createTempFile("minidote-", ".backup");
+        try {
+            BackupCommand.save(
+                    target, oneShard, Optional.ofNullable(moment), users, saved, line.getErr());
+            return run(saved).number();
+        } finally {
+            Files.deleteIfExists(saved);
+        }
+    }
+
+    private ExitCode run(Path path) throws IOException, InterruptedException {
+        var backup = new BackupContents(path, flush || check);
+        if (check && !backup.damaged.isEmpty()) {
+            list("damaged, or of a later release", backup.damaged);
+            return ExitCode.DATA_REFUSED;
+        }
+        if (users && backup.users.count() == 0) {
+            throw new CommandFailed(
+                    ExitCode.FAILED, path + " has no users: `minidote backup --users` saves them");
+        }
+        if (check) {
+            say(
+                    "the backup is intact: %,d keys, %,d users, about %,d bytes of memory",
+                    backup.keys(), backup.users.count(), backup.size.memory());
+            if (!flush) {
+                return ExitCode.OK;
+            }
+        }
+        try (var shards = Shards.connect(target, oneShard, RespConnection.FOR_EVER)) {
+            var shares = new ArrayList<Share>();
+            for (var shard : shards.all()) {
+                shares.add(share(backup, shard));
+            }
+            return restore(backup, shares);
+        } catch (FileSystemException failed) {
+            throw failed;
+        } catch (IOException lost) {
+            throw CommandFailed.lost(
+                    lost,
+                    "at most %,d of %,d keys are restored; restore the backup again"
+                            .formatted(sent, backup.keys()));
+        }
+    }
+
+    private Share share(BackupContents backup, Shards.Member shard) throws IOException {
+        var limits = ImportLimits.ask(shard.connection(), flush);
+        var pipeline = new RestorePipeline(shard.connection(), limits);
+        return new Share(
+                shard,
+                limits,
+                pipeline,
+                new RestoredKeys(shard.target(), pipeline, limits),
+                users ? backup.users.requests(shard.connection(), flush) : List.of());
+    }
+
+    private ExitCode restore(BackupContents backup, List<Share> shares)
+            throws IOException, InterruptedException {
+        if (flush) {
+            var sizes = backup.sizes(shares.stream().map(share -> share.shard().owner()).toList());
+            for (var i = 0; i < shares.size(); i++) {
+                shares.get(i).deletion(backup).check(sizes.get(i));
+            }
+            if (check) {
+                say("the cluster can take it");
+                return ExitCode.OK;
+            }
+            for (var share : shares) {
+                share.deletion(backup).delete(share.pipeline());
+            }
+        }
+        var undeleted = takeProblems(shares);
+        restoreKeys(backup, shares);
+        var unrestored = takeProblems(shares);
+        say("restored %,d keys", sent - unrestored.size());
+        var hasPatterns = restorePatterns(backup.patterns, shares);
+        for (var share : shares) {
+            for (var request : share.userRequests()) {
+                share.shard().connection().call(request).orFail();
+            }
+        }
+        if (users) {
+            say("restored %,d users", backup.users.count());
+        } else if (backup.users.count() > 0) {
+            say("the backup also has %,d users, which --users restores", backup.users.count());
+        }
+        list(
+                "merged with the backup, because nothing can empty their sets",
+                shares.stream().flatMap(share -> share.pipeline().kept.stream()).toList());
+        list("not deleted", undeleted);
+        list("not restored", unrestored);
+        return undeleted.isEmpty() && unrestored.isEmpty() && hasPatterns
+                ? ExitCode.OK
+                : ExitCode.FAILED;
+    }
+
+    /// They follow the keys, because a strong write is smaller and slower than an import. They
+    /// precede the users, which may take away the right to add them.
+    ///
+    /// @return whether there was no problem
+    private boolean restorePatterns(BackupPatterns patterns, List<Share> shares)
+            throws IOException {
+        var problems = new ArrayList<String>();
+        for (var share : shares) {
+            problems.addAll(patterns.restore(share.shard()));
+        }
+        if (!problems.isEmpty()) {
+            var err = spec.commandLine().getErr();
+            err.println("not in force: " + problems.size() + " patterns of strong keys");
+            problems.stream().limit(SHOWN).forEach(each -> err.println("  " + each));
+        } else if (patterns.count() > 0) {
+            say(
+                    "restored %,d patterns of strong keys; fencing numbers since the backup will repeat",
+                    patterns.count());
+        }
+        return problems.isEmpty();
+    }
+
+    private void restoreKeys(BackupContents backup, List<Share> shares) throws IOException {
+        var progress = new ProgressLine(spec.commandLine().getErr(), "restored", backup.keys());
+        for (var share : shares) {
+            share.pipeline()
+                    .problems
+                    .putAll(backup.unfit(share.limits().part(), share.shard().owner()));
+        }
+        try {
+            BackupFile.read(
+                    backup.file,
+                    entry -> {
+                        if (entry.isKey()) {
+                            route(entry, shares);
+                            progress.at(sent);
+                        }
+                    });
+        } finally {
+            shares.forEach(share -> share.keys().close());
+        }
+        for (var share : shares) {
+            var pipeline = share.pipeline();
+            pipeline.finish();
+            for (var name : pipeline.incomplete) {
+                pipeline.problems.putIfAbsent(
+                        name, "it lacks the elements that its set_2p has removed for ever");
+            }
+        }
+    }
+
+    private void route(BackupFile.Entry entry, List<Share> shares) throws IOException {
+        var slot = entry.name().slot();
+        var owners = shares.stream().filter(share -> share.shard().owner().owns(slot)).toList();
+        sent += entry.continues() || owners.isEmpty() ? 0 : 1;
+        for (var share : owners) {
+            share.keys().restore(entry);
+        }
+    }
+
+    private void say(String format, Object... values) {
+        spec.commandLine().getOut().println(String.format(Locale.ROOT, format, values));
+    }
+
+    private static List<String> takeProblems(List<Share> shares) {
+        var problems = new LinkedHashMap<BackupFile.Name, String>();
+        for (var share : shares) {
+            problems.putAll(share.pipeline().problems);
+            share.pipeline().problems.clear();
+        }
+        return problems.entrySet().stream()
+                .map(each -> each.getKey() + ": " + each.getValue())
+                .toList();
+    }
+
+    private void list(String heading, Collection<?> keys) {
+        if (!keys.isEmpty()) {
+            var err = spec.commandLine().getErr();
+            err.println(heading + ": " + keys.size() + " keys");
+            keys.stream().limit(SHOWN).forEach(each -> err.println("  " + each));
+        }
+    }
+
+    /// The error of a check that precedes all changes.
+    static CommandFailed refused(String why) {
+        return new CommandFailed(
+                ExitCode.FAILED,
+                "the cluster can't take the backup, so nothing was deleted: " + why);
+    }
+}

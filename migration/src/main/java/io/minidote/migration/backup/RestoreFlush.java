@@ -1,0 +1,120 @@
+package io.minidote.migration.backup;
+
+import io.minidote.client.Reply;
+import io.minidote.client.RespConnection;
+import io.minidote.client.SlotOwner;
+import java.io.IOException;
+import java.math.BigInteger;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeMap;
+
+/// `restore --flush`: checks that a cluster can take a backup, and empties the keys of all buckets.
+record RestoreFlush(
+        RespConnection connection, SlotOwner shard, ImportLimits limits, BackupContents backup) {
+
+    /// Changes nothing.
+    ///
+    /// @throws CommandFailed if a part of the restore would fail
+    void check(RestoredSize size) throws IOException, InterruptedException {
+        var unfit = backup.unfit(limits.part(), shard).entrySet().stream().findFirst();
+        if (unfit.isPresent()) {
+            throw RestoreCommand.refused(unfit.get().getKey() + ": " + unfit.get().getValue());
+        }
+        checkQuorum();
+        var reachable = size.check(connection, shard);
+        if (!ImportLimits.ask(connection, true).isUpgraded()) {
+            throw RestoreCommand.refused("a member has not been upgraded yet: see minidote status");
+        }
+        forEachPresent(entries -> {
+            for (var entry : entries) {
+                checkCounter(entry, reachable);
+                checkRight("MINIDOTE.CLEAR", entry.bucket(), entry.key(), "0");
+            }
+        });
+        backup.patterns.check(connection);
+        if (backup.hasConcurrentValues()) {
+            checkRight("MINIDOTE.BEGIN");
+            checkRight("MINIDOTE.COMMIT");
+        }
+        if (!limits.mayEverything()) {
+            BackupFile.read(
+                    backup.file,
+                    entry -> {
+                        if (entry.isKey() && shard.owns(entry.name().slot())) {
+                            checkRight("MINIDOTE.IMPORT", entry.bucket(), entry.key(), "0", "");
+                        }
+                    });
+        }
+    }
+
+    /// Strong keys can be deleted only with a quorum. The reply also waits until the node has all
+    /// of them.
+    private void checkQuorum() throws IOException {
+        if (connection.call("MINIDOTE.AFTER", "NOW") instanceof Reply.Failure(var error)
+                && error.contains("NOQUORUM")) {
+            throw RestoreCommand.refused("its strong keys need a quorum: " + error);
+        }
+    }
+
+    /// Sends a request without an effect. The node checks the user's right before the arguments.
+    private void checkRight(String... words) throws IOException {
+        if (!limits.mayEverything()
+                && connection.call(words) instanceof Reply.Failure(var error)
+                && !error.startsWith("ERR ")) {
+            throw RestoreCommand.refused(error);
+        }
+    }
+
+    /// A `counter_b` can't fall below the rights of the replicas that are out of reach.
+    ///
+    /// @param reachable the ids of the node and the members that it can reach
+    private void checkCounter(BackupFile.Entry present, Set<String> reachable) {
+        if (present.data().isEmpty()) {
+            return;
+        }
+        var absent = new TreeMap<>(RestoredSize.fields(present.data(), ",", "="));
+        absent.keySet().removeAll(reachable);
+        var least =
+                absent.values().stream()
+                        .map(BigInteger::new)
+                        .reduce(BigInteger.ZERO, BigInteger::add);
+        var wanted = backup.bounded.getOrDefault(present.name(), BigInteger.ZERO);
+        if (least.compareTo(wanted) > 0) {
+            throw RestoreCommand.refused(
+                    "the counter_b %s must return to %s, but replicas that can't be reached hold rights of it: %s"
+                            .formatted(present.name(), wanted, absent));
+        }
+    }
+
+    /// A key whose `counter_b` is in the backup is left to its import, which needs fewer rights.
+    void delete(RestorePipeline pipeline) throws IOException {
+        forEachPresent(entries -> {
+            for (var entry : entries) {
+                if (entry.data().isEmpty() || !backup.bounded.containsKey(entry.name())) {
+                    pipeline.send(
+                            entry.name(),
+                            List.of("MINIDOTE.CLEAR", entry.bucket(), entry.key()),
+                            true);
+                }
+            }
+            pipeline.finish();
+        });
+    }
+
+    private interface Visitor {
+        void visit(List<BackupFile.Entry> entries) throws IOException;
+    }
+
+    private void forEachPresent(Visitor visitor) throws IOException {
+        connection.call("MINIDOTE.EXPORT", "BEGIN", "KEYS").orFail();
+        for (var entries = next(); !entries.isEmpty(); entries = next()) {
+            visitor.visit(entries);
+        }
+        connection.call("MINIDOTE.EXPORT", "END").orFail();
+    }
+
+    private List<BackupFile.Entry> next() throws IOException {
+        return BackupCommand.entries(connection.call("MINIDOTE.EXPORT", "NEXT"));
+    }
+}

@@ -1,0 +1,175 @@
+package io.minidote.migration.backup;
+
+import io.minidote.client.CommandFailed;
+import io.minidote.client.ExitCode;
+import io.minidote.client.Reply;
+import io.minidote.client.RespConnection;
+import io.minidote.doors.redis.backup.Imports;
+import java.io.EOFException;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
+
+/// Sends the requests of a restore ahead of their replies, and repeats those that can still
+/// succeed.
+final class RestorePipeline {
+
+    /// Limits of the unfinished requests: number and bytes.
+    private static final int WINDOW = 500;
+
+    private static final long WINDOW_BYTES = 8 << 20;
+
+    /// Maximum time without any arrival of requested rights.
+    private static final Duration PATIENCE = Duration.ofSeconds(10);
+
+    private static final Duration PAUSE = Duration.ofMillis(20);
+
+    /// Maximum number and size of the transactions that empty one key.
+    private static final int STEPS = 1 << 20;
+
+    private static final long STEP_BYTES = 8 << 20;
+
+    private record Sent(BackupFile.Name name, List<String> words, boolean replaces) {
+        long bytes() {
+            return words.stream().mapToLong(String::length).sum();
+        }
+    }
+
+    private record Refused(Sent request, String why) {}
+
+    /// The keys that did not get their data, each with the reason.
+    final Map<BackupFile.Name, String> problems = new LinkedHashMap<>();
+
+    /// The keys with a set that could not be emptied.
+    final Set<BackupFile.Name> kept = new LinkedHashSet<>();
+
+    /// The keys with a set that refused some elements.
+    final Set<BackupFile.Name> incomplete = new LinkedHashSet<>();
+
+    private final RespConnection connection;
+    private final ImportLimits limits;
+    private final Deque<Sent> sent = new ArrayDeque<>();
+    private final List<Refused> again = new ArrayList<>();
+    private long bytes;
+
+    RestorePipeline(RespConnection connection, ImportLimits limits) {
+        this.connection = connection;
+        this.limits = limits;
+    }
+
+    /// A request may be repeated after later ones, unless [#finish] is called between them.
+    ///
+    /// @param replaces whether it empties its key first
+    void send(BackupFile.Name name, List<String> words, boolean replaces) throws IOException {
+        if (again.size() >= WINDOW) {
+            finish();
+        }
+        send(new Sent(name, words, replaces));
+    }
+
+    private void send(Sent request) throws IOException {
+        if (sent.size() >= WINDOW || bytes + request.bytes() > WINDOW_BYTES) {
+            connection.flush();
+            while (sent.size() > WINDOW / 2
+                    || !sent.isEmpty() && bytes + request.bytes() > WINDOW_BYTES) {
+                receive();
+            }
+        }
+        connection.send(request.words());
+        sent.add(request);
+        bytes += request.bytes();
+    }
+
+    /// Waits until each request has succeeded or is among the [#problems].
+    void finish() throws IOException {
+        receiveAll();
+        var until = System.nanoTime() + PATIENCE.toNanos();
+        while (!again.isEmpty() && System.nanoTime() < until) {
+            LockSupport.parkNanos(PAUSE.toNanos());
+            var refused = List.copyOf(again);
+            again.clear();
+            for (var each : refused) {
+                if (isTooLarge(each.why())) {
+                    emptyInSteps(each.request().name());
+                }
+            }
+            for (var each : refused) {
+                send(each.request());
+            }
+            receiveAll();
+            if (again.size() < refused.size()) {
+                until = System.nanoTime() + PATIENCE.toNanos();
+            }
+        }
+        again.forEach(each -> problems.putIfAbsent(each.request().name(), each.why()));
+        again.clear();
+    }
+
+    /// Parts fit a transaction. So the cause is the reset of the old content, which names each
+    /// field.
+    private boolean isTooLarge(String why) {
+        return limits.isUpgraded()
+                && (why.startsWith("the transaction takes")
+                        || why.startsWith("a transaction has at most"));
+    }
+
+    private void emptyInSteps(BackupFile.Name name) throws IOException {
+        var size = Long.toString(Math.min(STEP_BYTES, limits.part() / 2));
+        for (var step = 0; step < STEPS; step++) {
+            if (!connection
+                    .call("MINIDOTE.CLEAR", name.bucket(), name.key(), size)
+                    .equals(new Reply.Text("MORE"))) {
+                return;
+            }
+        }
+    }
+
+    private void receiveAll() throws IOException {
+        connection.flush();
+        while (!sent.isEmpty()) {
+            receive();
+        }
+    }
+
+    /// The reader of the backup would take an [EOFException] for the end of its file.
+    private Reply nextReply() throws IOException {
+        try {
+            return connection.receive();
+        } catch (EOFException closed) {
+            throw new IOException(closed.getMessage(), closed);
+        }
+    }
+
+    private void receive() throws IOException {
+        var request = sent.remove();
+        bytes -= request.bytes();
+        switch (nextReply()) {
+            case Reply.Failure(var error) when error.startsWith("ERR ") -> {
+                var why = error.substring(4);
+                if (why.startsWith(Imports.LACKS_RIGHTS) || isTooLarge(why) && request.replaces()) {
+                    again.add(new Refused(request, why));
+                } else {
+                    problems.putIfAbsent(request.name(), why);
+                }
+            }
+            // An error such as OOM applies to all later keys too.
+            case Reply.Failure(var error) ->
+                    throw new CommandFailed(
+                            ExitCode.FAILED,
+                            "stopped at %s: %s. Mend that, and restore it again"
+                                    .formatted(request.name(), error));
+            case Reply.Text(var status) when status.equals("KEPT") -> kept.add(request.name());
+            case Reply.Text(var status) when status.equals("INCOMPLETE") ->
+                    incomplete.add(request.name());
+            default -> {}
+        }
+    }
+}

@@ -1,0 +1,103 @@
+package io.minidote.migration.backup;
+
+import io.minidote.client.RespConnection;
+import io.minidote.client.Target;
+import io.minidote.doors.redis.backup.Part;
+import io.minidote.doors.redis.backup.Piece;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Turns the entries of a backup into requests that stay within the limits of a cluster.
+final class RestoredKeys implements AutoCloseable {
+
+    private final Target target;
+    private final RestorePipeline pipeline;
+    private final ImportLimits limits;
+
+    /// One connection for each of the transactions that are open at the same time.
+    private final List<RespConnection> connections = new ArrayList<>();
+
+    RestoredKeys(Target target, RestorePipeline pipeline, ImportLimits limits) {
+        this.target = target;
+        this.pipeline = pipeline;
+        this.limits = limits;
+    }
+
+    void restore(BackupFile.Entry entry) throws IOException {
+        if (pipeline.problems.containsKey(entry.name())) {
+            return;
+        }
+        if (limits.equals(ImportLimits.UNKNOWN)) {
+            send(entry);
+            return;
+        }
+        var whole = entry.part().orElseThrow();
+        var concurrent = whole.pieces().stream().filter(Piece::isConcurrent).toList();
+        var others = whole.pieces().stream().filter(piece -> !piece.isConcurrent()).toList();
+        var parts =
+                new Part(whole.continues(), others).divided(entry.name().bytes(), limits.part());
+        if (parts.size() == 1
+                && concurrent.isEmpty()
+                && entry.name().bytes() + entry.data().length() <= limits.part()) {
+            send(entry);
+            return;
+        }
+        for (var part : parts) {
+            send(entry.with(part));
+        }
+        for (var piece : concurrent) {
+            if (!pipeline.problems.containsKey(entry.name())) {
+                assignConcurrently(entry, piece.singles());
+            }
+        }
+    }
+
+    private void send(BackupFile.Entry entry) throws IOException {
+        if (!pipeline.problems.containsKey(entry.name())) {
+            pipeline.send(entry.name(), request(entry), !entry.continues());
+            if (entry.isPart() && !entry.continues()) {
+                pipeline.finish(); // the other parts must not be added to the old content
+            }
+        }
+    }
+
+    /// An element of the largest size needs two arguments, because its part has a header.
+    private List<String> request(BackupFile.Entry entry) {
+        var words =
+                new ArrayList<>(
+                        List.of(
+                                "MINIDOTE.IMPORT",
+                                entry.bucket(),
+                                entry.key(),
+                                Long.toString(entry.expires())));
+        var data = entry.data();
+        for (var from = 0L; from < data.length(); from += limits.argument()) {
+            words.add(
+                    data.substring(
+                            (int) from, (int) Math.min(data.length(), from + limits.argument())));
+        }
+        return words;
+    }
+
+    /// All transactions begin before the first one commits, so a register keeps all their values.
+    private void assignConcurrently(BackupFile.Entry entry, List<Piece> values) throws IOException {
+        while (connections.size() < values.size()) {
+            connections.add(target.connect().inBytes().waiting(RespConnection.FOR_EVER));
+        }
+        pipeline.finish();
+        for (var connection : connections.subList(0, values.size())) {
+            connection.call("MINIDOTE.BEGIN").orFail();
+        }
+        for (var i = 0; i < values.size(); i++) {
+            var part = new Part(true, List.of(values.get(i)));
+            connections.get(i).call(request(entry.with(part))).orFail();
+            connections.get(i).call("MINIDOTE.COMMIT").orFail();
+        }
+    }
+
+    @Override
+    public void close() {
+        connections.forEach(RespConnection::close);
+    }
+}

@@ -1,0 +1,146 @@
+package io.minidote.migration.exporting;
+
+import io.minidote.client.CommandFailed;
+import io.minidote.client.ExitCode;
+import io.minidote.client.Shards;
+import io.minidote.client.Target;
+import io.minidote.migration.backup.BackupFile;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/// `minidote export`: moves the data to Redis or Valkey.
+@Command(
+        name = "export",
+        description = {
+            "Writes the data that a node has at one moment as an RDB file, which Redis 7.0 or later and"
+                    + " Valkey load. It lists everything that they can't hold. The file has all shards, each at a moment of its own.",
+            "",
+            "To move without stopping, let Redis follow a node by REPLICAOF, and then use --switch.",
+            "",
+            "Examples:",
+            "  minidote export dump.rdb",
+            "  minidote export --for valkey --at db1.example.org:6379 dump.rdb",
+            "  minidote export --switch redis://cache:6379 --at db1:6379 --also db2:6379"
+        })
+public final class ExportCommand implements Callable<Integer> {
+
+    @Spec private CommandSpec spec;
+
+    @Mixin private Target target = new Target();
+
+    @Option(
+            names = "--for",
+            paramLabel = "SERVER",
+            description =
+                    "redis (7.4 or later) or valkey (9 or later): keep the expiries of hash fields, in"
+                            + " a file that only this server loads (default: any).")
+    private String server = "any";
+
+    @Option(
+            names = "--switch",
+            paramLabel = "ADDRESS",
+            description =
+                    "In place of FILE: end the writes of Redis clients at all nodes, and make this"
+                            + " follower of the node a primary.")
+    private @Nullable String follower;
+
+    @Option(
+            names = "--switch-password-file",
+            paramLabel = "FILE",
+            description = "The password of that follower (default: the login of the nodes).")
+    private @Nullable Path password;
+
+    @Option(
+            names = "--also",
+            paramLabel = "[HOST:]PORT",
+            split = ",",
+            description =
+                    "With --switch: the Redis ports of all other members. They get the login of the node.")
+    private List<String> others = new ArrayList<>();
+
+    @Option(names = Shards.ONE_SHARD, description = "Export or switch only the shard of the node.")
+    private boolean oneShard;
+
+    @Parameters(
+            paramLabel = "FILE",
+            arity = "0..1",
+            description = "The file to write; an existing one is replaced.")
+    private @Nullable Path file;
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        var out = spec.commandLine().getOut();
+        if (!List.of("any", "redis", "valkey").contains(server)) {
+            throw new CommandFailed(
+                    ExitCode.USAGE, "--for takes any, redis or valkey, not '%s'".formatted(server));
+        }
+        if (file != null && follower == null && others.isEmpty()) {
+            write(file, out);
+        } else if (file == null && follower != null) {
+            try (var node = target.connect()) {
+                if (!oneShard && Shards.isShard(node)) {
+                    throw new CommandFailed(
+                            ExitCode.FAILED,
+                            "the node is a shard, so its follower has only a part of the keys; --one-shard switches that part");
+                }
+            }
+            try (var back = new SwitchBack()) {
+                var held =
+                        back.run(
+                                target,
+                                others,
+                                password == null
+                                        ? target.atFollower(follower)
+                                        : target.at(follower, password));
+                out.println(
+                        "%s is the primary now, after %d ms without writes; the nodes answer writes with READONLY"
+                                .formatted(follower, held.toMillis()));
+            }
+        } else {
+            throw new CommandFailed(
+                    ExitCode.USAGE, "give either FILE, or --switch and perhaps --also");
+        }
+        return ExitCode.OK.number();
+    }
+
+    private void write(Path file, PrintWriter out) throws IOException {
+        var unfinished = file.resolveSibling(file.getFileName() + ".unfinished");
+        BackupFile.Writer.create(unfinished);
+        try (var shards = Shards.reach(target, oneShard, Duration.ofMinutes(1));
+                var stream = new FileOutputStream(unfinished.toFile())) {
+            var joined = new JoinedRdb(stream, server, out);
+            for (var shard : shards.all()) {
+                joined.append(shard.connection());
+            }
+            joined.end();
+            stream.getFD().sync();
+            Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
+            out.println(
+                    String.format(
+                            Locale.ROOT,
+                            "exported %,d keys to %s (%,d bytes); left out: %,d",
+                            joined.keys,
+                            file,
+                            Files.size(file),
+                            joined.omitted));
+        } finally {
+            Files.deleteIfExists(unfinished);
+        }
+    }
+}

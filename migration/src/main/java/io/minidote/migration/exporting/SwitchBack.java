@@ -1,0 +1,162 @@
+package io.minidote.migration.exporting;
+
+import io.minidote.client.CommandFailed;
+import io.minidote.client.ExitCode;
+import io.minidote.client.Reply;
+import io.minidote.client.RespConnection;
+import io.minidote.client.Target;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Makes a Redis that follows a node the primary, with every write that any node has answered.
+final class SwitchBack implements AutoCloseable {
+
+    private static final Duration PATIENCE = Duration.ofSeconds(5);
+
+    /// The followed node first, the follower last.
+    private final List<RespConnection> connections = new ArrayList<>();
+
+    /// @param others the addresses of the other members
+    /// @return the time during which no server took writes
+    Duration run(Target followed, List<String> others, Target follower)
+            throws InterruptedException {
+        connections.add(followed.connect());
+        others.forEach(address -> connections.add(followed.atMember(address).connect()));
+        var nodes = List.copyOf(connections);
+        var redis = follower.connect();
+        connections.add(redis);
+        try {
+            requireAllMembers(nodes);
+            catchUp(nodes, redis);
+        } catch (IOException failed) {
+            throw failure(failed, "nothing was changed");
+        }
+        var began = System.nanoTime();
+        try {
+            for (var node : nodes) {
+                call(node, "MINIDOTE.WRITES", "OFF");
+            }
+            catchUp(nodes, redis);
+            requireAllMembers(nodes); // one may have joined meanwhile
+        } catch (IOException failed) {
+            throw failure(failed, resume(nodes));
+        }
+        try {
+            if (redis.call("REPLICAOF", "NO", "ONE") instanceof Reply.Failure(var error)) {
+                throw failure(new IOException("REPLICAOF was answered: " + error), resume(nodes));
+            }
+        } catch (IOException lost) {
+            throw failure(
+                    lost,
+                    "the nodes refuse writes. Send REPLICAOF NO ONE to the follower, or"
+                            + " MINIDOTE.WRITES ON to each node");
+        }
+        return Duration.ofNanos(System.nanoTime() - began);
+    }
+
+    /// A member that continued to take writes would lose them.
+    private static void requireAllMembers(List<RespConnection> nodes) throws IOException {
+        var missing = new TreeSet<String>();
+        for (var node : nodes) {
+            missing.addAll(members(node, "state", "member"));
+            missing.addAll(members(node, "state", "joining"));
+        }
+        for (var node : nodes) {
+            members(node, "self", "true").forEach(missing::remove);
+        }
+        if (!missing.isEmpty()) {
+            throw new IOException(
+                    "--also lacks the Redis ports of these members: " + String.join(", ", missing));
+        }
+    }
+
+    private static List<String> members(RespConnection node, String property, String value)
+            throws IOException {
+        return replication(node).entrySet().stream()
+                .filter(line -> line.getKey().matches("member\\d+"))
+                .map(line -> pairs(Stream.of(line.getValue().split(",")), "="))
+                .filter(member -> value.equals(member.get(property)))
+                .map(member -> member.getOrDefault("replica", ""))
+                .toList();
+    }
+
+    /// Waits until the follower has applied everything that the nodes have now.
+    private static void catchUp(List<RespConnection> nodes, RespConnection redis)
+            throws IOException, InterruptedException {
+        var state = replication(redis);
+        if (!"up".equals(state.get("master_link_status"))) {
+            throw new IOException(
+                    "the server at --switch does not follow yet: send it REPLICAOF, and wait for"
+                            + " master_link_status:up in its INFO");
+        }
+        var followed = nodes.getFirst();
+        for (var node : nodes) {
+            call(
+                    followed,
+                    "MINIDOTE.AFTER",
+                    call(node, "MINIDOTE.CLOCK").text(),
+                    Long.toString(PATIENCE.toMillis()));
+        }
+        var id = state.getOrDefault("master_replid", "");
+        var offset = call(followed, "MINIDOTE.OFFSET", id).number();
+        var deadline = Instant.now().plus(PATIENCE);
+        while (Instant.now().isBefore(deadline)) {
+            state = replication(redis);
+            if (id.equals(state.get("master_replid"))
+                    && Long.parseLong(state.getOrDefault("slave_repl_offset", "-1")) >= offset) {
+                return;
+            }
+            Thread.sleep(1);
+        }
+        throw new IOException(
+                "the follower has not caught up within %d s".formatted(PATIENCE.toSeconds()));
+    }
+
+    /// @return the state of the nodes, in words
+    private static String resume(List<RespConnection> nodes) {
+        var result = "the nodes take writes again";
+        for (var node : nodes) {
+            try {
+                call(node, "MINIDOTE.WRITES", "ON");
+            } catch (IOException _) {
+                result = "a node may still refuse writes: send MINIDOTE.WRITES ON to each";
+            }
+        }
+        return result;
+    }
+
+    private static Map<String, String> replication(RespConnection server) throws IOException {
+        return pairs(call(server, "INFO", "replication").text().lines(), ":");
+    }
+
+    private static Map<String, String> pairs(Stream<String> texts, String separator) {
+        return texts.map(text -> text.split(separator, 2))
+                .filter(pair -> pair.length == 2)
+                .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1], (first, _) -> first));
+    }
+
+    private static Reply call(RespConnection server, String... words) throws IOException {
+        var reply = server.call(words);
+        if (reply instanceof Reply.Failure(var error)) {
+            throw new IOException("%s was answered: %s".formatted(words[0], error));
+        }
+        return reply;
+    }
+
+    private static CommandFailed failure(IOException cause, String result) {
+        return new CommandFailed(
+                ExitCode.FAILED, "%s; %s".formatted(cause.getMessage(), result), cause);
+    }
+
+    @Override
+    public void close() {
+        connections.forEach(RespConnection::close);
+    }
+}

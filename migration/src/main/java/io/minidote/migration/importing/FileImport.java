@@ -1,0 +1,198 @@
+package io.minidote.migration.importing;
+
+import io.minidote.base.Bytes;
+import io.minidote.doors.redis.rdb.BadInput;
+import io.minidote.doors.redis.rdb.Item;
+import io.minidote.doors.redis.rdb.RdbFile;
+import io.minidote.doors.redis.rdb.RdbInput;
+import java.io.EOFException;
+import java.io.IOException;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import java.util.zip.CRC32C;
+import java.util.zip.CheckedInputStream;
+import org.jspecify.annotations.Nullable;
+
+/// Imports an RDB file, an append-only file, or a folder of them with a manifest.
+///
+/// The files are read twice. The first pass checks them, so a damaged file changes nothing.
+final class FileImport {
+
+    private static final Pattern LISTED =
+            Pattern.compile(
+                    "file (?:\"([^\"/\\x00]+)\"|([^\\s/\\x00]+)) seq \\d+ type ([bhi])\\b.*");
+    private static final int LONGEST_MANIFEST = 1 << 20;
+
+    /// Both passes read the same bytes, also if a server extends or replaces the file.
+    private record OpenFile(Path path, FileChannel channel, long size) {}
+
+    private final Destination destination;
+    private final List<OpenFile> files = new ArrayList<>();
+    private boolean hasCommands;
+
+    /// The keys and commands that this pass has begun.
+    private long count;
+
+    private FileImport(Destination destination) {
+        this.destination = destination;
+    }
+
+    public static void run(Path path, Destination destination) throws IOException {
+        var work = new FileImport(destination);
+        try {
+            for (var file : list(path)) {
+                if (Files.exists(file) && !Files.isRegularFile(file)) {
+                    throw bad(file, "this is no regular file");
+                }
+                var channel = FileChannel.open(file);
+                work.files.add(new OpenFile(file, channel, channel.size()));
+            }
+            work.run();
+        } finally {
+            for (var file : work.files) {
+                file.channel().close();
+            }
+        }
+    }
+
+    private void run() throws IOException {
+        var identity = check();
+        destination.progress.expect(count);
+        var done = destination.begin(at(identity, 0), hasCommands).offset();
+        read(item -> {
+            if (count > done) {
+                destination.add(item, at(identity, count - 1));
+            } else {
+                destination.progress.count(item);
+            }
+        });
+        destination.commit(at(identity, count));
+    }
+
+    private static Position at(String identity, long count) {
+        return new Position(Position.Phase.FILE, identity, count, 0);
+    }
+
+    private String check() throws IOException {
+        var deletes =
+                destination instanceof Loader loader && loader.existing() == Load.Existing.FLUSH;
+        var size = new NeededMemory(destination.router);
+        var identity =
+                read(item -> {
+                    if (deletes) {
+                        destination.router.route(item, size::add);
+                    }
+                    if (count % 1_024 == 0 && destination.progress.isDue()) {
+                        destination.progress.note("checked %,d keys and commands", count);
+                    }
+                });
+        var excess = size.excess();
+        if (excess.isPresent()) {
+            throw new ImportFailed(excess.get() + "; nothing was deleted");
+        }
+        return identity;
+    }
+
+    /// Returns a text that identifies the content of the files.
+    private String read(Consumer<Item> items) throws IOException {
+        count = 0;
+        var checksum = new CRC32C();
+        for (var file : files) {
+            var bytes =
+                    new CheckedInputStream(
+                            Channels.newInputStream(file.channel().position(0)), checksum);
+            var in = new RdbInput(bytes, file.size(), destination.progress::omit);
+            try {
+                read(
+                        in,
+                        file.size(),
+                        item -> {
+                            count += item.continues() ? 0 : 1;
+                            items.accept(item);
+                        });
+            } catch (BadInput wrong) {
+                throw bad(file.path(), wrong.getMessage());
+            } catch (EOFException _) {
+                throw bad(
+                        file.path(),
+                        in.bad("the file is cut off").getMessage()
+                                + (hasCommands
+                                        ? "; `redis-check-aof --fix` removes an incomplete command"
+                                        : ""));
+            }
+        }
+        return count + "-" + checksum.getValue();
+    }
+
+    private void read(RdbInput in, long size, Consumer<Item> items) throws IOException {
+        if (size == 0 && files.size() > 1) {
+            return;
+        }
+        if (in.peek() != '*' && in.peek() != '#') {
+            new RdbFile(in, destination.capacity.sizes()).read(items);
+        }
+        var commands = destination.capacity.commands(in, 0);
+        while (in.position() < size || commands.isInTransaction()) {
+            hasCommands = true;
+            var item = commands.next();
+            if (item != null) {
+                items.accept(item);
+            }
+        }
+    }
+
+    /// The files in the order in which Redis loads them.
+    private static List<Path> list(Path path) throws IOException {
+        if (!Files.isDirectory(path)) {
+            return isManifest(path) ? listed(path) : List.of(path);
+        }
+        try (var all = Files.list(path)) {
+            var manifests = all.filter(FileImport::isManifest).toList();
+            if (manifests.size() != 1) {
+                throw bad(
+                        path,
+                        "the folder has %d files *.manifest; name an RDB file or one manifest"
+                                .formatted(manifests.size()));
+            }
+            return listed(manifests.getFirst());
+        }
+    }
+
+    private static boolean isManifest(Path path) {
+        return path.toString().endsWith(".manifest");
+    }
+
+    private static List<Path> listed(Path manifest) throws IOException {
+        if (Files.size(manifest) > LONGEST_MANIFEST) {
+            throw bad(manifest, "this is too long for a manifest");
+        }
+        var paths = new ArrayList<Path>();
+        var lines = Bytes.owning(Files.readAllBytes(manifest)).text().lines().toList();
+        for (var i = 0; i < lines.size(); i++) {
+            var line = LISTED.matcher(lines.get(i));
+            if (!line.matches()) {
+                if (!lines.get(i).startsWith("#")) {
+                    throw bad(manifest, "line %d names no file of this folder".formatted(i + 1));
+                }
+            } else if (!line.group(3).equals("h")) { // history, which the base includes
+                var path = manifest.resolveSibling(line.group(line.group(1) == null ? 2 : 1));
+                paths.add(line.group(3).equals("b") ? 0 : paths.size(), path);
+            }
+        }
+        if (paths.isEmpty() || new HashSet<>(paths).size() < paths.size()) {
+            throw bad(manifest, "it lists no files, or one file twice");
+        }
+        return paths;
+    }
+
+    private static ImportFailed bad(Path path, @Nullable String why) {
+        return new ImportFailed(ImportFailed.Reason.BAD_DATA, path + ": " + why);
+    }
+}

@@ -1,0 +1,198 @@
+package io.minidote.migration.importing;
+
+import io.minidote.base.ByteWriter;
+import io.minidote.base.Bytes;
+import io.minidote.client.Reply;
+import io.minidote.doors.redis.ingest.Ingest;
+import io.minidote.doors.redis.ingest.Items;
+import io.minidote.doors.redis.rdb.Item;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.List;
+import java.util.StringJoiner;
+import java.util.concurrent.ThreadLocalRandom;
+import org.jspecify.annotations.Nullable;
+
+/// The transactions of an import at one shard. Each stores the positions of all sources.
+final class Pipeline {
+
+    static final String RESUME = "to resume, repeat the command without --flush";
+
+    /// Maximum weight of the unanswered transactions.
+    private static final int WINDOW = 4 << 20;
+
+    /// The weight of a transaction without its items.
+    private static final int EMPTY_WEIGHT = 1 << 10;
+
+    /// An unanswered transaction.
+    private record Sent(@Nullable Item first, long weight) {}
+
+    final TargetNode node;
+
+    /// The position of each source after the waiting items.
+    final Position[] positions;
+
+    private final Capacity capacity;
+    private final String layout;
+    private final Progress progress;
+
+    private final ByteWriter batch = new ByteWriter();
+    private long weight;
+    private @Nullable Item first;
+    private final Deque<Sent> unanswered = new ArrayDeque<>();
+    private long unansweredWeight;
+
+    /// The positions of the latest transaction, with a serial number that no other one has.
+    private String token = "";
+
+    private long serial = ThreadLocalRandom.current().nextLong();
+
+    Pipeline(TargetNode node, Capacity capacity, Sources sources, Progress progress) {
+        this.node = node;
+        this.capacity = capacity;
+        this.progress = progress;
+        layout = sources.layout();
+        positions = Collections.nCopies(sources.count(), Position.NONE).toArray(Position[]::new);
+    }
+
+    /// Continues the import that the node has stored.
+    void resume(String stored, List<Position> reached) {
+        token = stored;
+        Arrays.setAll(positions, reached::get);
+    }
+
+    /// Ends the import that the node has stored.
+    void end() {
+        node.endImport();
+        token = "";
+        Arrays.fill(positions, Position.NONE);
+    }
+
+    boolean hasRoom(long more) {
+        return weight == 0 || weight + more <= capacity.batch();
+    }
+
+    void add(Item item, long itemWeight) {
+        first = first == null ? item : first;
+        weight += itemWeight;
+        Items.write(item, batch);
+    }
+
+    /// Sends the waiting items as one transaction.
+    void send(long hold) {
+        var next = new StringJoiner(";").add(layout);
+        for (var position : positions) {
+            next.add(position.text());
+        }
+        var before = token;
+        token = next.add(Long.toString(serial++)).toString();
+        node.send(
+                List.of(TargetNode.INGEST, "APPLY", before, token, Long.toString(hold)),
+                batch.toArray(),
+                capacity.word());
+        unanswered.add(new Sent(first, weight + EMPTY_WEIGHT));
+        unansweredWeight += weight + EMPTY_WEIGHT;
+        batch.clear();
+        weight = 0;
+        first = null;
+        while (unansweredWeight > WINDOW) {
+            accept(node.receive());
+        }
+    }
+
+    /// Lets the node refuse the import before any key is deleted. A full node has no room for the
+    /// positions, and is flushed without them.
+    void beginFlush(long hold) {
+        Arrays.fill(positions, Position.FLUSH);
+        send(hold);
+        Arrays.fill(positions, Position.NONE);
+        var reply = node.receive();
+        if (reply.failsWith("OOM")) {
+            unansweredWeight -= unanswered.remove().weight();
+            token = "";
+        } else {
+            accept(reply);
+        }
+    }
+
+    /// Deletes the keys of the databases from `from` to before `to`.
+    ///
+    /// @param slots null for all
+    void clear(long from, long to, @Nullable BitSet slots) {
+        for (var database = from; database < Math.min(to, capacity.databases()); database++) {
+            var cursor = 0L;
+            do {
+                var words =
+                        new ArrayList<>(
+                                List.of(
+                                        TargetNode.INGEST,
+                                        "CLEAR",
+                                        token,
+                                        "" + database,
+                                        "" + cursor));
+                if (slots != null) {
+                    words.add(new String(slots.toByteArray(), StandardCharsets.ISO_8859_1));
+                }
+                cursor = node.call(words.toArray(String[]::new)).number();
+            } while (cursor != 0);
+        }
+    }
+
+    /// Waits until the sent transactions are on the node's disk.
+    void drain() {
+        while (!unanswered.isEmpty()) {
+            accept(node.receive());
+        }
+    }
+
+    /// The same after a failure, so that the next importer reads the final position.
+    void settle() {
+        try {
+            for (; !unanswered.isEmpty(); unanswered.remove()) {
+                noteSkipped(node.receive());
+            }
+        } catch (ImportFailed _) {
+            unanswered.clear();
+        }
+    }
+
+    private void accept(Reply reply) {
+        var sent = unanswered.remove();
+        unansweredWeight -= sent.weight();
+        if (reply.failsWith(Ingest.MOVED_ON)) {
+            settle();
+            throw node.state().token().isEmpty()
+                    ? new ImportFailed(
+                            ImportFailed.Reason.ENDED,
+                            "the import was ended by --switch or --abandon")
+                    : new ImportFailed("another importer has taken over");
+        }
+        if (reply instanceof Reply.Failure(var error)) {
+            throw new ImportFailed(
+                    "the node refused the data from %s on: %s%s. Earlier data is imported; %s"
+                            .formatted(
+                                    sent.first() == null
+                                            ? "the next item"
+                                            : Items.name(sent.first()),
+                                    error,
+                                    node.shard().place(),
+                                    RESUME));
+        }
+        noteSkipped(reply);
+    }
+
+    private void noteSkipped(Reply reply) {
+        if (reply instanceof Reply.Many(var all)) {
+            for (var skipped : all) {
+                progress.note(
+                        "skipped %s",
+                        Bytes.owning(skipped.text().getBytes(StandardCharsets.ISO_8859_1)));
+            }
+        }
+    }
+}

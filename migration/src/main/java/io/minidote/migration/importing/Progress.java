@@ -1,0 +1,110 @@
+package io.minidote.migration.importing;
+
+import io.minidote.doors.redis.rdb.Item;
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.ToLongFunction;
+
+/// Counts the items of an import, and tells the user about them.
+final class Progress {
+
+    private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private final PrintWriter out;
+    private final PrintWriter err;
+    private final long began = System.currentTimeMillis();
+    private final Set<String> omitted = new HashSet<>();
+    private final List<Progress> parts = new ArrayList<>();
+    private String prefix = "";
+    private long shown = System.nanoTime();
+    private long keys;
+    private long expired;
+    private long commands;
+
+    /// The expected keys and commands; 0 while no share is shown.
+    private long total;
+
+    public Progress(PrintWriter out, PrintWriter err) {
+        this.out = out;
+        this.err = err;
+    }
+
+    /// The progress of one source among several. Its lines begin with `name`.
+    Progress part(String name) {
+        var part = new Progress(out, err);
+        part.prefix = name;
+        parts.add(part);
+        return part;
+    }
+
+    /// Begins to count.
+    void expect(long items) {
+        total = items;
+        keys = 0;
+        expired = 0;
+        commands = 0;
+    }
+
+    void count(Item item) {
+        if (!(item instanceof Item.Data data)) {
+            commands++;
+        } else if (!data.continues()) {
+            keys++;
+            expired += data.expires() != Item.NEVER && data.expires() <= began ? 1 : 0;
+        }
+        if (total > 0 && (item.continues() || (keys + commands) % 64 == 0) && isDue()) {
+            note("read %s: %d %%", counts(), Math.min(100, 100 * (keys + commands) / total));
+        }
+    }
+
+    /// True once a second.
+    boolean isDue() {
+        var now = System.nanoTime();
+        if (now - shown < INTERVAL_NANOS) {
+            return false;
+        }
+        shown = now;
+        return true;
+    }
+
+    long keys() {
+        return keys;
+    }
+
+    long commands() {
+        return commands;
+    }
+
+    String counts() {
+        return String.format(
+                Locale.ROOT,
+                "%,d keys (%,d past their expiry) and %,d commands",
+                sum(part -> part.keys),
+                sum(part -> part.expired),
+                sum(part -> part.commands));
+    }
+
+    private long sum(ToLongFunction<Progress> count) {
+        return count.applyAsLong(this) + parts.stream().mapToLong(count).sum();
+    }
+
+    /// Reports each kind of detail once.
+    void omit(String detail) {
+        if (omitted.size() < 100 && omitted.add(detail)) {
+            note("left out: %s", detail);
+        }
+    }
+
+    void note(String format, Object... values) {
+        err.println(prefix + String.format(Locale.ROOT, format, values));
+    }
+
+    void say(String format, Object... values) {
+        out.println(prefix + String.format(Locale.ROOT, format, values));
+    }
+}

@@ -1,0 +1,111 @@
+package io.minidote.migration.importing;
+
+import io.minidote.client.ConnectionFailure;
+import io.minidote.client.InfoFields;
+import io.minidote.client.Reply;
+import io.minidote.client.RespConnection;
+import io.minidote.doors.redis.rdb.BadInput;
+import java.io.EOFException;
+import java.io.IOException;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import javax.net.ssl.SSLContext;
+
+/// The address of a running Redis or Valkey, and the way to log in.
+///
+/// @param user empty for the default user
+/// @param password empty if there is none
+record SourceServer(
+        String host,
+        int port,
+        String user,
+        String password,
+        Optional<SSLContext> tls,
+        boolean checksName) {
+
+    /// A source pings its replicas every ten seconds.
+    static final Duration PATIENCE = Duration.ofSeconds(60);
+
+    /// Another server with the same login.
+    SourceServer at(String otherHost, int otherPort) {
+        return new SourceServer(otherHost, otherPort, user, password, tls, checksName);
+    }
+
+    RespConnection connect() throws IOException {
+        var connection =
+                tls.isPresent()
+                        ? RespConnection.open(host, port, PATIENCE, tls.get(), checksName)
+                        : RespConnection.open(host, port, PATIENCE);
+        try {
+            // The error is not shown, because it may quote a part of the password.
+            if (!(user.isEmpty() && password.isEmpty())
+                    && connection.call(
+                                    user.isEmpty()
+                                            ? List.of("AUTH", password)
+                                            : List.of("AUTH", user, password))
+                            instanceof Reply.Failure) {
+                throw new ImportFailed(this + " refused the user or the password");
+            }
+            return connection.inBytes();
+        } catch (IOException | RuntimeException failed) {
+            connection.close();
+            throw failed;
+        }
+    }
+
+    /// Sends a request that must succeed.
+    Reply call(RespConnection connection, String... words) throws IOException {
+        var reply = connection.call(words);
+        if (reply instanceof Reply.Failure(var error)) {
+            throw refusal(words[0], error);
+        }
+        return reply;
+    }
+
+    /// @throws IOException if the error is a passing one
+    ImportFailed refusal(String command, String error) throws IOException {
+        if (error.matches("(LOADING|BUSY|NOMASTERLINK|MASTERDOWN) .*")) {
+            throw new IOException(error);
+        }
+        return new ImportFailed(
+                error.startsWith("NOAUTH")
+                        ? this + " wants a password: see --source-password-file"
+                        : "%s refused %s: %s".formatted(this, command, error));
+    }
+
+    InfoFields info(RespConnection connection) throws IOException {
+        return InfoFields.of(call(connection, "INFO").text());
+    }
+
+    ImportFailed unreachable(IOException cause) {
+        return new ImportFailed(
+                ImportFailed.Reason.UNREACHABLE,
+                "the connection to %s failed: %s"
+                        .formatted(
+                                this,
+                                new ConnectionFailure(cause)
+                                        .ofTls("--source-tls-ca", "--source-tls-certificate")
+                                        .orElseGet(() -> why(cause))));
+    }
+
+    static String why(IOException cause) {
+        return switch (cause) {
+            case EOFException _ -> "it was closed";
+            case UnknownHostException _ -> "the host is unknown";
+            default -> String.valueOf(cause.getMessage());
+        };
+    }
+
+    ImportFailed sent(BadInput wrong) {
+        return new ImportFailed(
+                ImportFailed.Reason.BAD_DATA,
+                "%s sent bad data %s".formatted(this, wrong.getMessage()));
+    }
+
+    @Override
+    public String toString() {
+        return "the source " + host + ":" + port;
+    }
+}

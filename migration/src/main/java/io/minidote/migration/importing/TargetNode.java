@@ -1,0 +1,127 @@
+package io.minidote.migration.importing;
+
+import io.minidote.client.InfoFields;
+import io.minidote.client.Reply;
+import io.minidote.client.RespConnection;
+import io.minidote.client.SlotOwner;
+import java.io.IOException;
+import java.util.List;
+
+/// The requests of an import to one node of a shard. Each failure is an [ImportFailed].
+record TargetNode(RespConnection connection, SlotOwner shard) {
+
+    static final String INGEST = "MINIDOTE.INGEST";
+
+    private static final int ASK_EVERY_MILLIS = 100;
+    private static final int MOST_ASKED = 600;
+
+    /// @param token the layout of the sources, their positions and a serial number, separated by
+    ///   semicolons; empty if no import is unfinished
+    /// @param obstacle the reason why the import can't resume at this node, or empty
+    record State(String token, long skipped, String obstacle) {
+        /// The position of each source; empty if the stored import has other sources, or if there
+        /// is none.
+        List<Position> positions(Sources sources) {
+            var parts = List.of(token.split(";", -1));
+            return parts.size() == sources.count() + 2 && parts.getFirst().equals(sources.layout())
+                    ? parts.subList(1, parts.size() - 1).stream().map(Position::parse).toList()
+                    : List.of();
+        }
+    }
+
+    /// Waits for up to a minute while a node answers `LOADING`, as it does just after its start.
+    /// The next request reports any other failure.
+    public static void awaitServing(RespConnection connection, Progress progress)
+            throws InterruptedException {
+        try {
+            for (var asked = 0; ; asked++) {
+                if (!(connection.call("MINIDOTE.CLOCK") instanceof Reply.Failure(var error))
+                        || !error.startsWith("LOADING")) {
+                    return;
+                }
+                if (asked == MOST_ASKED) {
+                    throw new ImportFailed("after a minute the node still answers: " + error);
+                }
+                if (asked == 0) {
+                    progress.note("waiting for the node: %s", error);
+                }
+                Thread.sleep(ASK_EVERY_MILLIS);
+            }
+        } catch (IOException _) {
+            // The connection stays broken.
+        }
+    }
+
+    Capacity capacity() {
+        var limits = call("MINIDOTE.EXPORT", "LIMITS").many();
+        var databases = call("CONFIG", "GET", "databases").texts().getLast();
+        var transaction = limits.get(1).number();
+        return new Capacity(
+                (int) Math.min(limits.get(0).number(), transaction),
+                transaction,
+                Integer.parseInt(databases),
+                info("memory").number("maxmemory", Long.MAX_VALUE));
+    }
+
+    /// Ends the unfinished import, and keeps its data.
+    public void endImport() {
+        call(INGEST, "END");
+    }
+
+    State state() {
+        var state = call(INGEST, "STATE").many();
+        return new State(state.get(0).text(), state.get(1).number(), state.get(2).text());
+    }
+
+    InfoFields info(String section) {
+        return InfoFields.of(call("INFO", section).text());
+    }
+
+    Reply call(String... words) {
+        try {
+            connection.send(words);
+        } catch (IOException lost) {
+            throw lost(lost);
+        }
+        var reply = receive();
+        if (reply instanceof Reply.Failure(var error)) {
+            throw new ImportFailed(
+                    error.startsWith("ERR unknown command")
+                            ? "--at names no Minidote node of this release"
+                            : "the node answered: " + error + shard.place());
+        }
+        return reply;
+    }
+
+    void flush() {
+        try {
+            connection.flush();
+        } catch (IOException lost) {
+            throw lost(lost);
+        }
+    }
+
+    void send(List<String> words, byte[] data, int longest) {
+        try {
+            connection.send(words, data, longest);
+        } catch (IOException lost) {
+            throw lost(lost);
+        }
+    }
+
+    Reply receive() {
+        try {
+            connection.flush();
+            return connection.receive();
+        } catch (IOException lost) {
+            throw lost(lost);
+        }
+    }
+
+    private ImportFailed lost(IOException lost) {
+        return new ImportFailed(
+                ImportFailed.Reason.UNREACHABLE,
+                "the connection to the node is lost (%s)%s; %s"
+                        .formatted(lost.getMessage(), shard.place(), Pipeline.RESUME));
+    }
+}
