@@ -205,7 +205,12 @@ public final class StateFetcher {
     ///
     /// @return the state, if this chunk completes it
     public Optional<SavedState> received(ReplicaId from, PeerMessage.State state, Instant now) {
-        if (current.isEmpty() || !current.get().donor.equals(from)) {
+        if (current.isEmpty() || !current.get().donor.name().equals(from.name())) {
+            return Optional.empty();
+        }
+        if (!current.get().donor.equals(from)) {
+            // Requests go to a name. The donor's successor would answer them for ever.
+            current = Optional.empty();
             return Optional.empty();
         }
         var transfer = current.get();

@@ -22,6 +22,10 @@ public final class Simulation {
     /// Maximum virtual time until all replicas are equal after the last fault.
     private static final long QUIET_MICROS = 60_000_000;
 
+    /// Maximum number of these periods with slow links. A crash that was set for the next write can
+    /// come late, at the end of a state transfer. The transfer then needs its whole time again.
+    private static final int SLOW_ROUNDS = 3;
+
     /// Additional time for the last reports. Work that began before the faults stopped, such as the
     /// restoring of a disk, may end that state again.
     private static final long LAST_REPORTS_MICROS = 500_000;
@@ -57,6 +61,9 @@ public final class Simulation {
     /// ones without them. They have four times the steps, because each piece on a link takes two.
     static final long SLOW_FROM = 17_000_000;
 
+    /// The rest of those seeds have strong keys, too.
+    static final long SLOW_AND_STRONG_FROM = 17_900_000;
+
     /// In the first million from [#PACED_FROM], the second of this number of seeds also has a
     /// [LimitClient].
     static final int LIMIT_EVERY = 4;
@@ -83,9 +90,10 @@ public final class Simulation {
         this.options = options;
         var chance = new Chance(options.seed());
         var damage = new Chance(~options.seed());
-        var isStrong =
-                options.seed() / 1_000_000 == STRONG_FROM / 1_000_000 && options.faulty().isEmpty();
         var isSlow = hasSlowLinks();
+        var isStrong =
+                options.seed() / 1_000_000 == STRONG_FROM / 1_000_000 && options.faulty().isEmpty()
+                        || isSlow && options.seed() >= SLOW_AND_STRONG_FROM;
         var isOnlySlow = isSlow && options.seed() % 2 == 0;
         var isPaced = options.seed() >= PACED_FROM && options.seed() % 3 == 0;
         run =
@@ -229,6 +237,19 @@ public final class Simulation {
     }
 
     private void awaitQuiet() {
+        for (var round = 0; round < (hasSlowLinks() ? SLOW_ROUNDS : 1); round++) {
+            var starts = starts();
+            if (becomesQuiet() || starts == starts()) {
+                return;
+            }
+        }
+    }
+
+    private List<Long> starts() {
+        return nodes.stream().map(SimulatedNode::starts).toList();
+    }
+
+    private boolean becomesQuiet() {
         var until = run.agenda.micros() + QUIET_MICROS;
         do {
             while (run.agenda.micros() < until && !quiet()) {
@@ -236,6 +257,7 @@ public final class Simulation {
             }
             runFor(LAST_REPORTS_MICROS);
         } while (run.agenda.micros() < until && !quiet());
+        return quiet();
     }
 
     /// Restores the number of nodes, upgrades and connects all, and lets one turn faulty.
