@@ -370,6 +370,7 @@ final class StrongHandler {
     boolean mayVote() {
         return participant != null
                 && (participant.status().voters().isEmpty()
+                        || participant.status().isLearner()
                         || participant.status().voters().contains(context.self));
     }
 

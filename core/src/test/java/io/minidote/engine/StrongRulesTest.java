@@ -16,6 +16,7 @@ import io.minidote.eviction.EvictionPolicy;
 import io.minidote.replica.Action;
 import io.minidote.replica.Change;
 import io.minidote.replica.GroupPlan;
+import io.minidote.replica.GroupStatus;
 import io.minidote.replica.Input;
 import io.minidote.replica.Intent;
 import io.minidote.replica.Response;
@@ -221,6 +222,22 @@ class StrongRulesTest extends StrongScenario {
                                                 a.id,
                                                 others,
                                                 others)))));
+        elect(a, a, b);
+        pass(1_000);
+        assertEquals("Left", left.get());
+    }
+
+    @Test
+    void memberThatIsBecomingAVoterLeavesOnlyWithoutItsSeat() {
+        elect(a, a, b);
+        var group = a.view.strong().group().orElseThrow();
+        var voters = new TreeSet<>(List.of(a.id, b.id));
+        c.step(
+                new Input.GroupChanged(
+                        new GroupStatus(group, 1, Optional.of(a.id), voters, false, true)));
+        var left = ask(c, id -> new Input.Leave(id, cluster.now.plusSeconds(60)));
+        pass(1_000);
+        assertEquals("waits", left.get());
         elect(a, a, b);
         pass(1_000);
         assertEquals("Left", left.get());

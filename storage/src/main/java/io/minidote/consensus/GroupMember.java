@@ -238,6 +238,13 @@ final class GroupMember {
         }
     }
 
+    /// An admission that is not committed holds only in the term of its leader.
+    private boolean hasSeat(long newestTerm) {
+        return participant != null
+                && (seats.all().contains(participant.store().seat())
+                        || participant.term() == newestTerm);
+    }
+
     private void report(long now) {
         var term = participant == null ? 0 : participant.term();
         var leader = participant == null ? Optional.<ReplicaId>empty() : participant.leader();
@@ -263,7 +270,8 @@ final class GroupMember {
                         term,
                         leader,
                         voters,
-                        wasReady && leader.equals(Optional.of(self)) && now >= foundingUntil);
+                        wasReady && leader.equals(Optional.of(self)) && now >= foundingUntil,
+                        !voters.contains(self) && hasSeat(term));
         if (!next.equals(status)) {
             status = next;
             host.tell(new Input.GroupChanged(next));

@@ -82,6 +82,22 @@ class GroupTest {
     }
 
     @Test
+    void memberKnowsOfItsSeatBeforeItsVoteCanCount() throws IOException {
+        groups.join("abc").settledVoters();
+        groups.join("de");
+        var learners = List.of(groups.node("d"), groups.node("e"));
+        for (var i = 0; i < 400 && learners.stream().noneMatch(it -> it.status.isLearner()); i++) {
+            groups.run(20);
+        }
+        var learner = learners.stream().filter(it -> it.status.isLearner()).findAny().orElseThrow();
+        assertThat(groups.leader().status.voters()).hasSize(3);
+
+        learner.isMember = false;
+        assertThat(groups.settledVoters()).hasSize(3).doesNotContain(learner.id.name());
+        assertThat(learner.status.isLearner()).isFalse();
+    }
+
+    @Test
     void leaderThatShouldNotLeadHandsOverAndKeepsItsVote() throws IOException {
         groups.join("abc").settledVoters();
         groups.node("a").group.mayLead(false);
