@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -31,12 +30,6 @@ import picocli.CommandLine.Spec;
             "  minidote leave --at 6383 --timeout 30s"
         })
 final class LeaveCommand implements Callable<Integer> {
-
-    /// A line of `INFO replication` about a member that lacks updates.
-    private static final Pattern LACKING =
-            Pattern.compile(
-                    "member\\d+:name=[^,]*,replica=([^,]*),self=false,state=member,"
-                            + "(?:.*,)?lacks_updates=([1-9]\\d*),.*");
 
     @Spec private CommandSpec spec;
     @Mixin private Target target = new Target();
@@ -63,10 +56,11 @@ final class LeaveCommand implements Callable<Integer> {
     /// The members that lack updates of the node, in words.
     static Optional<String> waitingFor(Target target) {
         var lacking = new ArrayList<String>();
-        for (var line : target.info("replication")) {
-            var match = LACKING.matcher(line);
-            if (match.matches()) {
-                lacking.add("%s, which lacks %s updates".formatted(match.group(1), match.group(2)));
+        for (var member : target.info("replication").members()) {
+            var updates = member.number("lacks_updates", 0);
+            if (member.is("self", "false") && member.is("state", "member") && updates > 0) {
+                lacking.add(
+                        "%s, which lacks %s updates".formatted(member.text("replica"), updates));
             }
         }
         return lacking.isEmpty()

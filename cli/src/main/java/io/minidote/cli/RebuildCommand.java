@@ -48,7 +48,8 @@ final class RebuildCommand implements Callable<Integer> {
                 target,
                 List.of("rebuild", "--timeout", timeout.toMillis() + "ms"),
                 () ->
-                        target.info("replication", "progress")
+                        target.info("replication")
+                                .find("progress")
                                 .or(() -> LeaveCommand.waitingFor(target)));
         return ExitCode.OK.number();
     }

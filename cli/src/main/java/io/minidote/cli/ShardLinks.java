@@ -2,6 +2,7 @@ package io.minidote.cli;
 
 import io.minidote.base.Bytes;
 import io.minidote.client.ConnectionFailure;
+import io.minidote.client.InfoFields;
 import io.minidote.client.Reply;
 import io.minidote.client.RespConnection;
 import io.minidote.client.ShardLogin;
@@ -98,7 +99,7 @@ final class ShardLinks implements AutoCloseable {
                         }
                     }
                     case Reply.Text(var info) when !info.equals("OK") -> {
-                        own.heard(shard, ShardReport.parse(info));
+                        own.heard(shard, ShardReport.of(InfoFields.of(info).fields()));
                         isExpected = own.trouble(shard).isEmpty();
                     }
                     case Reply.Failure(var error) ->

@@ -41,7 +41,8 @@ final class VerifyCommand implements Callable<Integer> {
                         target,
                         json ? List.of("verify", "--json") : List.of("verify"),
                         () ->
-                                target.info("minidote", "comparison_percent")
+                                target.info("minidote")
+                                        .find("comparison_percent")
                                         .map(percent -> "compared " + percent + " %"));
         return (ComparisonReport.tellsAgreement(told) ? ExitCode.OK : ExitCode.FAILED).number();
     }

@@ -18,7 +18,7 @@ import io.minidote.doors.redis.backup.Piece;
 import io.minidote.local.FreePorts;
 import io.minidote.migration.backup.BackupCommand;
 import io.minidote.migration.backup.BackupFile;
-import io.minidote.migration.backup.ImportLimits;
+import io.minidote.migration.load.Capacity;
 import io.minidote.node.Configuration;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -67,7 +67,7 @@ class RestoreTest {
                                 "limit.transaction",
                                 "32KiB"));
         atB = connect(b);
-        until(() -> ImportLimits.ask(atA, true).part() < 32 << 10);
+        until(() -> Capacity.of(atA.call(Capacity.REQUEST)).transaction() < 32 << 10);
         file = folder.resolve("all.backup");
     }
 

@@ -217,17 +217,8 @@ public final class Target {
         return REPORTS.stream().anyMatch(report -> request.startsWith(report + " "));
     }
 
-    /// The lines in a section of INFO.
-    public List<String> info(String section) {
-        return ask(List.of("INFO", section), patience, false).lines().toList();
-    }
-
-    /// One value in a section of INFO.
-    public Optional<String> info(String section, String name) {
-        return info(section).stream()
-                .filter(line -> line.startsWith(name + ":"))
-                .map(line -> line.substring(name.length() + 1))
-                .findFirst();
+    public InfoFields info(String section) {
+        return InfoFields.of(ask(List.of("INFO", section), patience, false));
     }
 
     /// Sends a request to the first reachable node, and to no other, even if the reply is an error.

@@ -2,6 +2,7 @@ package io.minidote.engine;
 
 import io.minidote.broadcast.Frame;
 import io.minidote.membership.Upgrade;
+import io.minidote.replica.RefusalCode;
 import io.minidote.replica.Response;
 import java.util.Optional;
 
@@ -36,11 +37,12 @@ final class FrameLimit {
             if (smallest.isPresent()) {
                 return Optional.of(
                         new Response.Refused(
-                                "the transaction takes %d bytes, but %s accepts at most %d: upgrade it, or raise limit.value and the heap there"
-                                        .formatted(
-                                                bytes,
-                                                smallest.get().getKey(),
-                                                smallest.get().getValue())));
+                                RefusalCode.TOOLARGE.mark(
+                                        "the transaction takes %d bytes, but %s accepts at most %d: upgrade it, or raise limit.value and the heap there"
+                                                .formatted(
+                                                        bytes,
+                                                        smallest.get().getKey(),
+                                                        smallest.get().getValue()))));
             }
         }
         return Optional.empty();
@@ -100,7 +102,8 @@ final class FrameLimit {
 
     private Response tooLarge(String bytes) {
         return new Response.Refused(
-                "the transaction takes %s bytes, but limit.transaction is %d"
-                        .formatted(bytes, context.settings.limits().transactionBytes()));
+                RefusalCode.TOOLARGE.mark(
+                        "the transaction takes %s bytes, but limit.transaction is %d"
+                                .formatted(bytes, context.settings.limits().transactionBytes())));
     }
 }

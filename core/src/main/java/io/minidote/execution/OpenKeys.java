@@ -10,6 +10,7 @@ import io.minidote.crdt.DataType;
 import io.minidote.crdt.Draft;
 import io.minidote.crdt.Prepared;
 import io.minidote.crdt.Stamp;
+import io.minidote.replica.RefusalCode;
 import io.minidote.state.Location;
 import io.minidote.state.View;
 import io.minidote.transaction.Effect;
@@ -221,7 +222,8 @@ final class OpenKeys implements IntFunction<Stamp> {
     }
 
     private <E> Prepared<E> tooMany() {
-        return Prepared.refused("a transaction has at most " + mostChanges + " changes");
+        return Prepared.refused(
+                RefusalCode.TOOLARGE.mark("a transaction has at most " + mostChanges + " changes"));
     }
 
     private void noteLacking(OpenKey key, long wanted) {

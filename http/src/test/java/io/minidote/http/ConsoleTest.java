@@ -23,6 +23,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -134,9 +135,14 @@ class ConsoleTest {
             var own = one.shard().orElseThrow();
             own.heard(
                     all.get(2),
-                    ShardReport.parse(
-                            "shard_identity:%s\nshard_node:n\nshard_console:http://localhost:3"
-                                    .formatted(own.map().identity(all.get(2)))));
+                    ShardReport.of(
+                            Map.of(
+                                    "shard_identity",
+                                    own.map().identity(all.get(2)),
+                                    "shard_node",
+                                    "n",
+                                    "shard_console",
+                                    "http://localhost:3")));
             browser.open(URI.create(consoles.getFirst()));
             browser.awaitPart("#nodes a", "s2/");
             browser.click(".side button");

@@ -10,7 +10,6 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
-import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
 /// The state of a shard as one of its nodes reports it in `INFO cluster`.
@@ -33,13 +32,8 @@ public record ShardReport(Map<String, String> fields, Optional<String> failure) 
         return new ShardReport(Map.of(), Optional.of(why));
     }
 
-    /// Reads the reply to `INFO cluster`.
-    public static ShardReport parse(String info) {
-        var fields = new TreeMap<String, String>();
-        info.lines()
-                .map(line -> line.split(":", 2))
-                .filter(pair -> pair.length == 2)
-                .forEach(pair -> fields.put(pair[0], pair[1]));
+    /// @param fields of the reply to `INFO cluster`
+    public static ShardReport of(Map<String, String> fields) {
         return new ShardReport(fields, Optional.empty());
     }
 

@@ -1,6 +1,7 @@
 package io.minidote.cli.demo;
 
 import io.minidote.base.Decoded;
+import io.minidote.client.InfoFields;
 import io.minidote.client.Reply;
 import io.minidote.client.RespConnection;
 import io.minidote.clock.VectorClock;
@@ -94,13 +95,8 @@ final class Stage {
     /// The value of a line in `INFO replication`.
     String info(int index, String name) throws IOException {
         try (var connection = connect(index)) {
-            return connection
-                    .call("INFO", "replication")
-                    .text()
-                    .lines()
-                    .filter(line -> line.startsWith(name + ":"))
-                    .findFirst()
-                    .map(line -> line.substring(name.length() + 1))
+            return InfoFields.ask(connection, "replication")
+                    .find(name)
                     .orElseThrow(() ->
                             new DoesNotHold("%s does not say its %s".formatted(name(index), name)));
         }
@@ -109,13 +105,9 @@ final class Stage {
     /// Whether a node has completed the removal of a forgotten replica.
     boolean hasForgotten(int index, String replica) throws IOException {
         try (var connection = connect(index)) {
-            return connection
-                    .call("INFO", "replication")
-                    .text()
-                    .lines()
-                    .anyMatch(line ->
-                            line.contains(",replica=" + replica + ",")
-                                    && line.contains(",state=retired,"));
+            return InfoFields.ask(connection, "replication").members().stream()
+                    .anyMatch(member ->
+                            member.is("replica", replica) && member.is("state", "retired"));
         }
     }
 

@@ -236,7 +236,9 @@ class RedisDoorTest extends OneDoor {
             assertThat(me.ask("MULTI")).isEqualTo("+OK");
             assertThat(me.ask("SET", "k", big)).isEqualTo("+QUEUED");
             assertThat(me.ask("SET", "l", big)).isEqualTo("+QUEUED");
-            assertThat(me.ask("EXEC")).startsWith("-ERR the transaction takes ");
+            assertThat(me.ask("EXEC"))
+                    .startsWith("-ERR the transaction takes ")
+                    .contains(" (TOOLARGE)");
             assertThat(me.ask("EXISTS", "k", "l")).isEqualTo(":0");
             assertThat(me.ask("SET", "k", big)).isEqualTo("+OK");
             assertThat(me.ask("GET", "k")).isEqualTo('"' + big + '"');

@@ -6,6 +6,7 @@ import io.minidote.client.Reply;
 import io.minidote.client.RespConnection;
 import io.minidote.client.Shards;
 import io.minidote.client.Target;
+import io.minidote.migration.load.Progress;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.FileSystemException;
@@ -99,8 +100,8 @@ public final class BackupCommand implements Callable<Integer> {
                 exports.add(begin(shard, moment, users));
             }
             var patterns = BackupPatterns.of(shards, err);
-            var progress =
-                    new ProgressLine(err, "saved", exports.stream().mapToLong(Export::keys).sum());
+            var progress = new Progress(err, err);
+            var total = exports.stream().mapToLong(Export::keys).sum();
             try (var backup =
                     new BackupFile.Writer(
                             file,
@@ -123,7 +124,7 @@ public final class BackupCommand implements Callable<Integer> {
                                 keys += entry.continues() ? 0 : 1;
                             }
                         }
-                        progress.at(keys);
+                        progress.at("saved", keys, total);
                     }
                     connection.close(); // releases the view
                     for (var user : export.users()) {

@@ -3,6 +3,7 @@ package io.minidote.migration.backup;
 import io.minidote.client.SlotOwner;
 import io.minidote.doors.redis.backup.Part;
 import io.minidote.doors.redis.backup.Piece;
+import io.minidote.migration.load.NeededRoom;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Path;
@@ -28,7 +29,7 @@ public final class BackupContents {
     final Map<BackupFile.Name, BigInteger> bounded = new HashMap<>();
 
     /// Empty unless the backup was read thoroughly.
-    public final RestoredSize size = new RestoredSize();
+    public final NeededRoom size = new NeededRoom();
 
     private long keys;
     private long largestPiece;
@@ -64,7 +65,16 @@ public final class BackupContents {
         part.boundedValue().ifPresent(value -> bounded.put(entry.name(), value));
         largestPiece = Math.max(largestPiece, largestPiece(entry, part));
         hasConcurrentValues |= part.pieces().stream().anyMatch(Piece::isConcurrent);
-        return !thoroughly || size.add(entry, part);
+        return !thoroughly || add(size, entry, part);
+    }
+
+    private static boolean add(NeededRoom size, BackupFile.Entry entry, Part part) {
+        return size.add(
+                BackupFile.bytes(entry.bucket()),
+                BackupFile.bytes(entry.key()),
+                entry.expires(),
+                part,
+                entry.data().length());
     }
 
     private static long largestPiece(BackupFile.Entry entry, Part part) {
@@ -73,11 +83,11 @@ public final class BackupContents {
     }
 
     /// The size of each shard's part, if the backup was read thoroughly.
-    List<RestoredSize> sizes(List<SlotOwner> shards) throws IOException {
+    List<NeededRoom> sizes(List<SlotOwner> shards) throws IOException {
         if (shards.equals(List.of(SlotOwner.ONLY))) {
             return List.of(size);
         }
-        var sizes = shards.stream().map(_ -> new RestoredSize()).toList();
+        var sizes = shards.stream().map(_ -> new NeededRoom()).toList();
         BackupFile.read(
                 file,
                 entry -> {
@@ -86,7 +96,7 @@ public final class BackupContents {
                         if (shards.get(i).owns(slot)
                                 && entry.isKey()
                                 && !damaged.contains(entry.name())) {
-                            sizes.get(i).add(entry, entry.part().orElseThrow());
+                            add(sizes.get(i), entry, entry.part().orElseThrow());
                         }
                     }
                 });

@@ -294,4 +294,11 @@ public final class BackupFile {
     private static CommandFailed refused(Path file, String why) {
         return new CommandFailed(ExitCode.DATA_REFUSED, file + " " + why);
     }
+
+    /// The error of a check that precedes all changes.
+    static CommandFailed refused(String why) {
+        return new CommandFailed(
+                ExitCode.FAILED,
+                "the cluster can't take the backup, so nothing was deleted: " + why);
+    }
 }

@@ -116,11 +116,10 @@ final class BackupPatterns {
             return;
         }
         if (connection.call(LIST) instanceof Reply.Failure(var error)) {
-            throw RestoreCommand.refused(
-                    "its patterns of strong keys need " + ADMIN + ": " + error);
+            throw BackupFile.refused("its patterns of strong keys need " + ADMIN + ": " + error);
         }
         if (present.size() + lacking.size() > Rules.MOST) {
-            throw RestoreCommand.refused(
+            throw BackupFile.refused(
                     "it adds %d patterns of strong keys to %d, but a cluster has at most %d"
                             .formatted(lacking.size(), present.size(), Rules.MOST));
         }
@@ -130,7 +129,7 @@ final class BackupPatterns {
             for (var each : lacking) {
                 if (each.database().matches("[0-9]{1,9}")
                         && Long.parseLong(each.database()) >= databases) {
-                    throw RestoreCommand.refused(
+                    throw BackupFile.refused(
                             "it has the pattern %s, but the setting databases is %d"
                                     .formatted(each, databases));
                 }

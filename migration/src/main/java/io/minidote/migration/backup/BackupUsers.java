@@ -67,7 +67,7 @@ final class BackupUsers {
 
     private static void expect(Reply reply, String refusal) {
         if (reply instanceof Reply.Failure(var error) && !error.contains(refusal)) {
-            throw RestoreCommand.refused(error);
+            throw BackupFile.refused(error);
         }
     }
 }

@@ -5,6 +5,8 @@ import io.minidote.client.ExitCode;
 import io.minidote.client.RespConnection;
 import io.minidote.client.Shards;
 import io.minidote.client.Target;
+import io.minidote.migration.load.Capacity;
+import io.minidote.migration.load.Progress;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -85,7 +87,7 @@ public final class RestoreCommand implements Callable<Integer> {
     /// The work at one shard.
     private record Share(
             Shards.Member shard,
-            ImportLimits limits,
+            Capacity limits,
             RestorePipeline pipeline,
             RestoredKeys keys,
             List<List<String>> userRequests) {
@@ -148,7 +150,10 @@ public final class RestoreCommand implements Callable<Integer> {
     }
 
     private Share share(BackupContents backup, Shards.Member shard) throws IOException {
-        var limits = ImportLimits.ask(shard.connection(), flush);
+        var limits =
+                flush
+                        ? RestoreFlush.askCapacity(shard.connection())
+                        : Capacity.of(shard.connection().call(Capacity.REQUEST));
         var pipeline = new RestorePipeline(shard.connection(), limits);
         return new Share(
                 shard,
@@ -221,11 +226,11 @@ public final class RestoreCommand implements Callable<Integer> {
     }
 
     private void restoreKeys(BackupContents backup, List<Share> shares) throws IOException {
-        var progress = new ProgressLine(spec.commandLine().getErr(), "restored", backup.keys());
+        var progress = new Progress(spec.commandLine().getOut(), spec.commandLine().getErr());
         for (var share : shares) {
             share.pipeline()
                     .problems
-                    .putAll(backup.unfit(share.limits().part(), share.shard().owner()));
+                    .putAll(backup.unfit(share.limits().transaction(), share.shard().owner()));
         }
         try {
             BackupFile.read(
@@ -233,7 +238,7 @@ public final class RestoreCommand implements Callable<Integer> {
                     entry -> {
                         if (entry.isKey()) {
                             route(entry, shares);
-                            progress.at(sent);
+                            progress.at("restored", sent, backup.keys());
                         }
                     });
         } finally {
@@ -279,12 +284,5 @@ public final class RestoreCommand implements Callable<Integer> {
             err.println(heading + ": " + keys.size() + " keys");
             keys.stream().limit(SHOWN).forEach(each -> err.println("  " + each));
         }
-    }
-
-    /// The error of a check that precedes all changes.
-    static CommandFailed refused(String why) {
-        return new CommandFailed(
-                ExitCode.FAILED,
-                "the cluster can't take the backup, so nothing was deleted: " + why);
     }
 }

@@ -1,30 +1,35 @@
 package io.minidote.migration.backup;
 
+import io.minidote.client.InfoFields;
 import io.minidote.client.Reply;
 import io.minidote.client.RespConnection;
 import io.minidote.client.SlotOwner;
+import io.minidote.migration.load.Capacity;
+import io.minidote.migration.load.NeededRoom;
+import io.minidote.migration.load.Room;
 import java.io.IOException;
 import java.math.BigInteger;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 
 /// `restore --flush`: checks that a cluster can take a backup, and empties the keys of all buckets.
 record RestoreFlush(
-        RespConnection connection, SlotOwner shard, ImportLimits limits, BackupContents backup) {
+        RespConnection connection, SlotOwner shard, Capacity limits, BackupContents backup) {
 
     /// Changes nothing.
     ///
     /// @throws CommandFailed if a part of the restore would fail
-    void check(RestoredSize size) throws IOException, InterruptedException {
-        var unfit = backup.unfit(limits.part(), shard).entrySet().stream().findFirst();
+    void check(NeededRoom size) throws IOException, InterruptedException {
+        var unfit = backup.unfit(limits.transaction(), shard).entrySet().stream().findFirst();
         if (unfit.isPresent()) {
-            throw RestoreCommand.refused(unfit.get().getKey() + ": " + unfit.get().getValue());
+            throw BackupFile.refused(unfit.get().getKey() + ": " + unfit.get().getValue());
         }
         checkQuorum();
-        var reachable = size.check(connection, shard);
-        if (!ImportLimits.ask(connection, true).isUpgraded()) {
-            throw RestoreCommand.refused("a member has not been upgraded yet: see minidote status");
+        var reachable = checkRoom(size);
+        if (!askCapacity(connection).isUpgraded()) {
+            throw BackupFile.refused("a member has not been upgraded yet: see minidote status");
         }
         forEachPresent(entries -> {
             for (var entry : entries) {
@@ -48,12 +53,50 @@ record RestoreFlush(
         }
     }
 
+    /// @throws CommandFailed if the node does not tell
+    static Capacity askCapacity(RespConnection connection) throws IOException {
+        var reply = connection.call(Capacity.REQUEST);
+        if (reply instanceof Reply.Failure(var error)) {
+            throw BackupFile.refused(
+                    reply.failsWith("ERR ")
+                            ? "the node runs an earlier release; ask an upgraded node, or use the program of that release"
+                            : error);
+        }
+        return Capacity.of(reply);
+    }
+
+    /// Checks the node and all members that it can reach.
+    ///
+    /// @return the ids of their replicas
+    private Set<String> checkRoom(NeededRoom size) throws IOException, InterruptedException {
+        var own = Room.of("this node" + shard.place(), InfoFields.ask(connection, "default"));
+        var replicas = new HashSet<>(List.of(own.replica()));
+        checkRoom(size, own);
+        for (var member : Room.ofMembers(connection)) {
+            if (member.memory() == Room.UNKNOWN) {
+                throw BackupFile.refused(
+                        "%s does not tell how much data it can hold; does it run an earlier release?"
+                                .formatted(member.node()));
+            }
+            checkRoom(size, member);
+            replicas.add(member.replica());
+        }
+        return replicas;
+    }
+
+    private static void checkRoom(NeededRoom size, Room room) {
+        var excess = size.excess(room);
+        if (excess.isPresent()) {
+            throw BackupFile.refused(excess.get());
+        }
+    }
+
     /// Strong keys can be deleted only with a quorum. The reply also waits until the node has all
     /// of them.
     private void checkQuorum() throws IOException {
         if (connection.call("MINIDOTE.AFTER", "NOW") instanceof Reply.Failure(var error)
                 && error.contains("NOQUORUM")) {
-            throw RestoreCommand.refused("its strong keys need a quorum: " + error);
+            throw BackupFile.refused("its strong keys need a quorum: " + error);
         }
     }
 
@@ -62,7 +105,7 @@ record RestoreFlush(
         if (!limits.mayEverything()
                 && connection.call(words) instanceof Reply.Failure(var error)
                 && !error.startsWith("ERR ")) {
-            throw RestoreCommand.refused(error);
+            throw BackupFile.refused(error);
         }
     }
 
@@ -73,7 +116,7 @@ record RestoreFlush(
         if (present.data().isEmpty()) {
             return;
         }
-        var absent = new TreeMap<>(RestoredSize.fields(present.data(), ",", "="));
+        var absent = new TreeMap<>(InfoFields.ofList(present.data()).fields());
         absent.keySet().removeAll(reachable);
         var least =
                 absent.values().stream()
@@ -81,7 +124,7 @@ record RestoreFlush(
                         .reduce(BigInteger.ZERO, BigInteger::add);
         var wanted = backup.bounded.getOrDefault(present.name(), BigInteger.ZERO);
         if (least.compareTo(wanted) > 0) {
-            throw RestoreCommand.refused(
+            throw BackupFile.refused(
                     "the counter_b %s must return to %s, but replicas that can't be reached hold rights of it: %s"
                             .formatted(present.name(), wanted, absent));
         }

@@ -4,13 +4,12 @@ import io.minidote.client.CommandFailed;
 import io.minidote.client.ExitCode;
 import io.minidote.client.Reply;
 import io.minidote.client.RespConnection;
-import io.minidote.doors.redis.backup.Imports;
-import java.io.EOFException;
+import io.minidote.migration.load.Capacity;
+import io.minidote.migration.load.Window;
+import io.minidote.replica.RefusalCode;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -22,11 +21,6 @@ import java.util.concurrent.locks.LockSupport;
 /// succeed.
 final class RestorePipeline {
 
-    /// Limits of the unfinished requests: number and bytes.
-    private static final int WINDOW = 500;
-
-    private static final long WINDOW_BYTES = 8 << 20;
-
     /// Maximum time without any arrival of requested rights.
     private static final Duration PATIENCE = Duration.ofSeconds(10);
 
@@ -37,11 +31,14 @@ final class RestorePipeline {
 
     private static final long STEP_BYTES = 8 << 20;
 
-    private record Sent(BackupFile.Name name, List<String> words, boolean replaces) {
-        long bytes() {
-            return words.stream().mapToLong(String::length).sum();
-        }
-    }
+    /// The messages of earlier releases, which have no codes, begin with these words.
+    private static final Map<RefusalCode, List<String>> EARLIER =
+            Map.of(
+                    RefusalCode.TOOLARGE,
+                            List.of("the transaction takes", "a transaction has at most"),
+                    RefusalCode.NORIGHTS, List.of("lowering the counter_b needs rights"));
+
+    private record Sent(BackupFile.Name name, List<String> words, boolean replaces) {}
 
     private record Refused(Sent request, String why) {}
 
@@ -55,42 +52,34 @@ final class RestorePipeline {
     final Set<BackupFile.Name> incomplete = new LinkedHashSet<>();
 
     private final RespConnection connection;
-    private final ImportLimits limits;
-    private final Deque<Sent> sent = new ArrayDeque<>();
+    private final Capacity limits;
+    private final Window<Sent> window;
     private final List<Refused> again = new ArrayList<>();
-    private long bytes;
 
-    RestorePipeline(RespConnection connection, ImportLimits limits) {
+    RestorePipeline(RespConnection connection, Capacity limits) {
         this.connection = connection;
         this.limits = limits;
+        window = new Window<>(connection, this::accept);
     }
 
     /// A request may be repeated after later ones, unless [#finish] is called between them.
     ///
     /// @param replaces whether it empties its key first
     void send(BackupFile.Name name, List<String> words, boolean replaces) throws IOException {
-        if (again.size() >= WINDOW) {
+        if (again.size() >= Window.REQUESTS) {
             finish();
         }
         send(new Sent(name, words, replaces));
     }
 
     private void send(Sent request) throws IOException {
-        if (sent.size() >= WINDOW || bytes + request.bytes() > WINDOW_BYTES) {
-            connection.flush();
-            while (sent.size() > WINDOW / 2
-                    || !sent.isEmpty() && bytes + request.bytes() > WINDOW_BYTES) {
-                receive();
-            }
-        }
         connection.send(request.words());
-        sent.add(request);
-        bytes += request.bytes();
+        window.add(request, request.words().stream().mapToLong(String::length).sum());
     }
 
     /// Waits until each request has succeeded or is among the [#problems].
     void finish() throws IOException {
-        receiveAll();
+        window.drain();
         var until = System.nanoTime() + PATIENCE.toNanos();
         while (!again.isEmpty() && System.nanoTime() < until) {
             LockSupport.parkNanos(PAUSE.toNanos());
@@ -104,7 +93,7 @@ final class RestorePipeline {
             for (var each : refused) {
                 send(each.request());
             }
-            receiveAll();
+            window.drain();
             if (again.size() < refused.size()) {
                 until = System.nanoTime() + PATIENCE.toNanos();
             }
@@ -116,13 +105,16 @@ final class RestorePipeline {
     /// Parts fit a transaction. So the cause is the reset of the old content, which names each
     /// field.
     private boolean isTooLarge(String why) {
-        return limits.isUpgraded()
-                && (why.startsWith("the transaction takes")
-                        || why.startsWith("a transaction has at most"));
+        return limits.isUpgraded() && has(why, RefusalCode.TOOLARGE);
+    }
+
+    static boolean has(String why, RefusalCode code) {
+        return code.marks(why)
+                || EARLIER.getOrDefault(code, List.of()).stream().anyMatch(why::startsWith);
     }
 
     private void emptyInSteps(BackupFile.Name name) throws IOException {
-        var size = Long.toString(Math.min(STEP_BYTES, limits.part() / 2));
+        var size = Long.toString(Math.min(STEP_BYTES, limits.transaction() / 2));
         for (var step = 0; step < STEPS; step++) {
             if (!connection
                     .call("MINIDOTE.CLEAR", name.bucket(), name.key(), size)
@@ -132,29 +124,11 @@ final class RestorePipeline {
         }
     }
 
-    private void receiveAll() throws IOException {
-        connection.flush();
-        while (!sent.isEmpty()) {
-            receive();
-        }
-    }
-
-    /// The reader of the backup would take an [EOFException] for the end of its file.
-    private Reply nextReply() throws IOException {
-        try {
-            return connection.receive();
-        } catch (EOFException closed) {
-            throw new IOException(closed.getMessage(), closed);
-        }
-    }
-
-    private void receive() throws IOException {
-        var request = sent.remove();
-        bytes -= request.bytes();
-        switch (nextReply()) {
+    private void accept(Sent request, Reply reply) {
+        switch (reply) {
             case Reply.Failure(var error) when error.startsWith("ERR ") -> {
                 var why = error.substring(4);
-                if (why.startsWith(Imports.LACKS_RIGHTS) || isTooLarge(why) && request.replaces()) {
+                if (has(why, RefusalCode.NORIGHTS) || isTooLarge(why) && request.replaces()) {
                     again.add(new Refused(request, why));
                 } else {
                     problems.putIfAbsent(request.name(), why);

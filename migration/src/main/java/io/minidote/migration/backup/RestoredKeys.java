@@ -4,6 +4,7 @@ import io.minidote.client.RespConnection;
 import io.minidote.client.Target;
 import io.minidote.doors.redis.backup.Part;
 import io.minidote.doors.redis.backup.Piece;
+import io.minidote.migration.load.Capacity;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,12 +14,12 @@ final class RestoredKeys implements AutoCloseable {
 
     private final Target target;
     private final RestorePipeline pipeline;
-    private final ImportLimits limits;
+    private final Capacity limits;
 
     /// One connection for each of the transactions that are open at the same time.
     private final List<RespConnection> connections = new ArrayList<>();
 
-    RestoredKeys(Target target, RestorePipeline pipeline, ImportLimits limits) {
+    RestoredKeys(Target target, RestorePipeline pipeline, Capacity limits) {
         this.target = target;
         this.pipeline = pipeline;
         this.limits = limits;
@@ -28,7 +29,7 @@ final class RestoredKeys implements AutoCloseable {
         if (pipeline.problems.containsKey(entry.name())) {
             return;
         }
-        if (limits.equals(ImportLimits.UNKNOWN)) {
+        if (limits.equals(Capacity.UNKNOWN)) {
             send(entry);
             return;
         }
@@ -36,10 +37,11 @@ final class RestoredKeys implements AutoCloseable {
         var concurrent = whole.pieces().stream().filter(Piece::isConcurrent).toList();
         var others = whole.pieces().stream().filter(piece -> !piece.isConcurrent()).toList();
         var parts =
-                new Part(whole.continues(), others).divided(entry.name().bytes(), limits.part());
+                new Part(whole.continues(), others)
+                        .divided(entry.name().bytes(), limits.transaction());
         if (parts.size() == 1
                 && concurrent.isEmpty()
-                && entry.name().bytes() + entry.data().length() <= limits.part()) {
+                && entry.name().bytes() + entry.data().length() <= limits.transaction()) {
             send(entry);
             return;
         }
@@ -72,10 +74,10 @@ final class RestoredKeys implements AutoCloseable {
                                 entry.key(),
                                 Long.toString(entry.expires())));
         var data = entry.data();
-        for (var from = 0L; from < data.length(); from += limits.argument()) {
+        for (var from = 0L; from < data.length(); from += limits.word()) {
             words.add(
                     data.substring(
-                            (int) from, (int) Math.min(data.length(), from + limits.argument())));
+                            (int) from, (int) Math.min(data.length(), from + limits.word())));
         }
         return words;
     }

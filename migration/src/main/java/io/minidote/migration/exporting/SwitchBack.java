@@ -2,6 +2,7 @@ package io.minidote.migration.exporting;
 
 import io.minidote.client.CommandFailed;
 import io.minidote.client.ExitCode;
+import io.minidote.client.InfoFields;
 import io.minidote.client.Reply;
 import io.minidote.client.RespConnection;
 import io.minidote.client.Target;
@@ -10,10 +11,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /// Makes a Redis that follows a node the primary, with every write that any node has answered.
 final class SwitchBack implements AutoCloseable {
@@ -79,11 +77,9 @@ final class SwitchBack implements AutoCloseable {
 
     private static List<String> members(RespConnection node, String property, String value)
             throws IOException {
-        return replication(node).entrySet().stream()
-                .filter(line -> line.getKey().matches("member\\d+"))
-                .map(line -> pairs(Stream.of(line.getValue().split(",")), "="))
-                .filter(member -> value.equals(member.get(property)))
-                .map(member -> member.getOrDefault("replica", ""))
+        return replication(node).members().stream()
+                .filter(member -> member.is(property, value))
+                .map(member -> member.text("replica"))
                 .toList();
     }
 
@@ -91,7 +87,7 @@ final class SwitchBack implements AutoCloseable {
     private static void catchUp(List<RespConnection> nodes, RespConnection redis)
             throws IOException, InterruptedException {
         var state = replication(redis);
-        if (!"up".equals(state.get("master_link_status"))) {
+        if (!state.is("master_link_status", "up")) {
             throw new IOException(
                     "the server at --switch does not follow yet: send it REPLICAOF, and wait for"
                             + " master_link_status:up in its INFO");
@@ -104,13 +100,12 @@ final class SwitchBack implements AutoCloseable {
                     call(node, "MINIDOTE.CLOCK").text(),
                     Long.toString(PATIENCE.toMillis()));
         }
-        var id = state.getOrDefault("master_replid", "");
+        var id = state.text("master_replid");
         var offset = call(followed, "MINIDOTE.OFFSET", id).number();
         var deadline = Instant.now().plus(PATIENCE);
         while (Instant.now().isBefore(deadline)) {
             state = replication(redis);
-            if (id.equals(state.get("master_replid"))
-                    && Long.parseLong(state.getOrDefault("slave_repl_offset", "-1")) >= offset) {
+            if (state.is("master_replid", id) && state.number("slave_repl_offset", -1) >= offset) {
                 return;
             }
             Thread.sleep(1);
@@ -132,14 +127,8 @@ final class SwitchBack implements AutoCloseable {
         return result;
     }
 
-    private static Map<String, String> replication(RespConnection server) throws IOException {
-        return pairs(call(server, "INFO", "replication").text().lines(), ":");
-    }
-
-    private static Map<String, String> pairs(Stream<String> texts, String separator) {
-        return texts.map(text -> text.split(separator, 2))
-                .filter(pair -> pair.length == 2)
-                .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1], (first, _) -> first));
+    private static InfoFields replication(RespConnection server) throws IOException {
+        return InfoFields.of(call(server, "INFO", "replication").text());
     }
 
     private static Reply call(RespConnection server, String... words) throws IOException {

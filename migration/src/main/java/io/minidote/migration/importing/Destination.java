@@ -1,6 +1,8 @@
 package io.minidote.migration.importing;
 
 import io.minidote.doors.redis.rdb.Item;
+import io.minidote.migration.load.Capacity;
+import io.minidote.migration.load.Progress;
 
 /// Takes the items of one source.
 abstract class Destination {

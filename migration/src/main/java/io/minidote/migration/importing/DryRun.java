@@ -3,6 +3,8 @@ package io.minidote.migration.importing;
 import io.minidote.doors.redis.Commands;
 import io.minidote.doors.redis.ingest.Items;
 import io.minidote.doors.redis.rdb.Item;
+import io.minidote.migration.load.NeededRoom;
+import io.minidote.migration.load.Progress;
 import java.util.List;
 
 /// Estimates the memory of an import, and lists the items that would be skipped.
@@ -11,7 +13,7 @@ final class DryRun implements Import {
     private final Router router;
     private final Progress progress;
     private final List<Progress> parts;
-    private final NeededMemory memory;
+    private final List<NeededRoom> needed;
     private long skipped;
     private boolean hasCommands;
 
@@ -19,7 +21,7 @@ final class DryRun implements Import {
         this.router = router;
         this.progress = progress;
         parts = sources.divide(progress);
-        memory = new NeededMemory(router);
+        needed = router.estimates();
     }
 
     @Override
@@ -43,10 +45,10 @@ final class DryRun implements Import {
     }
 
     private void check(Item item, int shard) {
-        var databases = router.capacities().get(shard).databases();
+        var databases = router.limits().get(shard).databases();
         var obstacle = Commands.obstacle(item, databases);
         if (obstacle.isEmpty()) {
-            memory.add(item, shard);
+            needed.get(shard).add(item);
         } else if (!item.continues() || item.database() < databases) {
             skipped++;
             progress.note("would skip %s: %s", Items.name(item), obstacle.get());
@@ -59,11 +61,11 @@ final class DryRun implements Import {
         for (var i = 0; i < router.shards().size(); i++) {
             progress.say(
                     "the keys need about %,d bytes of memory at each node%s%s",
-                    memory.bytes(i),
+                    needed.get(i).memory(),
                     router.shards().get(i).place(),
                     hasCommands ? ", without the data that the commands add" : "");
         }
-        var excess = memory.excess();
+        var excess = router.excess(needed);
         excess.ifPresent(why -> progress.say("that is too much: %s", why));
         return skipped == 0 && excess.isEmpty();
     }

@@ -83,17 +83,18 @@ final class FileImport {
     private String check() throws IOException {
         var deletes =
                 destination instanceof Loader loader && loader.existing() == Load.Existing.FLUSH;
-        var size = new NeededMemory(destination.router);
+        var needed = destination.router.estimates();
         var identity =
                 read(item -> {
                     if (deletes) {
-                        destination.router.route(item, size::add);
+                        destination.router.route(
+                                item, (part, shard) -> needed.get(shard).add(part));
                     }
                     if (count % 1_024 == 0 && destination.progress.isDue()) {
                         destination.progress.note("checked %,d keys and commands", count);
                     }
                 });
-        var excess = size.excess();
+        var excess = destination.router.excess(needed);
         if (excess.isPresent()) {
             throw new ImportFailed(excess.get() + "; nothing was deleted");
         }

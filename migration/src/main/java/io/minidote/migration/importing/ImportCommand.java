@@ -7,6 +7,7 @@ import io.minidote.client.RespConnection;
 import io.minidote.client.Shards;
 import io.minidote.client.Target;
 import io.minidote.doors.heap.HeapFull;
+import io.minidote.migration.load.Progress;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,6 +1,7 @@
 package io.minidote.migration.importing;
 
 import io.minidote.migration.importing.Position.Phase;
+import io.minidote.migration.load.Progress;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -54,8 +55,7 @@ final class Load implements Import {
         parts = sources.divide(progress);
         times = new long[sources.count()];
         for (var i = 0; i < nodes.size(); i++) {
-            pipelines.add(
-                    new Pipeline(nodes.get(i), router.capacities().get(i), sources, progress));
+            pipelines.add(new Pipeline(nodes.get(i), router.limits().get(i), sources, progress));
         }
     }
 

@@ -5,6 +5,7 @@ import io.minidote.doors.redis.rdb.RdbValue;
 import io.minidote.doors.redis.rdb.Slice;
 import io.minidote.migration.importing.Load.Existing;
 import io.minidote.migration.importing.Position.Phase;
+import io.minidote.migration.load.Progress;
 import io.minidote.shard.Slots;
 import java.util.BitSet;
 import java.util.List;

@@ -6,16 +6,19 @@ import io.minidote.client.Reply;
 import io.minidote.doors.redis.ingest.Ingest;
 import io.minidote.doors.redis.ingest.Items;
 import io.minidote.doors.redis.rdb.Item;
+import io.minidote.migration.load.Capacity;
+import io.minidote.migration.load.Progress;
+import io.minidote.migration.load.Window;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Collections;
-import java.util.Deque;
 import java.util.List;
 import java.util.StringJoiner;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// The transactions of an import at one shard. Each stores the positions of all sources.
@@ -23,14 +26,11 @@ final class Pipeline {
 
     static final String RESUME = "to resume, repeat the command without --flush";
 
-    /// Maximum weight of the unanswered transactions.
-    private static final int WINDOW = 4 << 20;
-
     /// The weight of a transaction without its items.
     private static final int EMPTY_WEIGHT = 1 << 10;
 
     /// An unanswered transaction.
-    private record Sent(@Nullable Item first, long weight) {}
+    private record Sent(@Nullable Item first) {}
 
     final TargetNode node;
 
@@ -38,24 +38,26 @@ final class Pipeline {
     final Position[] positions;
 
     private final Capacity capacity;
+    private final int databases;
     private final String layout;
     private final Progress progress;
 
     private final ByteWriter batch = new ByteWriter();
     private long weight;
     private @Nullable Item first;
-    private final Deque<Sent> unanswered = new ArrayDeque<>();
-    private long unansweredWeight;
+    private final Window<Sent> window;
 
     /// The positions of the latest transaction, with a serial number that no other one has.
     private String token = "";
 
     private long serial = ThreadLocalRandom.current().nextLong();
 
-    Pipeline(TargetNode node, Capacity capacity, Sources sources, Progress progress) {
+    Pipeline(TargetNode node, Router.Limits limits, Sources sources, Progress progress) {
         this.node = node;
-        this.capacity = capacity;
+        capacity = limits.capacity();
+        databases = limits.databases();
         this.progress = progress;
+        window = new Window<>(node.connection(), this::accept);
         layout = sources.layout();
         positions = Collections.nCopies(sources.count(), Position.NONE).toArray(Position[]::new);
     }
@@ -91,18 +93,16 @@ final class Pipeline {
         }
         var before = token;
         token = next.add(Long.toString(serial++)).toString();
-        node.send(
-                List.of(TargetNode.INGEST, "APPLY", before, token, Long.toString(hold)),
-                batch.toArray(),
-                capacity.word());
-        unanswered.add(new Sent(first, weight + EMPTY_WEIGHT));
-        unansweredWeight += weight + EMPTY_WEIGHT;
+        var words = List.of(TargetNode.INGEST, "APPLY", before, token, Long.toString(hold));
+        try {
+            node.connection().send(words, batch.toArray(), capacity.word());
+            window.add(new Sent(first), weight + EMPTY_WEIGHT);
+        } catch (IOException lost) {
+            throw node.lost(lost);
+        }
         batch.clear();
         weight = 0;
         first = null;
-        while (unansweredWeight > WINDOW) {
-            accept(node.receive());
-        }
     }
 
     /// Lets the node refuse the import before any key is deleted. A full node has no room for the
@@ -111,20 +111,20 @@ final class Pipeline {
         Arrays.fill(positions, Position.FLUSH);
         send(hold);
         Arrays.fill(positions, Position.NONE);
-        var reply = node.receive();
-        if (reply.failsWith("OOM")) {
-            unansweredWeight -= unanswered.remove().weight();
-            token = "";
-        } else {
-            accept(reply);
-        }
+        drain((sent, reply) -> {
+            if (reply.failsWith("OOM")) {
+                token = "";
+            } else {
+                accept(sent, reply);
+            }
+        });
     }
 
     /// Deletes the keys of the databases from `from` to before `to`.
     ///
     /// @param slots null for all
     void clear(long from, long to, @Nullable BitSet slots) {
-        for (var database = from; database < Math.min(to, capacity.databases()); database++) {
+        for (var database = from; database < Math.min(to, databases); database++) {
             var cursor = 0L;
             do {
                 var words =
@@ -145,25 +145,27 @@ final class Pipeline {
 
     /// Waits until the sent transactions are on the node's disk.
     void drain() {
-        while (!unanswered.isEmpty()) {
-            accept(node.receive());
+        drain(this::accept);
+    }
+
+    private void drain(BiConsumer<Sent, Reply> receiver) {
+        try {
+            window.drain(receiver);
+        } catch (IOException lost) {
+            throw node.lost(lost);
         }
     }
 
     /// The same after a failure, so that the next importer reads the final position.
     void settle() {
         try {
-            for (; !unanswered.isEmpty(); unanswered.remove()) {
-                noteSkipped(node.receive());
-            }
-        } catch (ImportFailed _) {
-            unanswered.clear();
+            window.drain((_, reply) -> noteSkipped(reply));
+        } catch (IOException _) {
+            // The first failure is reported.
         }
     }
 
-    private void accept(Reply reply) {
-        var sent = unanswered.remove();
-        unansweredWeight -= sent.weight();
+    private void accept(Sent sent, Reply reply) {
         if (reply.failsWith(Ingest.MOVED_ON)) {
             settle();
             throw node.state().token().isEmpty()

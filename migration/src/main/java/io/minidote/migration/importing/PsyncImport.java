@@ -6,6 +6,7 @@ import io.minidote.doors.redis.rdb.BadInput;
 import io.minidote.doors.redis.rdb.Item;
 import io.minidote.doors.redis.rdb.RdbFile;
 import io.minidote.migration.importing.Position.Phase;
+import io.minidote.migration.load.Progress;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

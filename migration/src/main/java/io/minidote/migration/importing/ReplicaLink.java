@@ -3,6 +3,7 @@ package io.minidote.migration.importing;
 import io.minidote.client.RespConnection;
 import io.minidote.doors.redis.rdb.CommandReader;
 import io.minidote.doors.redis.rdb.RdbInput;
+import io.minidote.migration.load.Progress;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

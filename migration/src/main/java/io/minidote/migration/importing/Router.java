@@ -3,25 +3,52 @@ package io.minidote.migration.importing;
 import io.minidote.client.SlotOwner;
 import io.minidote.doors.redis.Commands;
 import io.minidote.doors.redis.rdb.Item;
+import io.minidote.migration.load.Capacity;
+import io.minidote.migration.load.NeededRoom;
+import io.minidote.migration.load.Room;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.ObjIntConsumer;
+import java.util.stream.IntStream;
 
 /// Assigns items to the shards of the target.
 ///
-/// @param capacities the limits of each shard
-record Router(List<SlotOwner> shards, List<Capacity> capacities) {
+/// @param limits of each shard
+record Router(List<SlotOwner> shards, List<Limits> limits) {
+
+    record Limits(Capacity capacity, int databases, Room room) {}
 
     /// For a dry run without a node.
-    public static final Router USUAL = new Router(List.of(SlotOwner.ONLY), List.of(Capacity.USUAL));
+    public static final Router USUAL =
+            new Router(
+                    List.of(SlotOwner.ONLY),
+                    List.of(
+                            new Limits(
+                                    Capacity.USUAL,
+                                    16,
+                                    new Room("", "", Room.UNKNOWN, Room.UNKNOWN))));
 
     public static Router of(List<TargetNode> nodes) {
         return new Router(
                 nodes.stream().map(TargetNode::shard).toList(),
-                nodes.stream().map(TargetNode::capacity).toList());
+                nodes.stream().map(TargetNode::limits).toList());
     }
 
     Capacity least() {
-        return capacities.stream().reduce(Capacity::least).orElseThrow();
+        return limits.stream().map(Limits::capacity).reduce(Capacity::least).orElseThrow();
+    }
+
+    /// An empty estimate for each shard.
+    List<NeededRoom> estimates() {
+        return shards.stream().map(_ -> new NeededRoom()).toList();
+    }
+
+    /// Describes the first shard that has too little room.
+    Optional<String> excess(List<NeededRoom> estimates) {
+        return IntStream.range(0, shards.size())
+                .mapToObj(i -> estimates.get(i).excess(limits.get(i).room()))
+                .flatMap(Optional::stream)
+                .findFirst();
     }
 
     /// Passes on an item, or its parts, with the index of each shard that needs it.

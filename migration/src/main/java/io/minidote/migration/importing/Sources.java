@@ -1,6 +1,7 @@
 package io.minidote.migration.importing;
 
 import io.minidote.client.SlotOwner;
+import io.minidote.migration.load.Progress;
 import java.io.IOException;
 import java.util.BitSet;
 import java.util.List;

@@ -3,6 +3,7 @@ package io.minidote.migration.importing;
 import io.minidote.client.InfoFields;
 import io.minidote.client.Reply;
 import io.minidote.client.RespConnection;
+import io.minidote.migration.load.Progress;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

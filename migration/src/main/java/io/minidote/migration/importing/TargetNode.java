@@ -4,6 +4,9 @@ import io.minidote.client.InfoFields;
 import io.minidote.client.Reply;
 import io.minidote.client.RespConnection;
 import io.minidote.client.SlotOwner;
+import io.minidote.migration.load.Capacity;
+import io.minidote.migration.load.Progress;
+import io.minidote.migration.load.Room;
 import java.io.IOException;
 import java.util.List;
 
@@ -52,15 +55,11 @@ record TargetNode(RespConnection connection, SlotOwner shard) {
         }
     }
 
-    Capacity capacity() {
-        var limits = call("MINIDOTE.EXPORT", "LIMITS").many();
-        var databases = call("CONFIG", "GET", "databases").texts().getLast();
-        var transaction = limits.get(1).number();
-        return new Capacity(
-                (int) Math.min(limits.get(0).number(), transaction),
-                transaction,
-                Integer.parseInt(databases),
-                info("memory").number("maxmemory", Long.MAX_VALUE));
+    Router.Limits limits() {
+        return new Router.Limits(
+                Capacity.of(call(Capacity.REQUEST.toArray(String[]::new))),
+                Integer.parseInt(call("CONFIG", "GET", "databases").texts().getLast()),
+                Room.of("this node" + shard.place(), info("memory")));
     }
 
     /// Ends the unfinished import, and keeps its data.
@@ -78,12 +77,12 @@ record TargetNode(RespConnection connection, SlotOwner shard) {
     }
 
     Reply call(String... words) {
+        Reply reply;
         try {
-            connection.send(words);
+            reply = connection.call(words);
         } catch (IOException lost) {
             throw lost(lost);
         }
-        var reply = receive();
         if (reply instanceof Reply.Failure(var error)) {
             throw new ImportFailed(
                     error.startsWith("ERR unknown command")
@@ -101,24 +100,7 @@ record TargetNode(RespConnection connection, SlotOwner shard) {
         }
     }
 
-    void send(List<String> words, byte[] data, int longest) {
-        try {
-            connection.send(words, data, longest);
-        } catch (IOException lost) {
-            throw lost(lost);
-        }
-    }
-
-    Reply receive() {
-        try {
-            connection.flush();
-            return connection.receive();
-        } catch (IOException lost) {
-            throw lost(lost);
-        }
-    }
-
-    private ImportFailed lost(IOException lost) {
+    ImportFailed lost(IOException lost) {
         return new ImportFailed(
                 ImportFailed.Reason.UNREACHABLE,
                 "the connection to the node is lost (%s)%s; %s"

@@ -12,6 +12,7 @@ import io.minidote.crdt.Prepared;
 import io.minidote.crdt.RecursiveResetMap;
 import io.minidote.crdt.TwoPhaseSet;
 import io.minidote.doors.redis.protocol.Answer;
+import io.minidote.replica.RefusalCode;
 import io.minidote.replica.Writing;
 import java.math.BigInteger;
 import java.util.List;
@@ -78,7 +79,9 @@ final class Clearing {
                                     ? new BoundedCounter.Operation.Increment(n)
                                     : new BoundedCounter.Operation.Decrement(-n));
             if (prepared instanceof Prepared.Refused<?>(var why)) {
-                return Answer.error(Imports.LACKS_RIGHTS + ": " + why);
+                return Answer.error(
+                        RefusalCode.NORIGHTS.mark(
+                                "lowering the counter_b needs rights of other replicas: " + why));
             }
         }
         return Answer.OK;

@@ -45,10 +45,6 @@ public final class Imports {
                             "as DEL; as MINIDOTE.DEL with *bytes*, and at a key with a set_2p",
                             Imports::clear));
 
-    /// Begins the error after which a retry can succeed, because the rights are on their way.
-    public static final String LACKS_RIGHTS =
-            "lowering the counter_b needs rights of other replicas";
-
     static final Answer MORE = new Answer.Status("MORE");
     private static final Answer KEPT = new Answer.Status("KEPT");
     private static final Answer INCOMPLETE = new Answer.Status("INCOMPLETE");

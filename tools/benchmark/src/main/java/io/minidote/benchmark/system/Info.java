@@ -1,5 +1,6 @@
 package io.minidote.benchmark.system;
 
+import io.minidote.client.InfoFields;
 import io.minidote.client.RespConnection;
 import java.io.IOException;
 
@@ -14,14 +15,8 @@ public final class Info {
 
     public static String of(RespConnection connection, String section, String value)
             throws IOException {
-        var prefix = value + ":";
-        return connection
-                .call("INFO", section)
-                .text()
-                .lines()
-                .filter(line -> line.startsWith(prefix))
-                .findFirst()
-                .map(line -> line.substring(prefix.length()))
+        return InfoFields.ask(connection, section)
+                .find(value)
                 .orElseThrow(() -> new IOException("INFO does not say " + value));
     }
 }

@@ -1,4 +1,4 @@
-package io.minidote.migration.importing;
+package io.minidote.migration.load;
 
 import io.minidote.doors.redis.rdb.Item;
 import java.io.PrintWriter;
@@ -10,8 +10,8 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
 
-/// Counts the items of an import, and tells the user about them.
-final class Progress {
+/// Tells the user about long work on data, and counts the items of an import.
+public final class Progress {
 
     private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -35,7 +35,7 @@ final class Progress {
     }
 
     /// The progress of one source among several. Its lines begin with `name`.
-    Progress part(String name) {
+    public Progress part(String name) {
         var part = new Progress(out, err);
         part.prefix = name;
         parts.add(part);
@@ -43,14 +43,14 @@ final class Progress {
     }
 
     /// Begins to count.
-    void expect(long items) {
+    public void expect(long items) {
         total = items;
         keys = 0;
         expired = 0;
         commands = 0;
     }
 
-    void count(Item item) {
+    public void count(Item item) {
         if (!(item instanceof Item.Data data)) {
             commands++;
         } else if (!data.continues()) {
@@ -58,12 +58,25 @@ final class Progress {
             expired += data.expires() != Item.NEVER && data.expires() <= began ? 1 : 0;
         }
         if (total > 0 && (item.continues() || (keys + commands) % 64 == 0) && isDue()) {
-            note("read %s: %d %%", counts(), Math.min(100, 100 * (keys + commands) / total));
+            note("read %s: %d %%", counts(), percent(keys + commands, total));
         }
     }
 
+    /// Reports the share of the keys that are done, once a second.
+    ///
+    /// @param work the participle in the message, such as `saved`
+    public void at(String work, long done, long all) {
+        if (isDue()) {
+            note("%s %,d of %,d keys (%d %%)", work, done, all, percent(done, all));
+        }
+    }
+
+    private static long percent(long done, long all) {
+        return all == 0 ? 100 : Math.min(100, 100 * done / all);
+    }
+
     /// True once a second.
-    boolean isDue() {
+    public boolean isDue() {
         var now = System.nanoTime();
         if (now - shown < INTERVAL_NANOS) {
             return false;
@@ -72,15 +85,15 @@ final class Progress {
         return true;
     }
 
-    long keys() {
+    public long keys() {
         return keys;
     }
 
-    long commands() {
+    public long commands() {
         return commands;
     }
 
-    String counts() {
+    public String counts() {
         return String.format(
                 Locale.ROOT,
                 "%,d keys (%,d past their expiry) and %,d commands",
@@ -94,17 +107,17 @@ final class Progress {
     }
 
     /// Reports each kind of detail once.
-    void omit(String detail) {
+    public void omit(String detail) {
         if (omitted.size() < 100 && omitted.add(detail)) {
             note("left out: %s", detail);
         }
     }
 
-    void note(String format, Object... values) {
+    public void note(String format, Object... values) {
         err.println(prefix + String.format(Locale.ROOT, format, values));
     }
 
-    void say(String format, Object... values) {
+    public void say(String format, Object... values) {
         out.println(prefix + String.format(Locale.ROOT, format, values));
     }
 }
