@@ -23,7 +23,7 @@ record Claims(DotMap<Claims.Claim> live, Waits<Claims.Claim> waits) implements W
 
     static final Claims NONE = new Claims(DotMap.empty(), Waits.none());
 
-    /// @param number the register and the rank: see [Registers]
+    /// @param number the register and the rank: see [Ranks]
     record Claim(int number) implements Comparable<Claim>, Weighed {
 
         @Override
@@ -60,12 +60,11 @@ record Claims(DotMap<Claims.Claim> live, Waits<Claims.Claim> waits) implements W
         return dots.isEmpty() ? NONE : new Claims(dots, order);
     }
 
-    Claims with(Registers registers, Stamp stamp) {
+    Claims with(IntStream claims, Stamp stamp) {
         var changed = new TreeMap<Claim, DotSet>();
-        registers
-                .claims()
+        claims
                 .forEach(number -> {
-                    for (var lower = number - Registers.rank(number) + 1; lower < number; lower++) {
+                    for (var lower = number - Ranks.rank(number) + 1; lower < number; lower++) {
                         var claim = new Claim(lower);
                         if (live.contains(claim)) {
                             changed.put(claim, live.get(claim).without(stamp::saw));
@@ -97,13 +96,10 @@ record Claims(DotMap<Claims.Claim> live, Waits<Claims.Claim> waits) implements W
         return changed.isEmpty() ? this : with(changed);
     }
 
-    Registers registers() {
-        if (this == NONE) {
-            return Registers.NONE;
-        }
+    IntStream numbers() {
         var numbers = IntStream.builder();
         live.forEach((claim, _) -> numbers.add(claim.number));
-        return Registers.of(numbers.build());
+        return numbers.build();
     }
 
     @Override
@@ -122,8 +118,8 @@ record Claims(DotMap<Claims.Claim> live, Waits<Claims.Claim> waits) implements W
     private static Claim readClaim(CausalReader in) {
         var start = in.position();
         var number = (int) in.readVarint(Integer.MAX_VALUE, "a claim");
-        if (!Registers.isClaim(number)) {
-            throw in.malformed(start, Registers.A_CLAIM, Integer.toString(number));
+        if (!Ranks.isClaim(number)) {
+            throw in.malformed(start, Ranks.A_CLAIM, Integer.toString(number));
         }
         return new Claim(number);
     }

@@ -21,7 +21,7 @@ final class Codes {
     /// point.
     private static final int LONGEST_EXACT_SUM = 600;
 
-    /// Maximum length in bytes. A sum of decimals has at most [Decimal#LONGEST] digits, and a few
+    /// Maximum length in bytes. A sum of decimals has at most 5,000 digits, and a few
     /// more for the number of decimals.
     private static final int LONGEST_DECIMAL = 2_100;
 
@@ -168,17 +168,17 @@ final class Codes {
         return Sums.of(readInteger(in, longest));
     }
 
-    static void writeDecimal(CausalWriter out, Decimal decimal) {
-        out.writeVarint(decimal.exact().scale());
-        out.writeBytes(Bytes.owning(decimal.exact().unscaledValue().toByteArray()));
+    static void writeDecimal(CausalWriter out, BigDecimal decimal) {
+        out.writeVarint(decimal.scale());
+        out.writeBytes(Bytes.owning(decimal.unscaledValue().toByteArray()));
     }
 
-    static Decimal readDecimal(CausalReader in) {
+    static BigDecimal readDecimal(CausalReader in) {
         var start = in.position();
-        var scale = (int) in.readVarint(Decimal.DIGITS, "digits behind the point");
+        var scale = (int) in.readVarint(MixedSum.DIGITS, "digits behind the point");
         var exact = new BigDecimal(readInteger(in, LONGEST_DECIMAL), scale);
-        var decimal = Decimal.rounded(exact);
-        if (!decimal.exact().equals(exact)) {
+        var decimal = MixedSum.rounded(exact);
+        if (!decimal.equals(exact)) {
             throw in.malformed(start, "no zero as the last digit", exact.toString());
         }
         return decimal;

@@ -13,8 +13,6 @@ public final class Decimal extends Number {
 
     private static final long serialVersionUID = 1;
 
-    /// Digits after the decimal point.
-    static final int DIGITS = 17;
 
     /// Maximum length without an exponent. A long double of Redis has no more digits.
     static final int LONGEST = 5_000;
@@ -36,9 +34,7 @@ public final class Decimal extends Number {
     }
 
     static Decimal rounded(BigDecimal number) {
-        var digits = Math.clamp(number.scale(), 0, DIGITS);
-        var rounded = number.setScale(digits, RoundingMode.HALF_EVEN).stripTrailingZeros();
-        return new Decimal(rounded.scale() < 0 ? rounded.setScale(0) : rounded);
+        return new Decimal(MixedSum.rounded(number));
     }
 
     /// Parses a number, possibly with an exponent. Empty if the text is no number, an infinite one,
@@ -58,19 +54,11 @@ public final class Decimal extends Number {
         return rounded(exact.add(more.exact));
     }
 
-    Decimal minus(Decimal less) {
-        return rounded(exact.subtract(less.exact));
-    }
 
     public BigDecimal exact() {
         return exact;
     }
 
-    long weight() {
-        return Weighed.object(8)
-                + Weighed.object(28)
-                + Weighed.array(exact.unscaledValue().bitLength() / 8 + 1);
-    }
 
     @Override
     public int intValue() {

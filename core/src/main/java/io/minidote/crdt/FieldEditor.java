@@ -68,7 +68,7 @@ final class FieldEditor {
         }
         if (before instanceof Expiry old && after instanceof Expiry young) {
             var beside = string(key);
-            moveDue(key, FieldExpiryIndex.due(old, beside), FieldExpiryIndex.due(young, beside));
+            moveDue(key, Fields.due(old, beside), Fields.due(young, beside));
             expiry = young;
             return;
         }
@@ -76,7 +76,7 @@ final class FieldEditor {
         shown += more;
         if (before instanceof StringValue old && after instanceof StringValue young) {
             var lives = expiry(key);
-            moveDue(key, FieldExpiryIndex.due(lives, old), FieldExpiryIndex.due(lives, young));
+            moveDue(key, Fields.due(lives, old), Fields.due(lives, young));
             strings += more;
             string = young;
         }

@@ -29,14 +29,6 @@ record FieldExpiryIndex(ByteTree dues, long hidden) implements Weighed {
 
     static final FieldExpiryIndex NONE = new FieldExpiryIndex(ByteTree.EMPTY, SHOWN);
 
-    /// When a string expires, whether it exists or not; empty if it has no expiry.
-    static OptionalLong due(Expiry expiry, StringValue string) {
-        if (expiry.lives().isEmpty()) {
-            return OptionalLong.empty();
-        }
-        return OptionalLong.of(
-                string.exists() ? expiry.beside(string).due().orElse(Long.MAX_VALUE) : LEFT_OVER);
-    }
 
     boolean isEmpty() {
         return dues.isEmpty();

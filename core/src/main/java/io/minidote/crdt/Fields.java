@@ -98,7 +98,16 @@ record Fields(
         var lives = lives(name);
         return lives.lives().isEmpty()
                 ? OptionalLong.empty()
-                : FieldExpiryIndex.due(lives, string(name));
+                : due(lives, string(name));
+    }
+
+    /// When a string expires, whether it exists or not; empty if it has no expiry.
+    static OptionalLong due(Expiry expiry, StringValue string) {
+        if (expiry.lives().isEmpty()) {
+            return OptionalLong.empty();
+        }
+        return OptionalLong.of(
+                string.exists() ? expiry.beside(string).due().orElse(Long.MAX_VALUE) : FieldExpiryIndex.LEFT_OVER);
     }
 
     /// The first of the expired strings whose lives all members know.

@@ -99,7 +99,7 @@ public record HyperLogLog(OriginTotals adds, Registers registers, Claims open)
                     new HyperLogLog(
                             adds.plus(Sums.ZERO, begins, stamp.dot()),
                             registers.with(added),
-                            open.with(added, stamp));
+                            open.with(added.claims(), stamp));
             case Effect.Reset(var seen) ->
                     of(adds.without(seen, stamp), Registers.NONE, open.without(stamp::saw));
         };
@@ -118,7 +118,11 @@ public record HyperLogLog(OriginTotals adds, Registers registers, Claims open)
     }
 
     static HyperLogLog of(OriginTotals adds, Registers settled, Claims open) {
-        return new HyperLogLog(adds, settled.with(open.registers()), open);
+        return new HyperLogLog(adds, settled.with(registers(open)), open);
+    }
+
+    private static Registers registers(Claims open) {
+        return open == Claims.NONE ? Registers.NONE : Registers.of(open.numbers());
     }
 
     @Override
@@ -157,7 +161,7 @@ public record HyperLogLog(OriginTotals adds, Registers registers, Claims open)
 
     /// The highest stable claims of the registers without an open claim that is as high.
     public Registers settled() {
-        return registers.above(open.registers());
+        return registers.above(registers(open));
     }
 
     /// Whether adding the elements of these registers would leave the estimate unchanged.

@@ -1,5 +1,6 @@
 package io.minidote.crdt;
 
+import java.math.RoundingMode;
 import io.minidote.base.Weighed;
 import java.math.BigDecimal;
 
@@ -13,38 +14,48 @@ final class MixedSum extends Number {
 
     private static final long serialVersionUID = 1;
 
+    /// Digits of a decimal after the decimal point.
+    static final int DIGITS = 17;
+
     /// The sum of the integers, as [Sums] represents it.
     private final Number whole;
 
-    private final Decimal decimals;
+    private final BigDecimal decimals;
 
     /// Number of decimals, never 0.
     private final long count;
 
-    private MixedSum(Number whole, Decimal decimals, long count) {
+    private MixedSum(Number whole, BigDecimal decimals, long count) {
         this.whole = whole;
         this.decimals = decimals;
         this.count = count;
     }
 
     /// @param count number of decimals
-    static Number of(Number whole, Decimal decimals, long count) {
+    static Number of(Number whole, BigDecimal decimals, long count) {
         return count == 0 ? whole : new MixedSum(whole, decimals, count);
     }
 
-    static Number of(Decimal decimal) {
+    static Number of(BigDecimal decimal) {
         return new MixedSum(Sums.ZERO, decimal, 1);
+    }
+
+    /// The nearest decimal, without trailing zeros.
+    static BigDecimal rounded(BigDecimal number) {
+        var digits = Math.clamp(number.scale(), 0, DIGITS);
+        var rounded = number.setScale(digits, RoundingMode.HALF_EVEN).stripTrailingZeros();
+        return rounded.scale() < 0 ? rounded.setScale(0) : rounded;
     }
 
     static Number plus(Number a, Number b) {
         return of(
-                Sums.plus(whole(a), whole(b)), decimals(a).plus(decimals(b)), count(a) + count(b));
+                Sums.plus(whole(a), whole(b)), rounded(decimals(a).add(decimals(b))), count(a) + count(b));
     }
 
     static Number minus(Number a, Number b) {
         return of(
                 Sums.minus(whole(a), whole(b)),
-                decimals(a).minus(decimals(b)),
+                rounded(decimals(a).subtract(decimals(b))),
                 count(a) - count(b));
     }
 
@@ -52,8 +63,8 @@ final class MixedSum extends Number {
         return sum instanceof MixedSum mixed ? mixed.whole : sum;
     }
 
-    static Decimal decimals(Number sum) {
-        return sum instanceof MixedSum mixed ? mixed.decimals : Decimal.ZERO;
+    static BigDecimal decimals(Number sum) {
+        return sum instanceof MixedSum mixed ? mixed.decimals : BigDecimal.ZERO;
     }
 
     static long count(Number sum) {
@@ -61,12 +72,12 @@ final class MixedSum extends Number {
     }
 
     /// The sum of both parts.
-    Decimal together() {
-        return Decimal.rounded(new BigDecimal(Sums.wide(whole))).plus(decimals);
+    BigDecimal together() {
+        return rounded(new BigDecimal(Sums.wide(whole)).add(decimals));
     }
 
     long weight() {
-        return Weighed.object(16) + Sums.weight(whole) + decimals.weight();
+        return Weighed.object(16) + Sums.weight(whole) + Sums.weight(decimals);
     }
 
     @Override
@@ -104,6 +115,6 @@ final class MixedSum extends Number {
 
     @Override
     public String toString() {
-        return "%s and %s of %d decimals".formatted(whole, decimals, count);
+        return "%s and %s of %d decimals".formatted(whole, decimals.toPlainString(), count);
     }
 }

@@ -6,9 +6,7 @@ import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.crdt.Run.Content;
 import io.minidote.crdt.Run.Moved;
-import io.minidote.crdt.Sequence.Effect;
-import io.minidote.crdt.Sequence.Hook;
-import io.minidote.crdt.Sequence.Side;
+import io.minidote.crdt.Hook.Side;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -51,12 +49,12 @@ final class Moving {
     }
 
     /// The runs after a move.
-    static Runs move(Runs runs, Effect.Move move, Stamp stamp) {
-        var time = move.after().max(stamp.time());
+    static Runs move(Runs runs, Hook target, List<Names> moved, HybridTime after, Stamp stamp) {
+        var time = after.max(stamp.time());
         var brought = new ArrayList<Run>();
         var left = runs;
         var before = 0;
-        for (var names : move.names()) {
+        for (var names : moved) {
             for (var group : groups(names, List.of(runs))) {
                 var places = group.places().getFirst();
                 var by = removes(places);
@@ -72,13 +70,13 @@ final class Moving {
                         new Run(
                                 Position.of(stamp.dot(), at),
                                 false,
-                                Optional.of(hook(move.hook(), stamp.dot(), at)),
+                                Optional.of(hook(target, stamp.dot(), at)),
                                 Optional.of(new Moved(group.names().first(), names.typed(), time)),
                                 content(places, by, stamp.dot())));
             }
             before += names.count();
         }
-        return brought.isEmpty() ? runs : SequenceTree.insert(left, move.hook(), brought, stamp);
+        return brought.isEmpty() ? runs : SequenceTree.insert(left, target, brought, stamp);
     }
 
     /// Of several elements that are moved together, each hangs on the one before it.

@@ -1,5 +1,12 @@
 package io.minidote.crdt;
 
+import static io.minidote.crdt.Ranks.INDEX_BITS;
+import static io.minidote.crdt.Ranks.HIGHEST;
+import static io.minidote.crdt.Ranks.claim;
+import static io.minidote.crdt.Ranks.register;
+import static io.minidote.crdt.Ranks.rank;
+import static io.minidote.crdt.Ranks.isClaim;
+import static io.minidote.crdt.Ranks.A_CLAIM;
 import io.minidote.base.Bytes;
 import io.minidote.base.Weighed;
 import io.minidote.clock.CausalReader;
@@ -15,23 +22,14 @@ import java.util.stream.IntStream;
 /// zeros at the end of the remaining hash, plus one. A register has the highest rank of its
 /// elements. So a merge takes the higher rank of each register, and repeated elements change
 /// nothing.
-///
-/// A _claim_ is a register with a rank, as one number: the register, followed by 6 bits for the
-/// rank.
 public final class Registers implements Weighed {
 
-    static final int INDEX_BITS = 14;
     public static final int COUNT = 1 << INDEX_BITS;
 
-    /// The rank of an element whose remaining hash is zero.
-    static final int HIGHEST = Long.SIZE - INDEX_BITS + 1;
 
     public static final Registers NONE = new Registers(new int[0], new byte[0][], new int[0]);
 
-    static final String A_CLAIM =
-            "a register below %d with a rank from 1 to %d".formatted(COUNT, HIGHEST);
 
-    private static final int RANK_BITS = 6;
 
     /// A change copies all claims, so more than these are kept as pages of ranks.
     private static final int MOST_CLAIMS = 2_048;
@@ -107,27 +105,10 @@ public final class Registers implements Weighed {
         return counts;
     }
 
-    public static int claim(int register, int rank) {
-        return register << RANK_BITS | rank;
-    }
 
-    private static int claim(Bytes element) {
-        var hash = ElementHash.of(element);
-        var rest = hash >>> INDEX_BITS | 1L << Long.SIZE - INDEX_BITS;
-        return claim((int) hash & COUNT - 1, Long.numberOfTrailingZeros(rest) + 1);
-    }
 
-    public static int register(int claim) {
-        return claim >> RANK_BITS;
-    }
 
-    public static int rank(int claim) {
-        return claim & (1 << RANK_BITS) - 1;
-    }
 
-    public static boolean isClaim(int number) {
-        return register(number) < COUNT && rank(number) >= 1 && rank(number) <= HIGHEST;
-    }
 
     private boolean hasRanks() {
         return pages.length > 0;

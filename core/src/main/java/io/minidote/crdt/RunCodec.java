@@ -1,5 +1,7 @@
 package io.minidote.crdt;
 
+import java.util.function.Supplier;
+import java.util.function.Consumer;
 import io.minidote.base.Bytes;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
@@ -7,8 +9,7 @@ import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.ReplicaNumbers;
 import io.minidote.crdt.Run.Content;
-import io.minidote.crdt.Sequence.Hook;
-import io.minidote.crdt.Sequence.Side;
+import io.minidote.crdt.Hook.Side;
 import java.util.List;
 import java.util.Optional;
 
@@ -112,22 +113,23 @@ final class RunCodec {
     }
 
     static Run readCell(CausalReader in) {
-        return read(in, (int) in.readVarint());
+        return read(in, (int) in.readVarint(), List::of);
     }
 
-    static void writeAll(Runs runs, CausalWriter out) {
+    /// @param plain writes the elements of a plain run
+    static void writeAll(Runs runs, CausalWriter out, Consumer<List<Bytes>> plain) {
         var count = 0;
         for (var each = runs.joined(); each.hasNext(); each.next()) {
             count++;
         }
         out.writeVarint(count);
-        runs.joined().forEachRemaining(run -> write(run, out));
+        runs.joined().forEachRemaining(run -> write(run, out, plain));
     }
 
-    private static void write(Run run, CausalWriter out) {
+    private static void write(Run run, CausalWriter out, Consumer<List<Bytes>> plain) {
         writeHead(run, out);
         switch (run.content()) {
-            case Content.Plain(_, var elements) -> Elements.write(elements, out);
+            case Content.Plain(_, var elements) -> plain.accept(elements);
             case Content.Assigned(var values) -> values.write(out, RunCodec::writeValue);
             case Content.Gone(var count, var by) -> {
                 out.writeVarint(count);
@@ -187,7 +189,8 @@ final class RunCodec {
         return new Hook(Optional.of(parent), side, readLevel(in));
     }
 
-    static Runs readAll(CausalReader in) {
+    /// @param plain reads the elements of a plain run
+    static Runs readAll(CausalReader in, Supplier<List<Bytes>> plain) {
         var count = in.readCount("runs");
         var start = in.position();
         var runs = new Runs.Builder();
@@ -195,7 +198,7 @@ final class RunCodec {
         Run before = null;
         for (var i = 0; i < count; i++) {
             var position = in.position();
-            var run = read(in, 0);
+            var run = read(in, 0, plain);
             if (before != null && before.followedBy(run)) {
                 throw in.malformed(position, "one run", "what follows from it by itself");
             }
@@ -210,7 +213,7 @@ final class RunCodec {
     }
 
     /// @param size of a cell; 0 for a run of a state
-    private static Run read(CausalReader in, int size) {
+    private static Run read(CausalReader in, int size, Supplier<List<Bytes>> plain) {
         var start = in.position();
         var kind = in.readByte();
         var typed = (kind & TYPED) > 0;
@@ -238,7 +241,7 @@ final class RunCodec {
                 moved
                         ? Optional.of(readMoved(in, kind >= MOVED_TYPED, hook.isPresent()))
                         : Optional.empty(),
-                readContent(in, kind % TYPED, size));
+                readContent(in, kind % TYPED, size, plain));
     }
 
     private static Run.Moved readMoved(CausalReader in, boolean typed, boolean unstable) {
@@ -250,13 +253,13 @@ final class RunCodec {
         return new Run.Moved(first, typed, unstable ? in.readTime() : HybridTime.ZERO);
     }
 
-    private static Content readContent(CausalReader in, int kind, int size) {
+    private static Content readContent(CausalReader in, int kind, int size, Supplier<List<Bytes>> plain) {
         var start = in.position();
         return switch (kind) {
             case PLAIN ->
                     size > 0
                             ? Content.Plain.unfilled(size)
-                            : Content.Plain.of(Elements.read(in).view());
+                            : Content.Plain.of(plain.get());
             case ASSIGNED -> {
                 DotFun<Run.Value> values = DotFun.read(in, RunCodec::readValue);
                 if (values.isEmpty()) {

@@ -1,5 +1,6 @@
 package io.minidote.crdt;
 
+import io.minidote.crdt.Hook.Side;
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
 import io.minidote.base.Weighed;
@@ -127,24 +128,7 @@ public final class Sequence implements Crdt<Sequence, Sequence.Operation, Sequen
     /// The places from `first` to `last`. The issuer saw an element at both.
     public record Range(Position first, Position last) {}
 
-    /// On which side of another an element hangs: before it or behind it.
-    public enum Side {
-        LEFT,
-        RIGHT
-    }
 
-    /// The parent of an element.
-    ///
-    /// @param parent another element; empty for the beginning of the sequence
-    /// @param level greater than the levels of all siblings that the issuer saw; of the children on
-    ///   one side of a parent, the one with the greatest level is closest to the parent
-    public record Hook(Optional<Position> parent, Side side, long level) implements Weighed {
-        @Override
-        public long weight() {
-            return Weighed.object(16)
-                    + parent.map(position -> Weighed.object(4) + position.weight()).orElse(0L);
-        }
-    }
 
     /// A delete is sent as ranges if its parts have more runs than this on average.
     private static final int FEW_RUNS = 4;
@@ -397,7 +381,7 @@ public final class Sequence implements Crdt<Sequence, Sequence.Operation, Sequen
             }
             case Effect.Delete(var names) -> runs.without(names, isSettled ? null : stamp.dot());
             case Effect.Set(var name, var element) -> set(name, element, stamp);
-            case Effect.Move move -> Moving.move(runs, move, stamp);
+            case Effect.Move(var hook, var names, var after) -> Moving.move(runs, hook, names, after, stamp);
             case Effect.Reset() ->
                     new RangeRemoval(runs, null, null, stamp, isSettled ? removal : Kind.RESET)
                             .apply();

@@ -4,7 +4,7 @@ import io.minidote.clock.Dot;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Run.Content;
 import io.minidote.crdt.Runs.Place;
-import io.minidote.crdt.Sequence.Side;
+import io.minidote.crdt.Hook.Side;
 import io.minidote.crdt.SequenceTree.Branch;
 import java.util.ArrayDeque;
 import java.util.Iterator;

@@ -2,8 +2,7 @@ package io.minidote.crdt;
 
 import io.minidote.clock.Dot;
 import io.minidote.crdt.Runs.Place;
-import io.minidote.crdt.Sequence.Hook;
-import io.minidote.crdt.Sequence.Side;
+import io.minidote.crdt.Hook.Side;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongPredicate;

@@ -10,9 +10,8 @@ import io.minidote.base.Bytes;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
 import io.minidote.crdt.Sequence.Effect;
-import io.minidote.crdt.Sequence.Hook;
 import io.minidote.crdt.Sequence.Operation;
-import io.minidote.crdt.Sequence.Side;
+import io.minidote.crdt.Hook.Side;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
@@ -307,12 +306,12 @@ final class SequenceType implements DataType<Sequence, Operation, Effect> {
 
     @Override
     public void writeState(Sequence state, CausalWriter out) {
-        RunCodec.writeAll(state.runs(), out);
+        RunCodec.writeAll(state.runs(), out, elements -> Elements.write(elements, out));
     }
 
     @Override
     public Sequence readState(CausalReader in) {
-        return Sequence.of(RunCodec.readAll(in));
+        return Sequence.of(RunCodec.readAll(in, () -> Elements.read(in).view()));
     }
 
     @Override

@@ -181,7 +181,7 @@ public record StringValue(Adjusted<Bytes> adjusted, Edits edits)
                     with(adjusted.assign(bytes, seen, stamp), edits.without(stamp::saw));
             case Effect.Increment(var n, var begins) -> increment(n, begins, stamp);
             case Effect.IncrementDecimal(var n, var begins) ->
-                    increment(MixedSum.of(n), begins, stamp);
+                    increment(MixedSum.of(n.exact()), begins, stamp);
             case Effect.Edited(var edit, var rank, var seen) -> {
                 var relevant = adjusted.totals().relevant(seen);
                 yield new StringValue(
@@ -361,8 +361,8 @@ public record StringValue(Adjusted<Bytes> adjusted, Edits edits)
                     : Optional.empty();
         }
         return integer.isPresent()
-                ? Optional.of(((MixedSum) Sums.plus(integer.getAsLong(), increments)).together())
-                : Decimal.read(bytes).map(number -> number.plus(MixedSum.decimals(increments)));
+                ? Optional.of(Decimal.rounded(((MixedSum) Sums.plus(integer.getAsLong(), increments)).together()))
+                : Decimal.read(bytes).map(number -> Decimal.rounded(number.exact().add(MixedSum.decimals(increments))));
     }
 
     /// The visible number, if it fits into 64 bits.

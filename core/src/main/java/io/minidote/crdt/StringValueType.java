@@ -244,7 +244,7 @@ final class StringValueType implements DataType<StringValue, Operation, Effect> 
             case Effect.IncrementDecimal(var n, var begins) -> {
                 out.writeByte(INCREMENT_DECIMAL);
                 out.writeBoolean(begins);
-                Codes.writeDecimal(out, n);
+                Codes.writeDecimal(out, n.exact());
             }
             case Effect.Edited(var edit, var rank, var seen) -> {
                 out.writeByte(EDITED);
@@ -281,7 +281,7 @@ final class StringValueType implements DataType<StringValue, Operation, Effect> 
             }
             case INCREMENT_DECIMAL -> {
                 var begins = in.readBoolean();
-                yield new Effect.IncrementDecimal(Codes.readDecimal(in), begins);
+                yield new Effect.IncrementDecimal(Decimal.rounded(Codes.readDecimal(in)), begins);
             }
             default -> new Effect.Reset(OriginTotals.readSeen(in, Codes.Sum.MIXED));
         };

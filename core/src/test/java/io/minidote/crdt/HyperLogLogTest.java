@@ -52,7 +52,7 @@ class HyperLogLogTest extends CrdtContract<HyperLogLog, Operation, Effect> {
         var ranks = new TreeMap<Integer, Integer>();
         registers
                 .claims()
-                .forEach(claim -> ranks.put(Registers.register(claim), Registers.rank(claim)));
+                .forEach(claim -> ranks.put(Ranks.register(claim), Ranks.rank(claim)));
         return ranks;
     }
 
@@ -86,7 +86,7 @@ class HyperLogLogTest extends CrdtContract<HyperLogLog, Operation, Effect> {
     private static Registers few(Random random) {
         return Registers.of(
                 IntStream.range(0, 1 + random.nextInt(3))
-                        .map(_ -> Registers.claim(random.nextInt(3), 1 + random.nextInt(4))));
+                        .map(_ -> Ranks.claim(random.nextInt(3), 1 + random.nextInt(4))));
     }
 
     @Override
@@ -96,7 +96,7 @@ class HyperLogLogTest extends CrdtContract<HyperLogLog, Operation, Effect> {
                 new Effect.Add(Registers.of(List.of(Bytes.of("x"), Bytes.of("z"))), true),
                 new Effect.Add(Registers.NONE, false),
                 new Effect.Reset(List.of(new OriginTotals.Seen(new ReplicaId("a", 1), 0L))),
-                new Effect.Add(Registers.of(IntStream.of(Registers.claim(16_383, 51))), false));
+                new Effect.Add(Registers.of(IntStream.of(Ranks.claim(16_383, 51))), false));
     }
 
     @Override

@@ -43,7 +43,7 @@ class RegistersTest {
         var full =
                 Registers.of(
                         IntStream.range(0, Registers.COUNT)
-                                .map(register -> Registers.claim(register, Registers.HIGHEST)));
+                                .map(register -> Ranks.claim(register, Ranks.HIGHEST)));
         assertThat(full.estimate()).isPositive();
     }
 
@@ -76,7 +76,7 @@ class RegistersTest {
         var ranks = new TreeMap<Integer, Integer>();
         var most = List.of(0, 3, 4_000, 20_000).get(random.nextInt(4));
         for (var i = 0; i < most; i++) {
-            ranks.put(random.nextInt(Registers.COUNT), 1 + random.nextInt(Registers.HIGHEST));
+            ranks.put(random.nextInt(Registers.COUNT), 1 + random.nextInt(Ranks.HIGHEST));
         }
         return ranks;
     }
@@ -84,7 +84,7 @@ class RegistersTest {
     private static Registers registers(TreeMap<Integer, Integer> ranks) {
         return Registers.of(
                 ranks.entrySet().stream()
-                        .mapToInt(entry -> Registers.claim(entry.getKey(), entry.getValue())));
+                        .mapToInt(entry -> Ranks.claim(entry.getKey(), entry.getValue())));
     }
 
     @Test

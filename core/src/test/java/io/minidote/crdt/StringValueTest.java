@@ -280,7 +280,7 @@ class StringValueTest extends CrdtContract<StringValue, Operation, Effect> {
     @Override
     List<Effect> laterEffects() {
         var a = new ReplicaId("a", 1);
-        var sum = Sums.plus(-7L, MixedSum.of(decimal("0.25")));
+        var sum = Sums.plus(-7L, MixedSum.of(decimal("0.25").exact()));
         return List.of(
                 new Effect.IncrementDecimal(decimal("-0.125"), true),
                 new Effect.IncrementDecimal(decimal("1e20"), true),

@@ -1,5 +1,6 @@
 package io.minidote.doors.redis.backup;
 
+import io.minidote.crdt.Ranks;
 import io.minidote.base.Bytes;
 import io.minidote.crdt.AddWinsSet;
 import io.minidote.crdt.BoundedCounter;
@@ -182,7 +183,7 @@ final class Operations {
 
     private static int claim(Bytes word) {
         var claim = natural(word);
-        require(claim <= Integer.MAX_VALUE && Registers.isClaim((int) claim));
+        require(claim <= Integer.MAX_VALUE && Ranks.isClaim((int) claim));
         return (int) claim;
     }
 

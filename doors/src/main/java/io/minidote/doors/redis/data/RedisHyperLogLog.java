@@ -1,5 +1,6 @@
 package io.minidote.doors.redis.data;
 
+import io.minidote.crdt.Ranks;
 import io.minidote.base.Bytes;
 import io.minidote.crdt.Registers;
 import java.util.Arrays;
@@ -31,9 +32,9 @@ final class RedisHyperLogLog {
         var claims =
                 IntStream.range(0, ranks.length)
                         .filter(register -> ranks[register] > 0)
-                        .map(register -> Registers.claim(register, ranks[register]))
+                        .map(register -> Ranks.claim(register, ranks[register]))
                         .toArray();
-        return isComplete && IntStream.of(claims).allMatch(Registers::isClaim)
+        return isComplete && IntStream.of(claims).allMatch(Ranks::isClaim)
                 ? Optional.of(Registers.of(IntStream.of(claims)))
                 : Optional.empty();
     }

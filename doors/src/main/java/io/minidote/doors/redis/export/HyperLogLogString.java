@@ -1,5 +1,6 @@
 package io.minidote.doors.redis.export;
 
+import io.minidote.crdt.Ranks;
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
 import io.minidote.crdt.HyperLogLog;
@@ -27,7 +28,7 @@ final class HyperLogLogString {
         var isSparse =
                 claims.length <= MOST_SPARSE
                         && IntStream.of(claims)
-                                .allMatch(claim -> Registers.rank(claim) <= HIGHEST_SPARSE_RANK);
+                                .allMatch(claim -> Ranks.rank(claim) <= HIGHEST_SPARSE_RANK);
         var header = Arrays.copyOf(Bytes.of("HYLL").toArray(), HEADER);
         header[4] = (byte) (isSparse ? 1 : 0);
         header[HEADER - 1] = (byte) 0x80; // the cached count is invalid
@@ -39,9 +40,9 @@ final class HyperLogLogString {
         out.writeRaw(Bytes.owning(header));
         var next = 0;
         for (var claim : claims) {
-            writeZeros(out, Registers.register(claim) - next);
-            out.writeByte(0x80 | ((Registers.rank(claim) - 1) << 2));
-            next = Registers.register(claim) + 1;
+            writeZeros(out, Ranks.register(claim) - next);
+            out.writeByte(0x80 | ((Ranks.rank(claim) - 1) << 2));
+            next = Ranks.register(claim) + 1;
         }
         writeZeros(out, Registers.COUNT - next);
         return out.toBytes();
@@ -59,9 +60,9 @@ final class HyperLogLogString {
     private static Bytes dense(byte[] header, int[] claims) {
         var bytes = Arrays.copyOf(header, HEADER + Registers.COUNT * RANK_BITS / Byte.SIZE);
         for (var claim : claims) {
-            var bit = Registers.register(claim) * RANK_BITS;
+            var bit = Ranks.register(claim) * RANK_BITS;
             var at = HEADER + bit / Byte.SIZE;
-            for (var bits = Registers.rank(claim) << (bit % Byte.SIZE);
+            for (var bits = Ranks.rank(claim) << (bit % Byte.SIZE);
                     bits != 0;
                     bits >>= Byte.SIZE) {
                 bytes[at++] |= (byte) bits;
