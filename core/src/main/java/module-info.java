@@ -9,6 +9,11 @@ module io.minidote.core {
     exports io.minidote.codec;
     exports io.minidote.comparison;
     exports io.minidote.crdt;
+    exports io.minidote.crdt.dots;
+    exports io.minidote.crdt.entries;
+    exports io.minidote.crdt.registers;
+    exports io.minidote.crdt.sequence;
+    exports io.minidote.crdt.stream;
     exports io.minidote.engine;
     exports io.minidote.eviction;
     exports io.minidote.execution;

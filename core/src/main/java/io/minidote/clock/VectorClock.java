@@ -312,7 +312,7 @@ public final class VectorClock {
             counters = new long[capacity];
         }
 
-        void add(ReplicaId replica, long counter) {
+        public void add(ReplicaId replica, long counter) {
             if (counters.length == replicas.size()) {
                 counters = Arrays.copyOf(counters, counters.length * 2 + 4);
             }
@@ -327,7 +327,7 @@ public final class VectorClock {
                     : build();
         }
 
-        VectorClock build() {
+        public VectorClock build() {
             return replicas.isEmpty()
                     ? EMPTY
                     : new VectorClock(

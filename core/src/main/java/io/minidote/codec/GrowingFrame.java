@@ -9,7 +9,7 @@ import io.minidote.clock.CausalWriter;
 import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.VectorClock;
-import io.minidote.crdt.Stamp;
+import io.minidote.crdt.dots.Stamp;
 import io.minidote.transaction.Announcement;
 import io.minidote.transaction.Effect;
 import io.minidote.transaction.RequestRecord;

@@ -8,6 +8,8 @@ import io.minidote.crdt.BoundedCounter.Account;
 import io.minidote.crdt.BoundedCounter.Effect;
 import io.minidote.crdt.BoundedCounter.Holding;
 import io.minidote.crdt.BoundedCounter.Operation;
+import io.minidote.crdt.dots.Codes;
+import io.minidote.crdt.dots.OriginTotals;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;

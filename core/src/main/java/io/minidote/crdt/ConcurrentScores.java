@@ -2,11 +2,14 @@ package io.minidote.crdt;
 
 import io.minidote.clock.Dot;
 import io.minidote.clock.DotSet;
-import io.minidote.crdt.Adjusted.Assigned;
 import io.minidote.crdt.ScoredSet.Condition;
 import io.minidote.crdt.ScoredSet.Conditional;
 import io.minidote.crdt.ScoredSet.Given;
 import io.minidote.crdt.ScoredSet.Score;
+import io.minidote.crdt.dots.Adjusted;
+import io.minidote.crdt.dots.Adjusted.Assigned;
+import io.minidote.crdt.dots.DotFun;
+import io.minidote.crdt.dots.Sums;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

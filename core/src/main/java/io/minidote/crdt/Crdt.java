@@ -6,6 +6,9 @@ import io.minidote.clock.DotSet;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
+import io.minidote.crdt.dots.Beaten;
+import io.minidote.crdt.dots.Stamp;
+import io.minidote.crdt.entries.EntryUndo;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -66,7 +69,7 @@ public interface Crdt<S extends Crdt<S, O, E>, O, E> extends Weighed {
     }
 
     /// Null for an object without parts. Its effects are undone by applying the others again.
-    default @Nullable Parts<S, O, E, ?> parts() {
+    default @Nullable EntryUndo<S, O, E, ?> parts() {
         return null;
     }
 

@@ -1,9 +1,8 @@
 package io.minidote.crdt;
 
 import io.minidote.base.Bytes;
-import io.minidote.base.Weighed;
+import io.minidote.crdt.dots.MixedSum;
 import java.math.BigDecimal;
-import java.math.RoundingMode;
 import java.util.Optional;
 
 /// A number with at most 17 digits after the decimal point, as INCRBYFLOAT adds and Redis shows it.
@@ -12,7 +11,6 @@ import java.util.Optional;
 public final class Decimal extends Number {
 
     private static final long serialVersionUID = 1;
-
 
     /// Maximum length without an exponent. A long double of Redis has no more digits.
     static final int LONGEST = 5_000;
@@ -54,11 +52,9 @@ public final class Decimal extends Number {
         return rounded(exact.add(more.exact));
     }
 
-
     public BigDecimal exact() {
         return exact;
     }
-
 
     @Override
     public int intValue() {

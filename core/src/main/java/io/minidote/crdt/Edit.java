@@ -4,6 +4,7 @@ import io.minidote.base.Bytes;
 import io.minidote.base.Weighed;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
+import io.minidote.crdt.dots.Codes;
 
 /// A change of one part of a string. The other parts stay as they are.
 ///

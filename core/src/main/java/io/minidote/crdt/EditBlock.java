@@ -1,5 +1,6 @@
 package io.minidote.crdt;
 
+import io.minidote.base.BitCursor;
 import io.minidote.base.Bytes;
 import io.minidote.base.Weighed;
 import io.minidote.clock.Dot;

@@ -3,6 +3,7 @@ package io.minidote.crdt;
 import io.minidote.base.Bytes;
 import io.minidote.crdt.Edits.Entry;
 import io.minidote.crdt.Edits.Folded;
+import io.minidote.crdt.dots.Adjusted;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,7 +1,12 @@
 package io.minidote.crdt;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.PatchedBytes;
 import io.minidote.clock.ReplicaId;
+import io.minidote.crdt.dots.Adjusted;
+import io.minidote.crdt.dots.DotFun;
+import io.minidote.crdt.dots.OriginTotals;
+import io.minidote.crdt.dots.Sums;
 import java.util.List;
 import java.util.TreeMap;
 

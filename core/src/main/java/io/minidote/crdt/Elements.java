@@ -140,7 +140,7 @@ public final class Elements implements Weighed {
         return longest;
     }
 
-    void addTo(Fingerprint print) {
+    public void addTo(Fingerprint print) {
         print.add(bytes).add(ends.length);
         Arrays.stream(ends).forEach(print::add);
     }

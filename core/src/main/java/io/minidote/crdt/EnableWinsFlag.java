@@ -8,6 +8,8 @@ import io.minidote.clock.DotSet;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
+import io.minidote.crdt.dots.Codes;
+import io.minidote.crdt.dots.Stamp;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;

@@ -8,6 +8,7 @@ import io.minidote.clock.DotSet;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
+import io.minidote.crdt.dots.Stamp;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -24,7 +25,7 @@ import java.util.function.Supplier;
 ///
 /// Replicas add entries concurrently, so an entry may arrive after others with greater ids. Readers
 /// must not miss it, and the id of a reader's last entry does not tell which entries it has read. A
-/// clock does: of each replica's entries, a reader has read a prefix. [StreamReaders] remembers the
+/// clock does: of each replica's entries, a reader has read a prefix. `StreamReaders` remembers the
 /// clock for each id that this replica has returned to a reader. For an id from any source,
 /// [#readUpTo] gives a lower bound.
 ///
@@ -218,7 +219,7 @@ public record EntryStream(List<StreamLane> lanes, PersistentMap<Bytes, GroupCrea
 
     /// `read`, extended by entries that reuse ids up to the reader's last one. Their writers had
     /// seen the reader's last entry, so it was deleted with the whole stream before.
-    VectorClock withoutReused(VectorClock read, StreamId last, Dot entry) {
+    public VectorClock withoutReused(VectorClock read, StreamId last, Dot entry) {
         var more = read;
         for (var lane : lanes) {
             for (var next : lane.after(read.get(lane.replica()), 1)) {

@@ -6,6 +6,8 @@ import io.minidote.clock.HybridTime;
 import io.minidote.crdt.Expiry.Kind;
 import io.minidote.crdt.Expiry.Life;
 import io.minidote.crdt.Expiry.Operation;
+import io.minidote.crdt.dots.Codes;
+import io.minidote.crdt.dots.DotFun;
 import java.util.List;
 import java.util.Optional;
 

@@ -2,6 +2,8 @@ package io.minidote.crdt;
 
 import io.minidote.base.Bytes;
 import io.minidote.base.TreeEditor;
+import io.minidote.crdt.dots.Stamp;
+import io.minidote.crdt.entries.EntryMap;
 import java.util.Objects;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;

@@ -5,6 +5,8 @@ import io.minidote.base.Bytes;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
 import io.minidote.clock.DotSet;
+import io.minidote.crdt.dots.DotFun;
+import io.minidote.crdt.entries.EntryForm;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 

@@ -10,6 +10,11 @@ import io.minidote.clock.DotSet;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
+import io.minidote.crdt.dots.Beaten;
+import io.minidote.crdt.dots.DotFun;
+import io.minidote.crdt.dots.Stamp;
+import io.minidote.crdt.entries.EntryMap;
+import io.minidote.crdt.entries.FieldExpiryIndex;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -96,9 +101,7 @@ record Fields(
     /// is no string.
     OptionalLong due(Bytes name) {
         var lives = lives(name);
-        return lives.lives().isEmpty()
-                ? OptionalLong.empty()
-                : due(lives, string(name));
+        return lives.lives().isEmpty() ? OptionalLong.empty() : due(lives, string(name));
     }
 
     /// When a string expires, whether it exists or not; empty if it has no expiry.
@@ -107,7 +110,9 @@ record Fields(
             return OptionalLong.empty();
         }
         return OptionalLong.of(
-                string.exists() ? expiry.beside(string).due().orElse(Long.MAX_VALUE) : FieldExpiryIndex.LEFT_OVER);
+                string.exists()
+                        ? expiry.beside(string).due().orElse(Long.MAX_VALUE)
+                        : FieldExpiryIndex.LEFT_OVER);
     }
 
     /// The first of the expired strings whose lives all members know.

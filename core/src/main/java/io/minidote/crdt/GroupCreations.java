@@ -3,6 +3,8 @@ package io.minidote.crdt;
 import io.minidote.base.Weighed;
 import io.minidote.clock.Dot;
 import io.minidote.clock.VectorClock;
+import io.minidote.crdt.dots.DotFun;
+import io.minidote.crdt.dots.Stamp;
 import java.util.function.Predicate;
 
 /// The creations of one consumer group that no deletion has seen, nearly always one. Concurrent

@@ -8,6 +8,9 @@ import io.minidote.clock.DotSet;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
+import io.minidote.crdt.dots.Codes;
+import io.minidote.crdt.dots.Stamp;
+import io.minidote.crdt.entries.EntryUndo;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -62,8 +65,8 @@ public record GrowOnlyMap(Fields fields)
     }
 
     @Override
-    public Parts<GrowOnlyMap, Field.Change<?, ?, ?>, Field.Effect<?, ?, ?>, ?> parts() {
-        return new FieldParts.Growing();
+    public EntryUndo<GrowOnlyMap, Field.Change<?, ?, ?>, Field.Effect<?, ?, ?>, ?> parts() {
+        return new FieldUndo.Growing();
     }
 
     @Override

@@ -4,6 +4,9 @@ import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
 import io.minidote.crdt.HyperLogLog.Effect;
 import io.minidote.crdt.HyperLogLog.Operation;
+import io.minidote.crdt.dots.Codes;
+import io.minidote.crdt.dots.OriginTotals;
+import io.minidote.crdt.registers.Claims;
 import java.util.List;
 
 /// The operations and the codec of a [HyperLogLog].

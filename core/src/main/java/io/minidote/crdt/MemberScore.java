@@ -6,6 +6,11 @@ import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
 import io.minidote.clock.DotSet;
 import io.minidote.crdt.ScoredSet.Given;
+import io.minidote.crdt.dots.Adjusted;
+import io.minidote.crdt.dots.Codes;
+import io.minidote.crdt.dots.DotFun;
+import io.minidote.crdt.dots.Sums;
+import io.minidote.crdt.entries.EntryForm;
 import org.jspecify.annotations.Nullable;
 
 /// The entry of one member of a [ScoredSet].

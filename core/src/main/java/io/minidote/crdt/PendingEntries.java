@@ -1,5 +1,6 @@
 package io.minidote.crdt;
 
+import io.minidote.base.BitCursor;
 import io.minidote.base.ByteTree;
 import io.minidote.base.Bytes;
 import io.minidote.base.PersistentMap;
@@ -11,6 +12,7 @@ import io.minidote.clock.CausalWriter;
 import io.minidote.clock.ReplicaNumbers;
 import io.minidote.crdt.StreamGroup.Delivery;
 import io.minidote.crdt.StreamGroup.Pending;
+import io.minidote.crdt.dots.DotFun;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -247,7 +249,7 @@ public final class PendingEntries implements Iterable<Pending>, Weighed {
             return out.toBytes();
         }
 
-        PendingEntries build() {
+        public PendingEntries build() {
             var changed = entries.build();
             if (changed == all || changed.isEmpty()) {
                 return changed == all ? PendingEntries.this : EMPTY;

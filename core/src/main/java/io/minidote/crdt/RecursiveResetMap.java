@@ -7,6 +7,10 @@ import io.minidote.clock.DotSet;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
+import io.minidote.crdt.dots.Beaten;
+import io.minidote.crdt.dots.DotFun;
+import io.minidote.crdt.dots.Stamp;
+import io.minidote.crdt.entries.EntryUndo;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -519,8 +523,8 @@ public record RecursiveResetMap(Fields fields)
     }
 
     @Override
-    public Parts<RecursiveResetMap, Operation, Effect, ?> parts() {
-        return new FieldParts.Removable();
+    public EntryUndo<RecursiveResetMap, Operation, Effect, ?> parts() {
+        return new FieldUndo.Removable();
     }
 
     private static boolean deletes(Effect effect) {

@@ -4,6 +4,7 @@ import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
 import io.minidote.crdt.RecursiveResetMap.Effect;
 import io.minidote.crdt.RecursiveResetMap.Operation;
+import io.minidote.crdt.dots.Codes;
 import java.util.List;
 import java.util.Optional;
 

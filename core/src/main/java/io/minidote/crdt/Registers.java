@@ -1,16 +1,18 @@
 package io.minidote.crdt;
 
-import static io.minidote.crdt.Ranks.INDEX_BITS;
-import static io.minidote.crdt.Ranks.HIGHEST;
-import static io.minidote.crdt.Ranks.claim;
-import static io.minidote.crdt.Ranks.register;
-import static io.minidote.crdt.Ranks.rank;
-import static io.minidote.crdt.Ranks.isClaim;
-import static io.minidote.crdt.Ranks.A_CLAIM;
+import static io.minidote.crdt.registers.Ranks.A_CLAIM;
+import static io.minidote.crdt.registers.Ranks.HIGHEST;
+import static io.minidote.crdt.registers.Ranks.INDEX_BITS;
+import static io.minidote.crdt.registers.Ranks.claim;
+import static io.minidote.crdt.registers.Ranks.isClaim;
+import static io.minidote.crdt.registers.Ranks.rank;
+import static io.minidote.crdt.registers.Ranks.register;
+
 import io.minidote.base.Bytes;
 import io.minidote.base.Weighed;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
+import io.minidote.crdt.registers.Estimate;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.stream.IntStream;
@@ -26,10 +28,7 @@ public final class Registers implements Weighed {
 
     public static final int COUNT = 1 << INDEX_BITS;
 
-
     public static final Registers NONE = new Registers(new int[0], new byte[0][], new int[0]);
-
-
 
     /// A change copies all claims, so more than these are kept as pages of ranks.
     private static final int MOST_CLAIMS = 2_048;
@@ -104,11 +103,6 @@ public final class Registers implements Weighed {
         counts[0] = COUNT - claims.length;
         return counts;
     }
-
-
-
-
-
 
     private boolean hasRanks() {
         return pages.length > 0;

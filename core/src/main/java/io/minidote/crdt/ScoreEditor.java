@@ -3,6 +3,8 @@ package io.minidote.crdt;
 import io.minidote.base.Bytes;
 import io.minidote.base.TreeEditor;
 import io.minidote.crdt.ScoredSet.Given;
+import io.minidote.crdt.dots.Adjusted;
+import io.minidote.crdt.entries.EntryMap;
 import java.util.function.UnaryOperator;
 
 /// Changes members of a [ScoredSet], each once, and their places in the [Ranking].

@@ -8,6 +8,14 @@ import io.minidote.clock.DotSet;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
+import io.minidote.crdt.dots.Adjusted;
+import io.minidote.crdt.dots.Beaten;
+import io.minidote.crdt.dots.DotFun;
+import io.minidote.crdt.dots.OriginTotals;
+import io.minidote.crdt.dots.Stamp;
+import io.minidote.crdt.dots.Sums;
+import io.minidote.crdt.entries.EntryMap;
+import io.minidote.crdt.entries.EntryUndo;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -256,7 +264,7 @@ public final class ScoredSet implements Crdt<ScoredSet, ScoredSet.Operation, Sco
                 : OptionalInt.empty();
     }
 
-    /// Passes members with their scores to `action`, from a place on: see [PersistentMap#walk]. The
+    /// Passes members with their scores to `action`, from a place on: see `PersistentMap.walk`. The
     /// walk does not follow the scores, because these may change between two calls.
     public long walk(long place, int count, Consumer<Scored> action) {
         BiConsumer<Bytes, MemberScore> show =
@@ -394,8 +402,8 @@ public final class ScoredSet implements Crdt<ScoredSet, ScoredSet.Operation, Sco
     }
 
     @Override
-    public Parts<ScoredSet, Operation, Effect, ?> parts() {
-        return new ScoreParts();
+    public EntryUndo<ScoredSet, Operation, Effect, ?> parts() {
+        return new ScoreUndo();
     }
 
     @Override

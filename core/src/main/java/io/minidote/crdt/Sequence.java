@@ -1,6 +1,5 @@
 package io.minidote.crdt;
 
-import io.minidote.crdt.Hook.Side;
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
 import io.minidote.base.Weighed;
@@ -9,10 +8,22 @@ import io.minidote.clock.DotSet;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
-import io.minidote.crdt.RangeRemoval.Kind;
-import io.minidote.crdt.Run.Content;
-import io.minidote.crdt.Run.Value;
-import io.minidote.crdt.Runs.Place;
+import io.minidote.crdt.dots.DotFun;
+import io.minidote.crdt.dots.Stamp;
+import io.minidote.crdt.sequence.Hook;
+import io.minidote.crdt.sequence.Hook.Side;
+import io.minidote.crdt.sequence.Moving;
+import io.minidote.crdt.sequence.Names;
+import io.minidote.crdt.sequence.Position;
+import io.minidote.crdt.sequence.RangeRemoval;
+import io.minidote.crdt.sequence.RangeRemoval.Kind;
+import io.minidote.crdt.sequence.Run;
+import io.minidote.crdt.sequence.Run.Content;
+import io.minidote.crdt.sequence.Run.Value;
+import io.minidote.crdt.sequence.Runs;
+import io.minidote.crdt.sequence.Runs.Place;
+import io.minidote.crdt.sequence.SequenceMerge;
+import io.minidote.crdt.sequence.SequenceTree;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -127,8 +138,6 @@ public final class Sequence implements Crdt<Sequence, Sequence.Operation, Sequen
 
     /// The places from `first` to `last`. The issuer saw an element at both.
     public record Range(Position first, Position last) {}
-
-
 
     /// A delete is sent as ranges if its parts have more runs than this on average.
     private static final int FEW_RUNS = 4;
@@ -381,7 +390,8 @@ public final class Sequence implements Crdt<Sequence, Sequence.Operation, Sequen
             }
             case Effect.Delete(var names) -> runs.without(names, isSettled ? null : stamp.dot());
             case Effect.Set(var name, var element) -> set(name, element, stamp);
-            case Effect.Move(var hook, var names, var after) -> Moving.move(runs, hook, names, after, stamp);
+            case Effect.Move(var hook, var names, var after) ->
+                    Moving.move(runs, hook, names, after, stamp);
             case Effect.Reset() ->
                     new RangeRemoval(runs, null, null, stamp, isSettled ? removal : Kind.RESET)
                             .apply();

@@ -1,17 +1,23 @@
 package io.minidote.crdt;
 
-import static io.minidote.crdt.RunCodec.LONGEST;
-import static io.minidote.crdt.RunCodec.kind;
-import static io.minidote.crdt.RunCodec.readFirstHook;
-import static io.minidote.crdt.RunCodec.readHook;
-import static io.minidote.crdt.RunCodec.writeHook;
+import static io.minidote.crdt.sequence.RunCodec.LONGEST;
+import static io.minidote.crdt.sequence.RunCodec.kind;
+import static io.minidote.crdt.sequence.RunCodec.readFirstHook;
+import static io.minidote.crdt.sequence.RunCodec.readHook;
+import static io.minidote.crdt.sequence.RunCodec.writeHook;
 
 import io.minidote.base.Bytes;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
 import io.minidote.crdt.Sequence.Effect;
 import io.minidote.crdt.Sequence.Operation;
-import io.minidote.crdt.Hook.Side;
+import io.minidote.crdt.dots.Codes;
+import io.minidote.crdt.sequence.Hook;
+import io.minidote.crdt.sequence.Hook.Side;
+import io.minidote.crdt.sequence.Names;
+import io.minidote.crdt.sequence.Position;
+import io.minidote.crdt.sequence.RunCodec;
+import io.minidote.crdt.sequence.Runs;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;

@@ -7,6 +7,8 @@ import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.StreamOperation.Claimed;
+import io.minidote.crdt.dots.DotFun;
+import io.minidote.crdt.dots.Stamp;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -29,7 +31,7 @@ public record StreamGroup(
         DotFun<Place> places, PendingEntries pending, PersistentMap<Bytes, DotFun<Seen>> consumers)
         implements Weighed {
 
-    static final StreamGroup EMPTY =
+    public static final StreamGroup EMPTY =
             new StreamGroup(DotFun.empty(), PendingEntries.EMPTY, PersistentMap.empty());
 
     /// @param last the greatest delivered id, or the id after which the group began

@@ -4,6 +4,7 @@ import io.minidote.base.Weighed;
 import io.minidote.clock.Dot;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
+import io.minidote.crdt.dots.Stamp;
 import java.util.List;
 
 /// The entries that one replica has added to a stream. Their ids and their dots ascend, so entries

@@ -8,6 +8,8 @@ import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
 import io.minidote.clock.ReplicaId;
 import io.minidote.crdt.StreamOperation.Claimed;
+import io.minidote.crdt.dots.Codes;
+import io.minidote.crdt.dots.DotFun;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;

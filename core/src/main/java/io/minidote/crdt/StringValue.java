@@ -1,6 +1,7 @@
 package io.minidote.crdt;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.PatchedBytes;
 import io.minidote.base.Weighed;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
@@ -9,6 +10,13 @@ import io.minidote.clock.DotSet;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
+import io.minidote.crdt.dots.Adjusted;
+import io.minidote.crdt.dots.Beaten;
+import io.minidote.crdt.dots.DotFun;
+import io.minidote.crdt.dots.MixedSum;
+import io.minidote.crdt.dots.OriginTotals;
+import io.minidote.crdt.dots.Stamp;
+import io.minidote.crdt.dots.Sums;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -361,8 +369,12 @@ public record StringValue(Adjusted<Bytes> adjusted, Edits edits)
                     : Optional.empty();
         }
         return integer.isPresent()
-                ? Optional.of(Decimal.rounded(((MixedSum) Sums.plus(integer.getAsLong(), increments)).together()))
-                : Decimal.read(bytes).map(number -> Decimal.rounded(number.exact().add(MixedSum.decimals(increments))));
+                ? Optional.of(
+                        Decimal.rounded(
+                                ((MixedSum) Sums.plus(integer.getAsLong(), increments)).together()))
+                : Decimal.read(bytes)
+                        .map(number ->
+                                Decimal.rounded(number.exact().add(MixedSum.decimals(increments))));
     }
 
     /// The visible number, if it fits into 64 bits.

@@ -6,6 +6,12 @@ import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
 import io.minidote.crdt.StringValue.Effect;
 import io.minidote.crdt.StringValue.Operation;
+import io.minidote.crdt.dots.Adjusted;
+import io.minidote.crdt.dots.Codes;
+import io.minidote.crdt.dots.DotFun;
+import io.minidote.crdt.dots.MixedSum;
+import io.minidote.crdt.dots.OriginTotals;
+import io.minidote.crdt.dots.Stamp;
 import java.util.List;
 import java.util.Optional;
 

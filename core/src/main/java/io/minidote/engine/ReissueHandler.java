@@ -5,7 +5,7 @@ import io.minidote.broadcast.Tagged;
 import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
-import io.minidote.crdt.Stamp;
+import io.minidote.crdt.dots.Stamp;
 import io.minidote.execution.ReissuedDots;
 import io.minidote.execution.TransactionBuilder;
 import io.minidote.membership.RemovalDecision;

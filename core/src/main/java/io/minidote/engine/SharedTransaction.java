@@ -10,7 +10,7 @@ import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.VectorClock;
 import io.minidote.codec.GrowingFrame;
-import io.minidote.crdt.Stamp;
+import io.minidote.crdt.dots.Stamp;
 import io.minidote.execution.TransactionBuilder;
 import io.minidote.membership.Seat;
 import io.minidote.replica.CallId;

@@ -11,7 +11,7 @@ import io.minidote.crdt.DataTypes;
 import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.Prepared;
-import io.minidote.crdt.Stamp;
+import io.minidote.crdt.dots.Stamp;
 import io.minidote.membership.Membership;
 import io.minidote.replica.Change;
 import io.minidote.replica.Intent;

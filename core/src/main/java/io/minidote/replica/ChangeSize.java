@@ -2,7 +2,6 @@ package io.minidote.replica;
 
 import io.minidote.base.Bytes;
 import io.minidote.crdt.Elements;
-import io.minidote.crdt.OperationParts;
 import java.util.List;
 
 /// The size of the changes of one request, measured before the writer runs them.
@@ -30,7 +29,7 @@ public final class ChangeSize {
             size.changes++;
             size.addBytes(change.key().bucket());
             size.addBytes(change.key().key());
-            OperationParts.forEach(change.operation(), size::add);
+            OperationWalk.forEach(change.operation(), size::add);
         }
         return size;
     }

@@ -6,7 +6,7 @@ import io.minidote.base.Weighed;
 import io.minidote.clock.HybridTime;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.Key;
-import io.minidote.crdt.Stamp;
+import io.minidote.crdt.dots.Stamp;
 import io.minidote.membership.Upgrade;
 import io.minidote.store.KeyMap;
 import io.minidote.store.Layout;

@@ -6,8 +6,8 @@ import io.minidote.clock.CausalWriter;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.DataTypes;
-import io.minidote.crdt.Stamp;
 import io.minidote.crdt.StringValue;
+import io.minidote.crdt.dots.Stamp;
 import io.minidote.store.Form;
 import java.util.Arrays;
 

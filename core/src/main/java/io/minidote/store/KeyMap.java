@@ -158,7 +158,7 @@ public interface KeyMap<V extends Weighed> extends Weighed {
 
         Optional<V> find(Bytes key);
 
-        void put(Bytes key, V value);
+        public void put(Bytes key, V value);
 
         void remove(Bytes key);
 
@@ -211,7 +211,7 @@ public interface KeyMap<V extends Weighed> extends Weighed {
         default void fetch(int[] places, int count) {}
 
         /// The content as it is now; later changes don't show in it.
-        KeyMap<V> build();
+        public KeyMap<V> build();
 
         /// The growth of the memory for old versions since the last call, in bytes.
         ///

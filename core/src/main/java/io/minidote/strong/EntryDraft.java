@@ -12,7 +12,7 @@ import io.minidote.clock.VectorClock;
 import io.minidote.codec.ClockText;
 import io.minidote.codec.FrameCodec;
 import io.minidote.codec.GrowingFrame;
-import io.minidote.crdt.Stamp;
+import io.minidote.crdt.dots.Stamp;
 import io.minidote.execution.DraftedState;
 import io.minidote.execution.TransactionBuilder;
 import io.minidote.replica.Intent;

@@ -4,7 +4,7 @@ import io.minidote.broadcast.Tagged;
 import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.VectorClock;
-import io.minidote.crdt.Stamp;
+import io.minidote.crdt.dots.Stamp;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -16,7 +16,7 @@ import io.minidote.crdt.AddWinsSet;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.ResettableCounter;
-import io.minidote.crdt.Stamp;
+import io.minidote.crdt.dots.Stamp;
 import io.minidote.fuzz.FuzzTarget;
 import io.minidote.membership.Membership;
 import io.minidote.state.Objects;

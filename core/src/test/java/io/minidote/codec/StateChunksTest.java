@@ -11,7 +11,7 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.AddWinsSet;
 import io.minidote.crdt.Key;
-import io.minidote.crdt.Stamp;
+import io.minidote.crdt.dots.Stamp;
 import io.minidote.membership.Membership;
 import io.minidote.state.Digest;
 import io.minidote.state.Objects;

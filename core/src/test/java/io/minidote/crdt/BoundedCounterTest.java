@@ -8,6 +8,8 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.BoundedCounter.Effect;
 import io.minidote.crdt.BoundedCounter.Operation;
+import io.minidote.crdt.dots.OriginTotals;
+import io.minidote.crdt.dots.Stamp;
 import java.math.BigInteger;
 import java.util.HashMap;
 import java.util.List;

@@ -8,6 +8,8 @@ import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.ReplicaNumbers;
 import io.minidote.clock.VectorClock;
+import io.minidote.crdt.dots.Stamp;
+import io.minidote.execution.Draft;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

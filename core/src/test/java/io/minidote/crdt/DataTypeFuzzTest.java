@@ -10,6 +10,7 @@ import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
+import io.minidote.crdt.dots.Stamp;
 import io.minidote.fuzz.FuzzTarget;
 import java.util.Map;
 import java.util.Random;

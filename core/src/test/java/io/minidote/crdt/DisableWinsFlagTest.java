@@ -1,6 +1,7 @@
 package io.minidote.crdt;
 
 import io.minidote.crdt.DisableWinsFlag.Operation;
+import io.minidote.crdt.dots.Stamp;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;

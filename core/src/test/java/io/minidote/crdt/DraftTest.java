@@ -9,6 +9,8 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.ResettableCounter.Effect;
 import io.minidote.crdt.ResettableCounter.Operation;
+import io.minidote.crdt.dots.Stamp;
+import io.minidote.execution.Draft;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.List;

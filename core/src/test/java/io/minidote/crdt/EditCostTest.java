@@ -8,6 +8,7 @@ import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
+import io.minidote.crdt.dots.Stamp;
 import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.Random;

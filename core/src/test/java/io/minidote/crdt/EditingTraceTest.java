@@ -8,6 +8,7 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Sequence.Effect;
 import io.minidote.crdt.Sequence.Operation;
+import io.minidote.crdt.dots.Stamp;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

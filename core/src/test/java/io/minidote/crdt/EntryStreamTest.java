@@ -10,6 +10,7 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.History.Event;
 import io.minidote.crdt.StreamOperation.Claimed;
+import io.minidote.crdt.dots.Stamp;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -12,6 +12,7 @@ import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Expiry.Operation;
+import io.minidote.crdt.dots.Stamp;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;

@@ -12,6 +12,8 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.RecursiveResetMap.Effect;
 import io.minidote.crdt.RecursiveResetMap.Operation;
+import io.minidote.crdt.dots.Stamp;
+import io.minidote.execution.Draft;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

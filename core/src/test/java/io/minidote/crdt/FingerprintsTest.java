@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.minidote.base.Bytes;
 import io.minidote.base.Fingerprint;
 import io.minidote.replica.Change;
+import io.minidote.replica.OperationWalk;
 import java.io.IOException;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
@@ -80,7 +81,7 @@ class FingerprintsTest {
         var lines = new ArrayList<String>();
         for (var operation : samples(argument(contract, 1), List.of())) {
             var change = new Change<>(new Key<>(Bytes.of("0"), WORD, type), (O) operation);
-            var print = OperationParts.addTo(new Fingerprint(), List.of(change)).finish();
+            var print = OperationWalk.addTo(new Fingerprint(), List.of(change)).finish();
             lines.add(
                     "%s %s %s"
                             .formatted(

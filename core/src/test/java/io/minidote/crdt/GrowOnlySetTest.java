@@ -3,6 +3,7 @@ package io.minidote.crdt;
 import io.minidote.base.Bytes;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.GrowOnlySet.Operation;
+import io.minidote.crdt.dots.Stamp;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;

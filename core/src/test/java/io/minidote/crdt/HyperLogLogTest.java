@@ -10,6 +10,10 @@ import io.minidote.clock.VectorClock;
 import io.minidote.crdt.History.Event;
 import io.minidote.crdt.HyperLogLog.Effect;
 import io.minidote.crdt.HyperLogLog.Operation;
+import io.minidote.crdt.dots.OriginTotals;
+import io.minidote.crdt.dots.Stamp;
+import io.minidote.crdt.registers.Claims;
+import io.minidote.crdt.registers.Ranks;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -50,9 +54,7 @@ class HyperLogLogTest extends CrdtContract<HyperLogLog, Operation, Effect> {
 
     private static SortedMap<Integer, Integer> ranks(Registers registers) {
         var ranks = new TreeMap<Integer, Integer>();
-        registers
-                .claims()
-                .forEach(claim -> ranks.put(Ranks.register(claim), Ranks.rank(claim)));
+        registers.claims().forEach(claim -> ranks.put(Ranks.register(claim), Ranks.rank(claim)));
         return ranks;
     }
 

@@ -10,6 +10,8 @@ import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Sequence.Effect;
+import io.minidote.crdt.dots.Stamp;
+import io.minidote.crdt.sequence.RunBounds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

@@ -10,6 +10,8 @@ import io.minidote.clock.VectorClock;
 import io.minidote.crdt.MapMeaning.Sample;
 import io.minidote.crdt.RecursiveResetMap.Effect;
 import io.minidote.crdt.RecursiveResetMap.Operation;
+import io.minidote.crdt.dots.OriginTotals;
+import io.minidote.crdt.dots.Stamp;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -7,6 +7,7 @@ import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
+import io.minidote.crdt.registers.Ranks;
 import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;

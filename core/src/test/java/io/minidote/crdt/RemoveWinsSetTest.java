@@ -9,6 +9,7 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.History.Event;
 import io.minidote.crdt.RemoveWinsSet.Operation;
+import io.minidote.crdt.dots.Stamp;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;

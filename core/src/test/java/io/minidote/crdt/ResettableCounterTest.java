@@ -8,6 +8,8 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.ResettableCounter.Effect;
 import io.minidote.crdt.ResettableCounter.Operation;
+import io.minidote.crdt.dots.OriginTotals;
+import io.minidote.crdt.dots.Stamp;
 import java.math.BigInteger;
 import java.util.List;
 import java.util.Map;

@@ -11,6 +11,7 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Sequence.Effect;
 import io.minidote.crdt.Sequence.Operation;
+import io.minidote.crdt.dots.Stamp;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

@@ -11,6 +11,8 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Sequence.Effect;
 import io.minidote.crdt.Sequence.Operation;
+import io.minidote.crdt.dots.Stamp;
+import io.minidote.crdt.sequence.RunLeaf;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

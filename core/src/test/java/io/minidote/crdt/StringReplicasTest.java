@@ -9,6 +9,8 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.StringValue.Effect;
 import io.minidote.crdt.StringValue.Operation;
+import io.minidote.crdt.dots.Stamp;
+import io.minidote.execution.Draft;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

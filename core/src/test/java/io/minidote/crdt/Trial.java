@@ -9,6 +9,8 @@ import io.minidote.clock.HybridClock;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
+import io.minidote.crdt.dots.Stamp;
+import io.minidote.execution.Draft;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -4,6 +4,7 @@ import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
+import io.minidote.crdt.dots.Stamp;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;

@@ -10,7 +10,6 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.AddWinsSet;
 import io.minidote.crdt.Key;
-import io.minidote.crdt.OperationParts;
 import io.minidote.crdt.ResettableCounter;
 import io.minidote.engine.Cluster.Asked;
 import io.minidote.engine.Cluster.Machine;
@@ -19,6 +18,7 @@ import io.minidote.replica.Change;
 import io.minidote.replica.Input;
 import io.minidote.replica.Intent;
 import io.minidote.replica.NamedRequest;
+import io.minidote.replica.OperationWalk;
 import io.minidote.replica.RequestId;
 import io.minidote.replica.Response;
 import io.minidote.state.DedupWindow;
@@ -131,7 +131,7 @@ class RequestsTest {
     /// Later releases must compute the same seal, and earlier ones read two replies.
     @Test
     void storedAnswerKeepsItsBytes() {
-        var content = OperationParts.addTo(new Fingerprint(), List.of(increment(1)));
+        var content = OperationWalk.addTo(new Fingerprint(), List.of(increment(1)));
         var replies = Bytes.of("\4:1\r\n\4:1\r\n");
         var stored = NamedRequest.of(REQUEST, Bytes.of("ann"), content, false).record(replies);
         assertThat(stored.request()).isEqualTo(REQUEST.bytes());

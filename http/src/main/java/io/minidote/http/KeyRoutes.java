@@ -1,13 +1,13 @@
 package io.minidote.http;
 
 import io.minidote.base.Bytes;
-import io.minidote.crdt.Beaten;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.DataTypes;
 import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.StringValue;
+import io.minidote.crdt.dots.Beaten;
 import io.minidote.doors.redis.protocol.Glob;
 import io.minidote.doors.users.Access.KeyUse;
 import io.minidote.doors.users.Users;

@@ -5,7 +5,6 @@ import io.minidote.base.Fingerprint;
 import io.minidote.base.Weighed;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.Key;
-import io.minidote.crdt.OperationParts;
 import io.minidote.doors.users.Access;
 import io.minidote.doors.users.Access.KeyUse;
 import io.minidote.doors.users.Identity;
@@ -15,6 +14,7 @@ import io.minidote.replica.Change;
 import io.minidote.replica.ChangeSize;
 import io.minidote.replica.Intent;
 import io.minidote.replica.NamedRequest;
+import io.minidote.replica.OperationWalk;
 import io.minidote.replica.RequestId;
 import io.minidote.replica.Response;
 import io.minidote.state.PointInTime;
@@ -137,7 +137,7 @@ final class ObjectUpdate {
     private NamedRequest named(RequestId id) {
         var user = call.user().map(Identity::name).orElse(NamedRequest.DEFAULT_USER);
         var content = new Fingerprint().add(form == Form.OBJECT ? "http object" : "http list");
-        return NamedRequest.of(id, user, OperationParts.addTo(content, changes), false);
+        return NamedRequest.of(id, user, OperationWalk.addTo(content, changes), false);
     }
 
     private Bytes remember(Applied applied) {

@@ -5,7 +5,6 @@ import io.minidote.base.Fingerprint;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.Key;
-import io.minidote.crdt.OperationParts;
 import io.minidote.execution.InteractiveTransaction;
 import io.minidote.limit.Allowance;
 import io.minidote.limit.Limit;
@@ -18,6 +17,7 @@ import io.minidote.node.Setting;
 import io.minidote.replica.Change;
 import io.minidote.replica.Intent;
 import io.minidote.replica.NamedRequest;
+import io.minidote.replica.OperationWalk;
 import io.minidote.replica.ReplicaAccess.Serving;
 import io.minidote.replica.RequestId;
 import io.minidote.replica.Response;
@@ -217,7 +217,7 @@ public final class Minidote extends Database implements AutoCloseable {
 
     /// @param content the changes or keys by which a repetition is recognized
     static Intent once(Intent intent, RequestId request, Object content) {
-        var print = OperationParts.addTo(new Fingerprint().add("java"), content);
+        var print = OperationWalk.addTo(new Fingerprint().add("java"), content);
         return intent.once(
                 NamedRequest.of(request, NamedRequest.DEFAULT_USER, print, true), _ -> Bytes.EMPTY);
     }

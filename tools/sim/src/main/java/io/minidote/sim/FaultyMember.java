@@ -10,7 +10,7 @@ import io.minidote.clock.VectorClock;
 import io.minidote.crdt.GrowOnlySet;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.LastWriterWinsRegister;
-import io.minidote.crdt.Stamp;
+import io.minidote.crdt.dots.Stamp;
 import io.minidote.replica.CallId;
 import io.minidote.replica.Change;
 import io.minidote.replica.Input;

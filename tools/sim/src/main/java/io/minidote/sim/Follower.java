@@ -5,7 +5,7 @@ import io.minidote.clock.Dot;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.StreamEntry;
 import io.minidote.crdt.StreamId;
-import io.minidote.crdt.StreamReaders;
+import io.minidote.crdt.stream.StreamReaders;
 import io.minidote.replica.CallId;
 import io.minidote.replica.Input;
 import io.minidote.replica.Intent;

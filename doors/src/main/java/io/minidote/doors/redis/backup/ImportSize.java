@@ -11,7 +11,7 @@ import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Field;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.Prepared;
-import io.minidote.crdt.Stamp;
+import io.minidote.crdt.dots.Stamp;
 import io.minidote.doors.redis.data.Slices;
 import io.minidote.doors.redis.rdb.Item;
 import io.minidote.doors.redis.rdb.Slice;

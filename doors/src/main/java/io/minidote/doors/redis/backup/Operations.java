@@ -1,6 +1,5 @@
 package io.minidote.doors.redis.backup;
 
-import io.minidote.crdt.Ranks;
 import io.minidote.base.Bytes;
 import io.minidote.crdt.AddWinsSet;
 import io.minidote.crdt.BoundedCounter;
@@ -28,6 +27,7 @@ import io.minidote.crdt.StreamId;
 import io.minidote.crdt.StreamOperation;
 import io.minidote.crdt.StringValue;
 import io.minidote.crdt.TwoPhaseSet;
+import io.minidote.crdt.registers.Ranks;
 import io.minidote.doors.redis.backup.Piece.Verb;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.replica.Writing;

@@ -2,7 +2,7 @@ package io.minidote.doors.redis.command;
 
 import io.minidote.base.Bytes;
 import io.minidote.clock.ReplicaId;
-import io.minidote.crdt.StreamReaders;
+import io.minidote.crdt.stream.StreamReaders;
 import io.minidote.shard.ShardMap;
 import java.util.Collection;
 import org.jspecify.annotations.Nullable;

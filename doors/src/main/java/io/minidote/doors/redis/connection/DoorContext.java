@@ -2,7 +2,7 @@ package io.minidote.doors.redis.connection;
 
 import io.minidote.base.Bytes;
 import io.minidote.clock.ReplicaId;
-import io.minidote.crdt.StreamReaders;
+import io.minidote.crdt.stream.StreamReaders;
 import io.minidote.doors.redis.backpressure.OutputBudget;
 import io.minidote.doors.redis.backpressure.Pause;
 import io.minidote.doors.redis.backpressure.WaitingLine;

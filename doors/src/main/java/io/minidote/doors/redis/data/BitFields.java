@@ -1,11 +1,11 @@
 package io.minidote.doors.redis.data;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.PatchedBytes;
 import io.minidote.crdt.BitField;
 import io.minidote.crdt.BitField.Overflow;
 import io.minidote.crdt.Edit;
 import io.minidote.crdt.Key;
-import io.minidote.crdt.PatchedBytes;
 import io.minidote.crdt.StringValue;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Command.Keys;

@@ -1,8 +1,8 @@
 package io.minidote.doors.redis.data;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.PatchedBytes;
 import io.minidote.crdt.Edit;
-import io.minidote.crdt.PatchedBytes;
 import io.minidote.doors.heap.FreeHeap;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Command.Keys;

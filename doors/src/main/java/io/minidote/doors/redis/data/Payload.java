@@ -12,11 +12,11 @@ import io.minidote.codec.Seal;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.DataTypes;
-import io.minidote.crdt.Draft;
 import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Prepared;
-import io.minidote.crdt.Stamp;
+import io.minidote.crdt.dots.Stamp;
 import io.minidote.doors.heap.FreeHeap;
+import io.minidote.execution.Draft;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,8 +1,8 @@
 package io.minidote.doors.redis.data;
 
-import io.minidote.crdt.Ranks;
 import io.minidote.base.Bytes;
 import io.minidote.crdt.Registers;
+import io.minidote.crdt.registers.Ranks;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.stream.IntStream;

@@ -5,7 +5,7 @@ import io.minidote.crdt.EntryStream;
 import io.minidote.crdt.StreamEntry;
 import io.minidote.crdt.StreamGroup;
 import io.minidote.crdt.StreamId;
-import io.minidote.crdt.StreamProducers;
+import io.minidote.crdt.stream.StreamProducers;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Command.Keys;
 import io.minidote.doors.redis.command.Command.Manner;

@@ -4,7 +4,7 @@ import io.minidote.crdt.EntryStream;
 import io.minidote.crdt.StreamGroup;
 import io.minidote.crdt.StreamId;
 import io.minidote.crdt.StreamOperation;
-import io.minidote.crdt.StreamProducers;
+import io.minidote.crdt.stream.StreamProducers;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,10 +1,10 @@
 package io.minidote.doors.redis.export;
 
-import io.minidote.crdt.Ranks;
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
 import io.minidote.crdt.HyperLogLog;
 import io.minidote.crdt.Registers;
+import io.minidote.crdt.registers.Ranks;
 import java.util.Arrays;
 import java.util.stream.IntStream;
 
@@ -62,9 +62,7 @@ final class HyperLogLogString {
         for (var claim : claims) {
             var bit = Ranks.register(claim) * RANK_BITS;
             var at = HEADER + bit / Byte.SIZE;
-            for (var bits = Ranks.rank(claim) << (bit % Byte.SIZE);
-                    bits != 0;
-                    bits >>= Byte.SIZE) {
+            for (var bits = Ranks.rank(claim) << (bit % Byte.SIZE); bits != 0; bits >>= Byte.SIZE) {
                 bytes[at++] |= (byte) bits;
             }
         }

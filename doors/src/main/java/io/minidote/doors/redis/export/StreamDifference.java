@@ -4,7 +4,7 @@ import io.minidote.base.Bytes;
 import io.minidote.crdt.EntryStream;
 import io.minidote.crdt.StreamGroup;
 import io.minidote.crdt.StreamId;
-import io.minidote.crdt.StreamProducers;
+import io.minidote.crdt.stream.StreamProducers;
 import io.minidote.doors.redis.export.ChangedParts.GroupConsumer;
 import io.minidote.doors.redis.export.ChangedParts.PendingEntry;
 import io.minidote.state.Location;

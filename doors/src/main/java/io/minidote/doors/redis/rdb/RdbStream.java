@@ -2,8 +2,8 @@ package io.minidote.doors.redis.rdb;
 
 import io.minidote.base.Bytes;
 import io.minidote.crdt.StreamId;
-import io.minidote.crdt.StreamProducers;
-import io.minidote.crdt.StreamProducers.Figure;
+import io.minidote.crdt.stream.StreamProducers;
+import io.minidote.crdt.stream.StreamProducers.Figure;
 import io.minidote.doors.heap.FreeHeap;
 import io.minidote.doors.redis.rdb.Slice.Kind;
 import java.io.IOException;

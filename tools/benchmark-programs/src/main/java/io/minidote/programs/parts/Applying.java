@@ -2,7 +2,7 @@ package io.minidote.programs.parts;
 
 import io.minidote.clock.Dot;
 import io.minidote.crdt.AddWinsSet;
-import io.minidote.crdt.Stamp;
+import io.minidote.crdt.dots.Stamp;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.Param;
 import org.openjdk.jmh.annotations.Scope;

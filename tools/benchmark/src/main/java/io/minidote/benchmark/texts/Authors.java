@@ -11,7 +11,7 @@ import io.minidote.clock.VectorClock;
 import io.minidote.codec.FrameCodec;
 import io.minidote.crdt.Prepared;
 import io.minidote.crdt.Sequence;
-import io.minidote.crdt.Stamp;
+import io.minidote.crdt.dots.Stamp;
 import io.minidote.transaction.Effect;
 import io.minidote.transaction.Transaction;
 import java.io.IOException;

@@ -1,0 +1,216 @@
+package io.minidote.crdt.dots;
+
+import io.minidote.base.Weighed;
+import io.minidote.clock.CausalReader;
+import io.minidote.clock.CausalWriter;
+import io.minidote.clock.Dot;
+import io.minidote.clock.DotSet;
+import io.minidote.clock.HybridTime;
+import io.minidote.clock.ReplicaId;
+import io.minidote.clock.VectorClock;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/// A value for which the newest assignment wins, and increments that add to every assignment whose
+/// issuer had not seen them.
+///
+/// The visible value is the newest assignment that no assignment or reset has seen, plus the
+/// increments that neither its issuer nor any reset has seen. Without an assignment, increments
+/// count from 0. So an increment concurrent with an assignment survives it.
+///
+/// An increment that an assignment has seen is still needed: it adds to a concurrent assignment,
+/// which may win. Therefore only resets permanently undo increments and allow totals to be dropped,
+/// and a value that is incremented and assigned in turn keeps one total per origin. A total can't
+/// be dropped merely because every remaining assignment has seen all of it: its origin may add to
+/// it at any time, in the frame that it knows, and the totals in later effects would no longer be
+/// comparable.
+///
+/// @param assigned the assignments that no later update has seen, nearly always one or none
+/// @param totals the sums of the increments, per origin
+public record Adjusted<V extends Weighed>(
+        DotFun<Adjusted.Assigned<V>> assigned, OriginTotals totals) implements Weighed {
+
+    private static final Adjusted<?> NOTHING =
+            new Adjusted<Weighed>(DotFun.empty(), OriginTotals.NONE);
+
+    /// @param packed the time of its issue, as [HybridTime] packs it, because there are millions of
+    ///   these
+    /// @param bases the increments that its issuer had seen and that are not undone; they do not
+    ///   add to the value
+    public record Assigned<V extends Weighed>(long packed, V value, List<OriginTotals.Base> bases)
+            implements DotFun.Timed {
+        public Assigned {
+            bases = List.copyOf(bases);
+        }
+
+        public Assigned(HybridTime time, V value, List<OriginTotals.Base> bases) {
+            this(time.packed(), value, bases);
+        }
+
+        @Override
+        public HybridTime time() {
+            return new HybridTime(packed);
+        }
+
+        @Override
+        public long weight() {
+            return Weighed.object(16) + value.weight() + Weighed.list(bases);
+        }
+    }
+
+    @SuppressWarnings("unchecked") // holds nothing, so it holds only Vs
+    public static <V extends Weighed> Adjusted<V> nothing() {
+        return (Adjusted<V>) NOTHING;
+    }
+
+    /// @param seen the increments its issuer had seen, except in its own transaction
+    public Adjusted<V> assign(V value, List<OriginTotals.Seen> seen, Stamp stamp) {
+        return assignOn(value, seen.isEmpty() ? List.of() : bases(seen, stamp.seen()), stamp);
+    }
+
+    /// @param seen the increments its issuer had seen, and all of its own replica
+    public Adjusted<V> assignOn(V value, List<OriginTotals.Base> seen, Stamp stamp) {
+        var added = new Assigned<>(stamp.time(), value, totals.relevant(seen));
+        return new Adjusted<>(assigned.withoutSeen(stamp).with(stamp.dot(), added), totals);
+    }
+
+    private static List<OriginTotals.Base> bases(List<OriginTotals.Seen> seen, VectorClock clock) {
+        var bases = new OriginTotals.Base[seen.size()];
+        for (var i = 0; i < bases.length; i++) {
+            var of = seen.get(i);
+            bases[i] = new OriginTotals.Base(of.origin(), clock.get(of.origin()), of.total());
+        }
+        return List.of(bases);
+    }
+
+    /// @param begins whether a frame begins with it: see [OriginTotals]
+    public Adjusted<V> increment(Number n, boolean begins, Dot dot) {
+        return of(assigned, totals.plus(n, begins, dot));
+    }
+
+    /// @param seen the increments its issuer had seen, except in its own transaction
+    public Adjusted<V> reset(List<OriginTotals.Seen> seen, Stamp stamp) {
+        return of(assigned.withoutSeen(stamp), totals.without(seen, stamp));
+    }
+
+    public Adjusted<V> merge(VectorClock mine, Adjusted<V> other, VectorClock theirs) {
+        return of(
+                assigned.merge(mine, other.assigned, theirs),
+                totals.merge(mine, other.totals, theirs));
+    }
+
+    public Adjusted<V> stabilize(VectorClock stable) {
+        return stabilize(DotFun.withoutBeaten(assigned, stable), stable);
+    }
+
+    /// @param left the assignments that may still become visible
+    public Adjusted<V> stabilize(DotFun<Assigned<V>> left, VectorClock stable) {
+        var rest = totals.stabilize(stable);
+        return left == assigned && rest == totals ? this : of(left, rest);
+    }
+
+    /// See `Crdt.withoutUndone`.
+    public Adjusted<V> withoutUndone(Set<ReplicaId> origins, VectorClock known) {
+        var rest = totals.withoutUndone(origins, known);
+        return rest == totals ? this : of(assigned, rest);
+    }
+
+    /// Of several assignments all but one are beaten.
+    public boolean isUnstable() {
+        return !(assigned instanceof DotFun.Entry || assigned.isEmpty())
+                || !totals.isEmpty() && !totals.awaitsStability().isEmpty();
+    }
+
+    public DotSet awaitsStability() {
+        return awaitsStability(DotFun.beaten(assigned));
+    }
+
+    /// @param beaten the assignments that can be dropped once they are stable
+    public DotSet awaitsStability(DotSet beaten) {
+        if (beaten.isEmpty() && totals.isEmpty()) {
+            return beaten; // nearly always
+        }
+        return beaten.with(totals.awaitsStability()).firsts();
+    }
+
+    /// Drops bases that have no effect beside `totals`, so that equal histories give equal states.
+    private static <V extends Weighed> Adjusted<V> of(
+            DotFun<Assigned<V>> assigned, OriginTotals totals) {
+        var some =
+                !assigned.isEmpty() && assigned.anyMatch(entry -> !entry.value().bases().isEmpty());
+        return new Adjusted<>(
+                some
+                        ? assigned.map(value ->
+                                new Assigned<>(
+                                        value.time(),
+                                        value.value(),
+                                        totals.relevant(value.bases())))
+                        : assigned,
+                totals);
+    }
+
+    /// Whether all increments that are still known are integers.
+    public boolean areWhole() {
+        return totals.areWhole()
+                && !assigned.anyMatch(entry -> !OriginTotals.areWhole(entry.value().bases()));
+    }
+
+    public boolean exists() {
+        return !assigned.isEmpty() || totals.live();
+    }
+
+    public boolean isEmpty() {
+        return assigned.isEmpty() && totals.isEmpty();
+    }
+
+    /// The newest assigned value; empty if there are only increments.
+    public Optional<V> newest() {
+        var newest = DotFun.newest(assigned);
+        return newest.isEmpty() ? Optional.empty() : Optional.of(newest.get().value().value());
+    }
+
+    /// The sum of the increments that clients see.
+    public Number sum() {
+        var newest = DotFun.newest(assigned);
+        return newest.isEmpty() ? totals.sum() : totals.sum(newest.get().value().bases());
+    }
+
+    /// Whether an assignment at `time`, whose issuer had seen the dots that `saw` accepts, would
+    /// lose against another one here.
+    public boolean hasNewer(Predicate<Dot> saw, HybridTime time) {
+        return DotFun.hasNewer(assigned.without(saw), time);
+    }
+
+    @Override
+    public long weight() {
+        return Weighed.object(8) + assigned.weight() + totals.weight();
+    }
+
+    public void write(CausalWriter out, BiConsumer<CausalWriter, V> writeValue, Codes.Sum form) {
+        assigned.write(
+                out,
+                (_, value) -> {
+                    out.writeVarint(value.packed());
+                    writeValue.accept(out, value.value());
+                    OriginTotals.writeBases(out, value.bases(), form);
+                });
+        totals.write(out, form);
+    }
+
+    public static <V extends Weighed> Adjusted<V> read(
+            CausalReader in, Function<CausalReader, V> readValue, Codes.Sum form) {
+        DotFun<Assigned<V>> assigned =
+                DotFun.read(
+                        in,
+                        _ ->
+                                new Assigned<>(
+                                        in.readVarint(Long.MAX_VALUE, "a time"),
+                                        readValue.apply(in),
+                                        OriginTotals.readBases(in, form)));
+        return new Adjusted<>(assigned, OriginTotals.read(in, form));
+    }
+}

@@ -1,0 +1,127 @@
+package io.minidote.crdt.dots;
+
+import io.minidote.base.PersistentSortedSet;
+import io.minidote.base.Weighed;
+import io.minidote.clock.Dot;
+import io.minidote.clock.DotSet;
+import io.minidote.clock.ReplicaId;
+import io.minidote.clock.VectorClock;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.ObjIntConsumer;
+
+/// An index of the parts of an object with metadata that can be dropped later, by the dots that
+/// must become stable first. So the time to stabilize depends on the parts that change, not on the
+/// size of the object.
+///
+/// It is derived from the parts and contains nothing else.
+///
+/// @param waits the result of `Crdt.awaitsStability` for each part: the first dot of each replica
+public record Waits<K extends Comparable<K> & Weighed>(PersistentSortedSet<Waits.Wait<K>> waits)
+        implements Weighed {
+
+    private static final Waits<?> NONE = new Waits<>(PersistentSortedSet.<Wait<NoKey>>empty());
+
+    /// The key type of the empty index, which has no keys.
+    private enum NoKey implements Weighed {
+        ;
+
+        @Override
+        public long weight() {
+            return 0;
+        }
+    }
+
+    public record Wait<K extends Comparable<K> & Weighed>(Dot dot, K key)
+            implements Comparable<Wait<K>>, Weighed {
+
+        @Override
+        public int compareTo(Wait<K> other) {
+            var order = dot.compareTo(other.dot);
+            return order != 0 ? order : key.compareTo(other.key);
+        }
+
+        /// The part already counts the dot and the key.
+        @Override
+        public long weight() {
+            return Weighed.object(8);
+        }
+    }
+
+    @SuppressWarnings("unchecked") // holds nothing, so it holds only Ks
+    public static <K extends Comparable<K> & Weighed> Waits<K> none() {
+        return (Waits<K>) NONE;
+    }
+
+    /// The index for many parts, in any order.
+    public static <K extends Comparable<K> & Weighed> Waits<K> of(List<Wait<K>> waits) {
+        if (waits.isEmpty()) {
+            return none();
+        }
+        var sorted = new ArrayList<>(waits);
+        sorted.sort(null);
+        return new Waits<>(PersistentSortedSet.of(sorted));
+    }
+
+    @Override
+    public long weight() {
+        return waits.isEmpty() ? 0 : Weighed.object(4) + waits.weight();
+    }
+
+    /// Updates the index for a part that awaited `before` and now awaits `after`.
+    public Waits<K> with(K key, DotSet before, DotSet after) {
+        if (before.equals(after)) {
+            return this;
+        }
+        var changed = waits.without(of(key, before)).with(of(key, after));
+        return changed.isEmpty() ? none() : new Waits<>(changed);
+    }
+
+    /// One entry for each replica with an event that the part awaits.
+    public static <K extends Comparable<K> & Weighed> List<Wait<K>> of(K key, DotSet dots) {
+        return switch (dots.firsts()) {
+            case Dot dot -> List.of(new Wait<>(dot, key)); // nearly always
+            case DotSet.Several(var several) ->
+                    several.isEmpty()
+                            ? List.of()
+                            : several.stream().map(dot -> new Wait<>(dot, key)).toList();
+        };
+    }
+
+    /// The parts with metadata that can be dropped now.
+    public Set<K> due(VectorClock stable) {
+        var due = new LinkedHashSet<K>();
+        forEachReplica((replica, from) -> {
+            var upTo = stable.get(replica);
+            var to =
+                    waits.count(wait -> {
+                        var order = wait.dot.replica().compareTo(replica);
+                        return order < 0 || order == 0 && wait.dot.counter() <= upTo;
+                    });
+            waits.slice(from, Math.max(from, to)).forEach(wait -> due.add(wait.key));
+        });
+        return due;
+    }
+
+    /// The first dot of each replica that any part awaits.
+    public DotSet firsts() {
+        if (waits.isEmpty()) {
+            return DotSet.EMPTY;
+        }
+        var firsts = new ArrayList<Dot>();
+        forEachReplica((_, from) -> firsts.add(waits.at(from).dot));
+        return DotSet.of(firsts);
+    }
+
+    /// Passes each replica, and the index at which its dots begin, to `action`.
+    private void forEachReplica(ObjIntConsumer<ReplicaId> action) {
+        var from = 0;
+        while (from < waits.size()) {
+            var replica = waits.at(from).dot.replica();
+            action.accept(replica, from);
+            from = waits.count(wait -> wait.dot.replica().compareTo(replica) <= 0);
+        }
+    }
+}

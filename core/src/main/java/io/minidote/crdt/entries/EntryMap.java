@@ -1,0 +1,565 @@
+package io.minidote.crdt.entries;
+
+import io.minidote.base.ByteTree;
+import io.minidote.base.Bytes;
+import io.minidote.base.PersistentMap;
+import io.minidote.base.PersistentSortedSet;
+import io.minidote.base.TreeCursor;
+import io.minidote.base.TreeEditor;
+import io.minidote.base.TreeEntry;
+import io.minidote.base.Weighed;
+import io.minidote.clock.CausalReader;
+import io.minidote.clock.CausalWriter;
+import io.minidote.clock.DotSet;
+import io.minidote.clock.ReplicaNumbers;
+import io.minidote.clock.VectorClock;
+import io.minidote.crdt.dots.Stamp;
+import io.minidote.crdt.dots.Waits;
+import io.minidote.crdt.dots.WaitsEditor;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Set;
+import java.util.StringJoiner;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// The entries of a set, a sorted set or a map: an immutable map whose values are bytes in a
+/// [ByteTree], in the order of their [places][PersistentMap#place].
+///
+/// An update finds one entry, decodes it, applies the rule of its type, and encodes it. Concurrent
+/// values, increments and removals that are not yet stable only make an entry longer.
+public final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed>
+        implements Weighed {
+
+    /// This object with its numbers, its bound and a decoded entry.
+    private static final long OWN_WEIGHT = 300;
+
+    /// @param beside another entry with the same name, such as the expiry of a string
+    private record Decoded<K, V>(K key, V value, @Nullable Decoded<K, V> beside) {}
+
+    private final EntryForm<K, V> form;
+    private final ByteTree tree;
+
+    /// The replicas that the entries name. They never change.
+    private final ReplicaNumbers numbers;
+
+    /// The [large][EntryForm#isLarge] values. Their entries end behind the key.
+    private final PersistentMap<K, V> large;
+
+    private final Waits<K> waits;
+    private final DotSet awaited;
+
+    /// Null in a small map from a record, which is quickly searched instead.
+    private final @Nullable EntryBound bound;
+
+    /// A copy of the entries that are no [traces][EntryForm#isTrace]; null unless most entries
+    /// await stability. It does not count as weight.
+    private final @Nullable ByteTree living;
+
+    /// The entry that was used last: a command needs its entry several times. Threads replace it
+    /// without ordering.
+    private @Nullable Decoded<K, V> latest;
+
+    private EntryMap(
+            EntryForm<K, V> form,
+            ByteTree tree,
+            ReplicaNumbers numbers,
+            PersistentMap<K, V> large,
+            Waits<K> waits,
+            DotSet awaited,
+            @Nullable EntryBound bound,
+            @Nullable ByteTree living) {
+        this.form = form;
+        this.tree = tree;
+        this.numbers = numbers;
+        this.large = large;
+        this.waits = waits;
+        this.awaited = awaited;
+        this.bound = bound;
+        this.living = living;
+    }
+
+    public static <K extends Comparable<K> & Weighed, V extends Weighed> EntryMap<K, V> empty(
+            EntryForm<K, V> form) {
+        return new EntryMap<>(
+                form,
+                ByteTree.NARROW,
+                new ReplicaNumbers(),
+                PersistentMap.empty(),
+                Waits.none(),
+                DotSet.EMPTY,
+                EntryBound.NONE,
+                null);
+    }
+
+    public int size() {
+        return tree.size();
+    }
+
+    @Override
+    public long weight() {
+        return tree.isEmpty() ? 0 : OWN_WEIGHT + tree.weight() + large.weight() + waits.weight();
+    }
+
+    // --- reading
+
+    /// For readers of names alone.
+    public ByteTree tree() {
+        return tree;
+    }
+
+    /// The entries, perhaps without the traces of removals. These are at most three quarters of a
+    /// large tree.
+    public ByteTree living() {
+        return living == null ? tree : living;
+    }
+
+    /// Whether most entries are traces. Then a reset changes the others instead of copying these.
+    public boolean isSparse() {
+        return living().size() < size() / 2;
+    }
+
+    private TreeCursor seek(K key) {
+        return tree.seek(PersistentMap.place(key), form.name(key));
+    }
+
+    public boolean contains(K key) {
+        return seek(key).isFound();
+    }
+
+    public V get(K key) {
+        for (var known = latest; known != null; known = known.beside()) {
+            if (known.key().equals(key)) {
+                return known.value();
+            }
+        }
+        return find(key);
+    }
+
+    private V find(K key) {
+        var at = seek(key);
+        if (!at.isFound()) {
+            return form.nothing(key);
+        }
+        var in = reader(at);
+        var _ = form.readKey(form.name(key), in);
+        var value = value(key, at, in);
+        latest = remember(latest, key, value);
+        return value;
+    }
+
+    /// The successor of a [#latest] entry. A long name is not kept a second time.
+    private @Nullable Decoded<K, V> remember(@Nullable Decoded<K, V> known, K key, V value) {
+        var name = form.name(key);
+        if (known == null || !form.name(known.key()).equals(name)) {
+            return name.length() <= ByteTree.SMALL_BYTES ? new Decoded<>(key, value, null) : null;
+        }
+        var beside =
+                known.key().equals(key)
+                        ? known.beside()
+                        : new Decoded<>(known.key(), known.value(), null);
+        return new Decoded<>(key, value, beside);
+    }
+
+    private CausalReader reader(TreeEntry entry) {
+        var in = new CausalReader(entry.leaf(), numbers);
+        in.returnTo(entry.valueFrom());
+        return in;
+    }
+
+    private V value(K key, TreeEntry entry, CausalReader in) {
+        return !large.isEmpty() && in.position() == entry.valueTo()
+                ? large.find(key).orElseThrow()
+                : form.read(key, in);
+    }
+
+    public K key(TreeEntry entry) {
+        return form.readKey(entry.name(), reader(entry));
+    }
+
+    public void decode(TreeEntry entry, BiConsumer<K, V> action) {
+        var in = reader(entry);
+        var key = form.readKey(entry.name(), in);
+        action.accept(key, value(key, entry, in));
+    }
+
+    /// In the order of places.
+    public void forEach(BiConsumer<K, V> action) {
+        for (var at = tree.at(0); at.hasEntry(); at.next()) {
+            decode(at, action);
+        }
+    }
+
+    /// The [#living] entries in the order of keys.
+    public void forEachLiving(BiConsumer<K, V> action) {
+        living().forEachByName(entry -> decode(entry, action));
+    }
+
+    /// Passes the keys of this map and another one to `action`, each once with its value here.
+    public void forEachOfBoth(EntryMap<K, V> other, BiConsumer<K, V> action) {
+        forEach(action);
+        for (var at = other.tree.at(0); at.hasEntry(); at.next()) {
+            var key = other.key(at);
+            if (!contains(key)) {
+                action.accept(key, form.nothing(key));
+            }
+        }
+    }
+
+    /// See [PersistentMap#walk]. A walk that takes all entries at once may skip the traces.
+    public long walk(long place, int count, Consumer<TreeEntry> action) {
+        PersistentMap.checkWalk(count);
+        if (!PersistentMap.isPlace(place)) {
+            return PersistentMap.START;
+        }
+        var left = count;
+        var before = -1L;
+        var entries = count >= size() ? living() : tree;
+        for (var at = entries.seek(place, Bytes.EMPTY); at.hasEntry(); at.next()) {
+            if (left-- <= 0 && at.order() != before) {
+                return at.order();
+            }
+            before = at.order();
+            action.accept(at);
+        }
+        return PersistentMap.START;
+    }
+
+    // --- stability and resets
+
+    /// See `Crdt.awaitsStability`.
+    public DotSet awaitsStability() {
+        return awaited;
+    }
+
+    /// The keys with metadata that waits for an event in `stable`.
+    public Set<K> awaiting(VectorClock stable) {
+        return awaited.isEmpty() ? Collections.emptySet() : waits.due(stable);
+    }
+
+    private EntryBound bound() {
+        if (bound != null) {
+            return bound;
+        }
+        var all = new EntryBound[] {EntryBound.NONE};
+        forEach((_, value) -> all[0] = all[0].with(0, false, form.dots(value), 0));
+        return all[0];
+    }
+
+    /// The bound with an index if the map is large, and without one if it has become small.
+    private EntryBound indexedBound() {
+        var all = bound();
+        if (all.index() != null) {
+            return size() < ResetIndex.FROM / 2
+                    ? new EntryBound(all.dots(), all.named(), null)
+                    : all;
+        }
+        if (size() < ResetIndex.FROM) {
+            return all;
+        }
+        var index = new ResetIndex[] {ResetIndex.of(all.dots(), all.named(), size())};
+        if (index[0].named() != null) {
+            BiConsumer<K, V> add =
+                    (key, _) -> index[0] = index[0].withNamed(PersistentMap.place(key), size());
+            forEachToRead(all, null, named(add));
+        }
+        return new EntryBound(all.dots(), all.named(), index[0]);
+    }
+
+    /// Whether a reset must name some entries: see [EntryForm#dots].
+    public boolean needsNames() {
+        return bound().named() > 0;
+    }
+
+    /// Passes these entries to `action`, perhaps without the traces.
+    public void forEachNamed(BiConsumer<K, V> action) {
+        if (isSparse()) {
+            forEachLiving(named(action));
+        } else {
+            forEachToRead(bound(), null, named(action));
+        }
+    }
+
+    private BiConsumer<K, V> named(BiConsumer<K, V> action) {
+        return (key, value) -> {
+            if (form.dots(value) == null) {
+                action.accept(key, value);
+            }
+        };
+    }
+
+    /// Passes the entries to `action` of which a reset may leave something.
+    public void forEachLeftBy(Stamp reset, BiConsumer<K, V> action) {
+        var all = bound();
+        forEachToRead(all, reset.sawAll(all.dots()) ? null : reset, action);
+    }
+
+    /// See [ResetIndex#places].
+    private void forEachToRead(EntryBound all, @Nullable Stamp reset, BiConsumer<K, V> action) {
+        if (reset == null && all.named() == 0) {
+            return;
+        }
+        var places = all.index() == null ? null : all.index().places(reset);
+        if (places == null) {
+            forEach(action);
+            return;
+        }
+        for (var place : places) {
+            for (var at = tree.seek(place, Bytes.EMPTY);
+                    at.hasEntry() && at.order() == place;
+                    at.next()) {
+                decode(at, action);
+            }
+        }
+    }
+
+    /// The [#living] entries for this map, after a change that has left them as `kept`.
+    private @Nullable ByteTree findLiving(@Nullable TreeEditor kept) {
+        var unstable = (long) waits.waits().size();
+        if (tree.isSmall() || 4 * unstable <= (kept == null ? 3L : 2L) * size()) {
+            return null;
+        }
+        if (kept != null) {
+            return kept.build();
+        }
+        var found = ByteTree.NARROW.edit();
+        for (var at = tree.at(0); at.hasEntry(); at.next()) {
+            var in = reader(at);
+            if (!form.isTrace(value(form.readKey(at.name(), in), at, in))) {
+                found.put(at.order(), at.name(), at.value());
+            }
+        }
+        return found.build();
+    }
+
+    // --- changes
+
+    public Editor<K, V> edit() {
+        return new Editor<>(this);
+    }
+
+    /// Any number of changes, in any order.
+    public static final class Editor<K extends Comparable<K> & Weighed, V extends Weighed> {
+
+        private final EntryMap<K, V> base;
+        private final TreeEditor tree;
+        private final @Nullable TreeEditor living;
+        private @Nullable CausalWriter out;
+        private PersistentMap<K, V> large;
+        private @Nullable WaitsEditor<K> waits;
+        private @Nullable EntryBound bound;
+        private @Nullable Decoded<K, V> latest;
+        private boolean isChanged;
+
+        private Editor(EntryMap<K, V> base) {
+            this.base = base;
+            tree = base.tree.edit();
+            living = base.living == null ? null : base.living.edit();
+            large = base.large;
+            bound = base.bound;
+            latest = base.latest;
+        }
+
+        /// @param before the value of the key so far
+        public void put(K key, V before, V after) {
+            var form = base.form;
+            var place = PersistentMap.place(key);
+            if (!large.isEmpty()) {
+                large = large.without(key);
+            }
+            var isNothing = form.isNothing(key, after);
+            var encoded = isNothing ? null : encode(key, after);
+            if (encoded == null) {
+                tree.remove(place, form.name(key));
+            } else {
+                tree.put(place, form.name(key), encoded);
+            }
+            if (living != null && encoded != null && !form.isTrace(after)) {
+                living.put(place, form.name(key), encoded);
+            } else if (living != null && !form.isTrace(before)) {
+                living.remove(place, form.name(key));
+            }
+            if (bound != null) {
+                var wasNamed =
+                        bound.named() > 0
+                                && !form.isNothing(key, before)
+                                && form.dots(before) == null;
+                bound =
+                        bound.with(
+                                place,
+                                wasNamed,
+                                isNothing ? DotSet.EMPTY : form.dots(after),
+                                base.size());
+            }
+            await(key, form.awaitsStability(before), form.awaitsStability(after));
+            latest = base.remember(latest, key, isNothing ? form.nothing(key) : after);
+            isChanged = true;
+        }
+
+        private void await(K key, DotSet before, DotSet after) {
+            if (!before.equals(after)) {
+                if (waits == null) {
+                    waits = new WaitsEditor<>(base.waits);
+                }
+                waits.change(key, before, after);
+            }
+        }
+
+        private Bytes encode(K key, V value) {
+            if (out == null) {
+                out = new CausalWriter(base.numbers.fork());
+            }
+            out.clear();
+            base.form.writeRest(key, out);
+            if (base.form.isLarge(value)) {
+                large = large.with(key, value);
+            } else {
+                base.form.write(key, value, out);
+            }
+            return out.toBytes();
+        }
+
+        /// Ends the changes. Without any it returns the map that they began with.
+        @SuppressWarnings("ReferenceEquality")
+        public EntryMap<K, V> build() {
+            if (!isChanged) {
+                return base;
+            }
+            var numbers =
+                    out == null || out.replicas() == base.numbers.size()
+                            ? base.numbers
+                            : out.numbers();
+            var waits = this.waits == null ? base.waits : this.waits.build();
+            var awaited = waits == base.waits ? base.awaited : waits.firsts();
+            var map =
+                    new EntryMap<>(
+                            base.form, tree.build(), numbers, large, waits, awaited, bound, null);
+            var indexed = bound == null && map.tree.isSmall() ? null : map.indexedBound();
+            var alive = map.findLiving(living);
+            if (indexed != bound || alive != null) {
+                map =
+                        new EntryMap<>(
+                                base.form, map.tree, numbers, large, waits, awaited, indexed,
+                                alive);
+            }
+            map.latest = latest;
+            return map;
+        }
+    }
+
+    // --- bytes
+
+    /// Writes the number of entries, and the entries in the order of their keys.
+    public void write(CausalWriter out) {
+        out.writeVarint(size());
+        BiConsumer<K, V> encode =
+                (key, value) -> {
+                    out.writeBytes(form.name(key));
+                    form.writeRest(key, out);
+                    form.write(key, value, out);
+                };
+        tree.forEachByName(entry -> {
+            if (large.isEmpty() && out.numbers().includes(numbers)) {
+                entry.write(out);
+            } else {
+                decode(entry, encode);
+            }
+        });
+    }
+
+    /// Checks the bytes of [#write], and passes the entries to `action`.
+    ///
+    /// @param what the keys, for messages
+    public static <K extends Comparable<K>, V> void read(
+            EntryForm<K, V> form, String what, CausalReader in, BiConsumer<K, V> action) {
+        K before = null;
+        for (var left = in.readCount(what); left > 0; left--) {
+            var start = in.position();
+            var key = form.readKey(in.readBytes(), in);
+            var valueFrom = in.position();
+            var value = form.read(key, in);
+            if (form.isNothing(key, value)) {
+                throw in.malformed(valueFrom, "something of '" + form.name(key) + "'", "nothing");
+            }
+            if (before != null && before.compareTo(key) >= 0) {
+                throw in.malformed(start, what + " in ascending order", before + " before " + key);
+            }
+            action.accept(key, value);
+            before = key;
+        }
+    }
+
+    /// Whether it is one leaf without large values, which [#writeKept] needs.
+    public boolean isSmall() {
+        return tree.isSmall() && large.isEmpty();
+    }
+
+    /// See `DataType.writeKept`.
+    public void writeKept(CausalWriter out) {
+        numbers.write(out);
+        tree.write(out);
+        out.writeVarint(waits.waits().size());
+        if (!awaited.isEmpty()) {
+            waits.waits()
+                    .forEach(wait -> {
+                        out.writeDot(wait.dot());
+                        out.writeBytes(form.name(wait.key()));
+                        form.writeRest(wait.key(), out);
+                    });
+        }
+    }
+
+    public static <K extends Comparable<K> & Weighed, V extends Weighed> EntryMap<K, V> readKept(
+            EntryForm<K, V> form, CausalReader in) {
+        var numbers = ReplicaNumbers.read(in);
+        var tree = ByteTree.read(in);
+        var waits = Waits.<K>none();
+        if (!in.skip(0)) {
+            var all = new ArrayList<Waits.Wait<K>>();
+            for (var left = in.readVarint(); left > 0; left--) {
+                all.add(new Waits.Wait<>(in.readDot(), form.readKey(in.readBytes(), in)));
+            }
+            waits = new Waits<>(PersistentSortedSet.of(all));
+        }
+        return new EntryMap<>(
+                form, tree, numbers, PersistentMap.empty(), waits, waits.firsts(), null, null);
+    }
+
+    /// The numbers of the replicas may differ.
+    @Override
+    @SuppressWarnings("unchecked") // one form has one type of keys and values
+    public boolean equals(Object other) {
+        return this == other
+                || other instanceof EntryMap<?, ?> that
+                        && size() == that.size()
+                        && form == that.form
+                        && hasEntriesOf((EntryMap<K, V>) that);
+    }
+
+    private boolean hasEntriesOf(EntryMap<K, V> other) {
+        if (large.size() == other.large.size()
+                && (numbers.includes(other.numbers) || other.numbers.includes(numbers))) {
+            return tree.equals(other.tree) && large.equals(other.large);
+        }
+        for (var at = tree.at(0); at.hasEntry(); at.next()) {
+            var key = key(at);
+            if (!get(key).equals(other.get(key))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    @Override
+    public int hashCode() {
+        return tree.isEmpty() ? 0 : 31 * size() + Long.hashCode(tree.at(0).order());
+    }
+
+    @Override
+    public String toString() {
+        var text = new StringJoiner(", ", "{", "}");
+        tree.forEachByName(entry -> decode(entry, (key, value) -> text.add(key + "=" + value)));
+        return text.toString();
+    }
+}

@@ -1,0 +1,182 @@
+package io.minidote.crdt.entries;
+
+import io.minidote.base.ByteTree;
+import io.minidote.base.Bytes;
+import io.minidote.base.Weighed;
+import io.minidote.clock.CausalReader;
+import io.minidote.clock.CausalWriter;
+import io.minidote.clock.DotSet;
+import io.minidote.clock.VectorClock;
+import io.minidote.crdt.dots.DotMap;
+import io.minidote.crdt.dots.Stamp;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+
+/// The members of an `AddWinsSet`, each with its dots: an immutable value with the meaning, the
+/// places and the encoding of a [DotMap].
+public final class Members implements Weighed {
+
+    private static final Form FORM = new Form();
+
+    public static final Members EMPTY = new Members(EntryMap.empty(FORM));
+
+    private final EntryMap<Bytes, DotSet> entries;
+
+    private Members(EntryMap<Bytes, DotSet> entries) {
+        this.entries = entries;
+    }
+
+    private static Members of(EntryMap.Editor<Bytes, DotSet> editor) {
+        var entries = editor.build();
+        return entries.size() == 0 ? EMPTY : new Members(entries);
+    }
+
+    public EntryMap<Bytes, DotSet> entries() {
+        return entries;
+    }
+
+    public int size() {
+        return entries.size();
+    }
+
+    @Override
+    public long weight() {
+        return Weighed.object(4) + entries.weight();
+    }
+
+    /// In the order of places.
+    public void forEach(BiConsumer<Bytes, DotSet> action) {
+        entries.forEach(action);
+    }
+
+    /// A tree whose names are the members, and whose orders are their places.
+    public ByteTree names() {
+        return entries.tree();
+    }
+
+    /// The member at an index: see `PersistentMap.at`.
+    public Bytes at(int index) {
+        return names().at(Objects.checkIndex(index, size())).name();
+    }
+
+    /// Shows members from a place on: see `PersistentMap.walk`.
+    public long walk(long place, int count, Consumer<Bytes> action) {
+        return entries.walk(place, count, entry -> action.accept(entry.name()));
+    }
+
+    /// A sorted copy.
+    public SortedSet<Bytes> sorted() {
+        var all = new TreeSet<Bytes>();
+        names().forEachByName(entry -> all.add(entry.name()));
+        return Collections.unmodifiableSortedSet(all);
+    }
+
+    /// Changes the dots of some members. A member without dots is absent.
+    public Members change(List<Bytes> members, UnaryOperator<DotSet> change) {
+        var editor = entries.edit();
+        for (var member : members) {
+            var before = entries.get(member);
+            put(editor, member, before, change.apply(before));
+        }
+        return of(editor);
+    }
+
+    private static void put(
+            EntryMap.Editor<Bytes, DotSet> editor, Bytes member, DotSet before, DotSet after) {
+        if (!after.equals(before)) {
+            editor.put(member, before, after);
+        }
+    }
+
+    /// Silences all dots that a reset has seen, of every member.
+    public Members reset(Stamp stamp) {
+        var rest = EMPTY.entries.edit();
+        entries.forEachLeftBy(
+                stamp, (member, dots) -> put(rest, member, DotSet.EMPTY, dots.without(stamp::saw)));
+        return of(rest);
+    }
+
+    public Members merge(VectorClock mine, Members other, VectorClock theirs) {
+        if (equals(other)) {
+            return this;
+        }
+        var merged = entries.edit();
+        entries.forEachOfBoth(
+                other.entries,
+                (member, dots) ->
+                        put(
+                                merged,
+                                member,
+                                dots,
+                                dots.merge(mine, other.entries.get(member), theirs)));
+        return of(merged);
+    }
+
+    public static Members read(CausalReader in) {
+        var all = EMPTY.entries.edit();
+        EntryMap.read(FORM, "keys", in, (member, dots) -> all.put(member, DotSet.EMPTY, dots));
+        return of(all);
+    }
+
+    public static Members readKept(CausalReader in) {
+        return new Members(EntryMap.readKept(FORM, in));
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof Members that && entries.equals(that.entries);
+    }
+
+    @Override
+    public int hashCode() {
+        return entries.hashCode();
+    }
+
+    @Override
+    public String toString() {
+        return entries.toString();
+    }
+
+    private static final class Form implements EntryForm<Bytes, DotSet> {
+        @Override
+        public Bytes name(Bytes member) {
+            return member;
+        }
+
+        @Override
+        public Bytes readKey(Bytes name, CausalReader in) {
+            return name;
+        }
+
+        @Override
+        public void write(Bytes member, DotSet dots, CausalWriter out) {
+            out.writeDots(dots);
+        }
+
+        @Override
+        public DotSet read(Bytes member, CausalReader in) {
+            return in.skip(1) ? in.readDot() : DotMap.readSome(in);
+        }
+
+        @Override
+        public DotSet nothing(Bytes member) {
+            return DotSet.EMPTY;
+        }
+
+        @Override
+        public boolean isNothing(Bytes member, DotSet dots) {
+            return dots.isEmpty();
+        }
+
+        @Override
+        public DotSet dots(DotSet dots) {
+            return dots;
+        }
+    }
+}

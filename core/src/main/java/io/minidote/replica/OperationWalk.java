@@ -1,0 +1,87 @@
+package io.minidote.replica;
+
+import io.minidote.base.Bytes;
+import io.minidote.base.Fingerprint;
+import io.minidote.crdt.DataType;
+import io.minidote.crdt.Elements;
+import io.minidote.crdt.Registers;
+import java.lang.reflect.Method;
+import java.lang.reflect.RecordComponent;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/// Walks through an operation of any data type. Operations are records of byte strings, numbers,
+/// collections and further records, so a new type needs no code here.
+public final class OperationWalk {
+
+    private static final ClassValue<List<Method>> COMPONENTS =
+            new ClassValue<>() {
+                @Override
+                protected List<Method> computeValue(Class<?> type) {
+                    return Stream.of(type.getRecordComponents())
+                            .map(RecordComponent::getAccessor)
+                            .toList();
+                }
+            };
+
+    private OperationWalk() {}
+
+    /// Passes `part` to `action`, then everything in it, in a fixed order.
+    public static void forEach(Object part, Consumer<Object> action) {
+        action.accept(part);
+        switch (part) {
+            case Bytes _ -> {}
+            case Record _ ->
+                    COMPONENTS
+                            .get(part.getClass())
+                            .forEach(each -> forEach(read(each, part), action));
+            case Collection<?> all -> all.forEach(each -> forEach(each, action));
+            case Map<?, ?> all ->
+                    all.forEach((key, value) -> {
+                        forEach(key, action);
+                        forEach(value, action);
+                    });
+            case Map.Entry<?, ?> entry -> {
+                forEach(entry.getKey(), action);
+                forEach(entry.getValue(), action);
+            }
+            case Optional<?> one -> one.ifPresent(each -> forEach(each, action));
+            default -> {}
+        }
+    }
+
+    private static Object read(Method component, Object record) {
+        try {
+            return component.invoke(record);
+        } catch (ReflectiveOperationException hidden) {
+            throw new IllegalStateException(
+                    "a part of an operation is not public: " + component, hidden);
+        }
+    }
+
+    /// Adds operations, keys, or records and lists of them, to a fingerprint. The result is stored:
+    /// it depends on the simple names of the records, and must be the same in every release.
+    public static Fingerprint addTo(Fingerprint print, Object whole) {
+        forEach(
+                whole,
+                part -> {
+                    switch (part) {
+                        case Bytes bytes -> print.add(bytes);
+                        case Record _ -> print.add(part.getClass().getSimpleName());
+                        case Collection<?> all -> print.add(all.size());
+                        case Map<?, ?> all -> print.add(all.size());
+                        case Map.Entry<?, ?> _ -> {}
+                        case Optional<?> one -> print.add(one.isPresent() ? 1 : 0);
+                        case DataType<?, ?, ?> type -> print.add(type.name());
+                        case Elements elements -> elements.addTo(print);
+                        case Registers registers -> print.add(registers.hashCode());
+                        default -> print.add(part.toString());
+                    }
+                });
+        return print;
+    }
+}
