@@ -20,8 +20,9 @@ import org.junit.jupiter.api.Assumptions;
 public enum Program {
     /// Other versions have other commands, error texts and payloads.
     REDIS_SERVER("Redis 7.0", "redis-server", "redis-server --version | grep -F ' v=7.0.'"),
-    REDIS_8("Redis 8.8", new CondaServer("redis", "8.8")),
-    VALKEY("Valkey 9.1", new CondaServer("valkey", "9.1")),
+    REDIS_6("Redis 6.2", new CondaServer("redis6", "redis", "6.2")),
+REDIS_8("Redis 8.8", new CondaServer("redis", "redis", "8.8")),
+    VALKEY("Valkey 9.1", new CondaServer("valkey", "valkey", "9.1")),
     REDIS_CLI("redis-cli 7 or newer", "redis-tools", atLeastSeven("redis-cli")),
     REDIS_BENCHMARK("redis-benchmark 7 or newer", "redis-tools", atLeastSeven("redis-benchmark")),
     CHROMIUM("Chromium", "chromium", "chromium --version"),
@@ -54,11 +55,11 @@ public enum Program {
     private static final Map<Program, Boolean> INSTALLED = new ConcurrentHashMap<>();
 
     /// A server from conda-forge, which is installed in `target/servers` of the top folder.
-    private record CondaServer(String name, String version) {
+    private record CondaServer(String folder, String name, String version) {
         String executable() {
             return Path.of(System.getProperty(LIST, "../target/missing-programs.txt"))
                     .toAbsolutePath()
-                    .resolveSibling("servers/%s/bin/%s-server".formatted(name, name))
+                    .resolveSibling("servers/%s/bin/%s-server".formatted(folder, name))
                     .toString();
         }
     }
@@ -83,11 +84,10 @@ public enum Program {
         probe = "'%s' --version | grep -F ' v=%s.'".formatted(server, conda.version());
         remedy =
                 "micromamba create -y -p \"$PWD/target/servers/%s\" -c conda-forge %s-server=%s"
-                        .formatted(conda.name(), conda.name(), conda.version());
+                        .formatted(conda.folder(), conda.name(), conda.version());
     }
 
-    /// The executable of [#REDIS_SERVER], [#REDIS_8] or [#VALKEY]. Skips the running test if it is
-    /// missing.
+    /// The executable of a Redis or Valkey. Skips the running test if it is missing.
     public String server() {
         require();
         return server;

@@ -31,6 +31,9 @@ final class Difference {
     private final int databases;
     private final Omissions omissions;
 
+    /// Whether the follower is older than Redis 7.0.
+    private final boolean isOld;
+
     /// A word that no client can know.
     private final String marker = UUID.randomUUID().toString();
 
@@ -40,7 +43,8 @@ final class Difference {
 
     private Bytes selected = Bytes.EMPTY;
 
-    Difference(Output out, int databases, Omissions omissions) {
+    Difference(Output out, int databases, Omissions omissions, boolean isOld) {
+this.isOld = isOld;
         this.out = out;
         this.databases = databases;
         this.omissions = omissions;
@@ -52,18 +56,29 @@ final class Difference {
         cut.keys().forEach((at, parts) -> key(at, before, after, parts));
         if (cut.keys().keySet().stream()
                 .anyMatch(at -> at.bucket().equals(FunctionLibraries.BUCKET))) {
-            out.command("FUNCTION", "FLUSH");
-            FunctionLibraries.all(ReadContext.of(after, after.time()::instant))
-                    .values()
-                    .forEach(code -> out.command("FUNCTION", "LOAD", code));
+            writeFunctions(after);
         }
         out.command("EXEC");
         fieldExpiries.forEach(Runnable::run);
         fieldExpiries.clear();
     }
 
+    private void writeFunctions(View view) {
+        var libraries = FunctionLibraries.all(ReadContext.of(view, view.time()::instant));
+        if (isOld) {
+            libraries.forEach((name, _) -> omissions.add(new Location(FunctionLibraries.BUCKET, Bytes.of(name)), "functions, which need Redis 7.0,"));
+        } else {
+            out.command("FUNCTION", "FLUSH");
+            libraries.values().forEach(code -> out.command("FUNCTION", "LOAD", code));
+        }
+    }
+
     /// Writes the parts of a view that its file for a follower lacks.
-    void writeRest(View view) {
+    void writeRest(View view, RdbWriter.Dialect file) {
+        var isOldest = file == RdbWriter.Dialect.OLDEST;
+        if (isOldest && !FunctionLibraries.all(ReadContext.of(view, view.time()::instant)).isEmpty()) {
+            writeFunctions(view);
+        }
         RedisKey.forEach(
                 view,
                 at -> {
@@ -73,6 +88,10 @@ final class Difference {
                                         StringValue.TYPE, (field, _) -> expire(at, hash, field));
                         case EntryStream stream when !RdbStreamWriter.isPortable(stream) ->
                                 key(at, View.EMPTY, view, new ChangedParts());
+                        case EntryStream stream when isOldest && !isOld -> {
+                            select(at);
+                            new StreamDifference(out, at, stream, stream, omissions, false).writeCounters();
+                        }
                         case null, default -> {}
                     }
                 });
@@ -127,7 +146,7 @@ final class Difference {
                 }
             }
             case EntryStream stream ->
-                    new StreamDifference(out, at, EntryStream.EMPTY, stream, omissions)
+                    new StreamDifference(out, at, EntryStream.EMPTY, stream, omissions, isOld)
                             .write(new ChangedParts());
             default -> throw new IllegalStateException("no commands for " + at);
         }
@@ -166,7 +185,7 @@ final class Difference {
                 Stream.concat(names, expired.stream()).forEach(name -> field(at, hash, name));
             }
             case EntryStream stream when was instanceof EntryStream old -> {
-                return new StreamDifference(out, at, old, stream, omissions).write(parts);
+                return new StreamDifference(out, at, old, stream, omissions, isOld).write(parts);
             }
             default -> {
                 return false;

@@ -59,13 +59,18 @@ final class Follower {
     volatile boolean wantsFileOnly;
     volatile boolean wantsFunctionsOnly;
 
-    private final Connection connection;
+    final FollowerVersion version = new FollowerVersion();
+
+private final Connection connection;
     private final Queue<CompletableFuture<Long>> awaitingOffset = new ConcurrentLinkedQueue<>();
     private final Set<Location> logged = new HashSet<>();
     private volatile @Nullable Thread thread;
 
     /// The offset that it has acknowledged; -1 until it has loaded the file.
     private volatile long acknowledged = -1;
+
+    /// The thread waits for the acknowledgement of this offset.
+    private volatile long awaited;
 
     private volatile long omitted;
 
@@ -123,9 +128,10 @@ final class Follower {
     }
 
     void acknowledge(long offset) {
-        var isFirst = acknowledged < 0;
-        acknowledged = Math.max(0, offset);
-        if (isFirst) {
+        version.acknowledge(offset);
+var isAwaited = acknowledged < awaited;
+acknowledged = Math.max(0, offset);
+if (isAwaited) {
             LockSupport.unpark(thread);
         }
     }
@@ -174,21 +180,25 @@ final class Follower {
     void follow(boolean acknowledges) throws IOException, InterruptedException {
         var door = connection.door();
         if (wantsFileOnly) {
-            sendFile(door.replica().view(), acknowledges);
+            sendFile(door.replica().view(), RdbWriter.Dialect.ANY, acknowledges);
             return;
         }
         try (var backlog =
                 new Backlog(door.replica(), door.options().limits().clientOutput(), this::giveUp)) {
             var view = backlog.cut().view();
-            var hasRest = sendFile(view, acknowledges);
+            var dialect = acknowledges ? version.dialect(view) : RdbWriter.Dialect.FOLLOWER;
+var hasRest = sendFile(view, dialect, acknowledges);
             // Redis finds the end mark only at the end of its input.
-            while (takesEndMark && acknowledged < 0 && isAlive(true)) {
-                LockSupport.parkNanos(HEARTBEAT.toNanos());
+            if (takesEndMark) {
+                awaitAcknowledgement(0);
             }
             var out = new Output(this::send);
-            var difference = new Difference(out, door.databases(), this::omit);
+            if (dialect == RdbWriter.Dialect.OLDEST) {
+                awaitAcknowledgement(version.probe(out));
+            }
+            var difference = new Difference(out, door.databases(), this::omit, version.isOld());
             if (hasRest) {
-                difference.writeRest(view);
+                difference.writeRest(view, dialect);
             }
             while (isAlive(acknowledges)) {
                 view = sendChanges(view, backlog, difference, out);
@@ -197,6 +207,13 @@ final class Follower {
                     LockSupport.parkNanos(HEARTBEAT.toNanos());
                 }
             }
+        }
+    }
+
+    private void awaitAcknowledgement(long offset) throws IOException {
+        awaited = offset;
+        while (acknowledged < offset && isAlive(true)) {
+            LockSupport.parkNanos(HEARTBEAT.toNanos());
         }
     }
 
@@ -210,7 +227,7 @@ final class Follower {
     /// @return the view that the follower has after them
     private View sendChanges(View before, Backlog backlog, Difference difference, Output out)
             throws IOException, InterruptedException {
-        var awaited = awaitingOffset.peek();
+        var asking = awaitingOffset.peek();
         var cut = backlog.cut();
         if (!cut.view().clock().covers(before.clock())) {
             throw new IOException("this node has started over");
@@ -221,15 +238,14 @@ final class Follower {
             difference.write(before, cut);
         }
         out.flush();
-        if (awaited != null) {
+        if (asking != null) {
             awaitingOffset.remove().complete(out.count());
         }
         return cut.view();
     }
 
     /// @return whether commands must complete the file
-    private boolean sendFile(View view, boolean withId) {
-        var dialect = wantsFileOnly ? RdbWriter.Dialect.ANY : RdbWriter.Dialect.FOLLOWER;
+    private boolean sendFile(View view, RdbWriter.Dialect dialect, boolean withId) {
         var out = new Output(this::send);
         var databases = wantsFunctionsOnly ? 0 : connection.door().databases();
         if (withId) {

@@ -55,10 +55,12 @@ final class RdbStreamWriter {
                 });
         out.number(nodes.getSum());
         id(stream.lastId(), out);
-        var first = stream.range(StreamId.ZERO, StreamId.GREATEST, 1);
+        if (out.hasCounters()) {
+var first = stream.range(StreamId.ZERO, StreamId.GREATEST, 1);
         id(first.isEmpty() ? StreamId.ZERO : first.getFirst().id(), out);
         id(StreamId.ZERO, out); // the greatest deleted id is not known
         out.number(GroupPlace.added(stream));
+}
         var names = StreamProducers.otherGroups(stream);
         out.number(names.size());
         for (var name : names) {
@@ -123,7 +125,9 @@ final class RdbStreamWriter {
     private static void group(EntryStream stream, StreamGroup group, RdbWriter out) {
         var place = GroupPlace.of(stream, group);
         id(place.last(), out);
-        out.number(place.read());
+        if (out.hasCounters()) {
+out.number(place.read());
+}
         var owners = group.owners();
         out.number(owners.values().stream().mapToLong(Integer::longValue).sum());
         for (var pending : group.pendingFrom(StreamId.ZERO)) {

@@ -27,6 +27,8 @@ final class RdbWriter {
         ANY("REDIS0010"),
         /// The same without the parts on which servers differ; these follow as commands.
         FOLLOWER("REDIS0010"),
+        /// The same for a follower that may be Redis 6.2. Functions and the counters of streams follow as commands, too.
+        OLDEST("REDIS0009"),
         /// Redis 7.4 and later.
         REDIS("REDIS0012"),
         /// Valkey 9 and later.
@@ -37,6 +39,10 @@ final class RdbWriter {
         Dialect(String magic) {
             this.magic = magic;
         }
+
+        boolean isForFollower() {
+            return this == FOLLOWER || this == OLDEST;
+        }
     }
 
     private static final int STRING = 0;
@@ -44,7 +50,8 @@ final class RdbWriter {
     private static final int SET = 2;
     private static final int HASH = 4;
     private static final int SORTED_SET = 5;
-    private static final int STREAM = 19;
+    private static final int STREAM_WITHOUT_COUNTERS = 15;
+private static final int STREAM = 19;
     private static final int EXPIRING_HASH_OF_VALKEY = 22;
     private static final int EXPIRING_HASH_OF_REDIS = 24;
     private static final int FUNCTIONS = 0xf5;
@@ -83,12 +90,17 @@ final class RdbWriter {
         return hasRest;
     }
 
+    /// Whether streams have the counters of Redis 7.
+    boolean hasCounters() {
+        return dialect != Dialect.OLDEST;
+    }
+
     /// @return the length of the file
     long write(View view, int databases) {
         out.write(Bytes.of(dialect.magic));
         FunctionLibraries.all(ReadContext.of(view, view.time()::instant))
                 .forEach((name, code) -> {
-                    if (libraries.add(name)) {
+                    if (dialect == Dialect.OLDEST) { hasRest = true; } else if (libraries.add(name)) {
                         out.write(FUNCTIONS);
                         string(code);
                     }
@@ -107,7 +119,7 @@ final class RdbWriter {
             return;
         }
         if (value instanceof EntryStream stream && !RdbStreamWriter.isPortable(stream)) {
-            if (dialect == Dialect.FOLLOWER) {
+            if (dialect.isForFollower()) {
                 hasRest = true;
                 return;
             }
@@ -155,7 +167,8 @@ final class RdbWriter {
             }
             case RecursiveResetMap hash -> hash(at, hash);
             case EntryStream stream -> {
-                begin(STREAM, at);
+                begin(hasCounters() ? STREAM : STREAM_WITHOUT_COUNTERS, at);
+hasRest |= !hasCounters();
                 if (RdbStreamWriter.write(stream, this) < stream.size()) {
                     omissions.add(at, RdbStreamWriter.REPEATED_IDS);
                 }
@@ -175,7 +188,7 @@ final class RdbWriter {
         hasRest |= dues.getCount() > 0;
         var form = dues.getCount() == 0 ? Dialect.ANY : dialect;
         switch (form) {
-            case ANY, FOLLOWER -> begin(HASH, at);
+            case ANY, FOLLOWER, OLDEST -> begin(HASH, at);
             case VALKEY -> begin(EXPIRING_HASH_OF_VALKEY, at);
             case REDIS -> {
                 begin(EXPIRING_HASH_OF_REDIS, at);

@@ -74,13 +74,15 @@ public final class Replication {
             return Answer.error("a node takes over from Redis by minidote import, not by FAILOVER");
         }
         var follower = Follower.of(connection);
-        return begin(connection, () -> follower.follow(request.size() > 1));
+        var isPsync = request.size() > 1;
+        follower.version.noteHistory(isPsync && !request.isKeyword(1, "?"));
+        return begin(connection, () -> follower.follow(isPsync));
     }
 
     private static Answer export(Connection connection, Request request) {
         var follower = Follower.of(connection);
         for (var dialect : RdbWriter.Dialect.values()) {
-            if (dialect != RdbWriter.Dialect.FOLLOWER
+            if (!dialect.isForFollower()
                     && dialect.name().equals(request.keyword(1))) {
                 return begin(connection, () -> follower.export(dialect, request.from(2)));
             }
@@ -121,12 +123,12 @@ public final class Replication {
                 case "LISTENING-PORT" -> follower.port = number;
                 case "CAPA" -> {
                     if (value.equals("EOF")) {
-                        follower.takesEndMark = true;
-                    }
+                        follower.takesEndMark = true; } else if (value.equals("RDB-CHANNEL-REPL")) { follower.version.noteRecent(); }
                 }
                 case "RDB-ONLY" -> follower.wantsFileOnly = number == 1;
                 case "RDB-FILTER-ONLY" -> follower.wantsFunctionsOnly = true;
-                case "IP-ADDRESS", "VERSION", "RDB-NO-COMPRESS", "RDB-NO-CHECKSUM" -> {}
+                case "VERSION" -> follower.version.noteRecent();
+case "IP-ADDRESS", "RDB-NO-COMPRESS", "RDB-NO-CHECKSUM" -> {}
                 default -> {
                     return Answer.error(
                             "Unrecognized REPLCONF option: " + Errors.shortened(request.word(i)));

@@ -34,6 +34,9 @@ final class StreamDifference {
     private final EntryStream stream;
     private final Omissions omissions;
 
+    /// Whether the follower is older than Redis 7.0, and so has no counters.
+    private final boolean isOld;
+
     /// The pending entries and the consumers that may differ.
     private final Set<PendingEntry> pending = new HashSet<>();
 
@@ -44,8 +47,8 @@ final class StreamDifference {
     private final NavigableSet<StreamId> deleted = new TreeSet<>();
 
     StreamDifference(
-            Output out, Location at, EntryStream old, EntryStream stream, Omissions omissions) {
-        this.out = out;
+            Output out, Location at, EntryStream old, EntryStream stream, Omissions omissions, boolean isOld) { this.out = out;
+this.isOld = isOld;
         this.at = at;
         this.old = old;
         this.stream = stream;
@@ -68,19 +71,38 @@ final class StreamDifference {
                 || old.added() != stream.added()
                 || !old.lastId().equals(stream.lastId())) {
             // The number can't be less than the length, which still includes `deleted`.
-            out.command(
-                    "XSETID",
-                    key,
-                    stream.lastId(),
-                    "ENTRIESADDED",
-                    GroupPlace.added(stream) + deleted.size());
+            writeLastId(GroupPlace.added(stream) + deleted.size());
         }
         writeGroups();
         deleted.forEach(id -> out.command("XDEL", key, id));
         if (!deleted.isEmpty()) {
-            out.command("XSETID", key, stream.lastId(), "ENTRIESADDED", GroupPlace.added(stream));
+            writeLastId(GroupPlace.added(stream));
         }
         return true;
+    }
+
+    /// Completes a stream from a file without counters.
+    void writeCounters() {
+        writeLastId(GroupPlace.added(stream));
+        for (var name : StreamProducers.otherGroups(stream)) {
+            writePlace("SETID", name, GroupPlace.of(stream, stream.group(name).orElseThrow()));
+        }
+    }
+
+    private void writeLastId(long added) {
+        if (isOld) {
+            out.command("XSETID", key, stream.lastId());
+        } else {
+            out.command("XSETID", key, stream.lastId(), "ENTRIESADDED", added);
+        }
+    }
+
+    private void writePlace(String subcommand, Bytes group, GroupPlace place) {
+        if (isOld) {
+            out.command("XGROUP", subcommand, key, group, place.last());
+        } else {
+            out.command("XGROUP", subcommand, key, group, place.last(), "ENTRIESREAD", place.read());
+        }
     }
 
     private void findGroupChanges(ChangedParts parts) {
@@ -146,8 +168,10 @@ final class StreamDifference {
         if (first.compareTo(old.lastId()) <= 0) {
             RedisKey.forEach(
                     old, first, StreamId.GREATEST, entry -> out.command("XDEL", key, entry.id()));
-            // The last id can't go below the greatest deleted one.
-            out.command("XSETID", key, old.lastId(), "MAXDELETEDID", LEAST);
+            if (!isOld) {
+// The last id can't go below the greatest deleted one.
+out.command("XSETID", key, old.lastId(), "MAXDELETEDID", LEAST);
+}
             out.command("XSETID", key, first.previous().orElseThrow());
         }
         var placeholders = new ArrayDeque<>(deleted.tailSet(first));
@@ -177,14 +201,7 @@ final class StreamDifference {
             var was = old.group(name).map(group -> GroupPlace.of(old, group));
             var is = GroupPlace.of(stream, stream.group(name).orElseThrow());
             if (!was.equals(Optional.of(is))) {
-                out.command(
-                        "XGROUP",
-                        was.isEmpty() ? "CREATE" : "SETID",
-                        key,
-                        name,
-                        is.last(),
-                        "ENTRIESREAD",
-                        is.read());
+                writePlace(was.isEmpty() ? "CREATE" : "SETID", name, is);
             }
         }
         pending.forEach(this::writePending);
