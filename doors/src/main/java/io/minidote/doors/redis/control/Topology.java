@@ -45,7 +45,6 @@ public final class Topology {
                     "FAILOVER",
                     "FLUSHSLOTS",
                     "FORGET",
-                    "HELP",
                     "MEET",
                     "REPLICATE",
                     "RESET",
@@ -57,7 +56,8 @@ public final class Topology {
             List.of(
                     "COUNTKEYSINSLOT",
                     "GETKEYSINSLOT",
-                    "INFO",
+"HELP",
+"INFO",
                     "KEYSLOT",
                     "LINKS",
                     "MYID",
@@ -68,7 +68,18 @@ public final class Topology {
                     "SLAVES",
                     "SLOTS");
 
-    public static final List<Command> COMMANDS =
+    private static final List<String> HELP = List.of(
+"CLUSTER <subcommand> [<argument> ...]. Subcommands are:",
+"COUNTKEYSINSLOT <slot>: the number of keys in a slot.",
+"GETKEYSINSLOT <slot> <count>: some keys of a slot.",
+"HELP: this list.",
+"INFO: the numbers of shards and of reachable slots.",
+"KEYSLOT <key>: the slot of a key.",
+"LINKS, REPLICAS <id>, SLAVES <id>: an empty list.",
+"MYID, MYSHARDID: the id of this shard.",
+"NODES, SHARDS, SLOTS: the shards with their addresses and slots.");
+
+public static final List<Command> COMMANDS =
             List.of(
                     CLUSTER.talk(
                             "cluster subcommand [argument …]",
@@ -150,7 +161,8 @@ public final class Topology {
             return DISABLED;
         }
         return switch (asked) {
-            case "SLOTS" -> masters(connection).slots();
+            case "HELP" -> request.size() == 2 ? Answer.statuses(HELP) : Errors.wrongArity("cluster|help");
+case "SLOTS" -> masters(connection).slots();
             case "SHARDS" -> masters(connection).shards();
             case "NODES" -> masters(connection).nodes();
             case "INFO" -> masters(connection).info();
