@@ -12,11 +12,15 @@ import java.util.Locale;
 /// The encodings in which Redis keeps the elements of a small collection in one string.
 enum Packing {
     INTSET,
-    LISTPACK,
-    ZIPLIST;
+LISTPACK,
+ZIPLIST,
+ZIPMAP;
 
     /// The count in the header of a listpack or ziplist whose entries were not counted.
     private static final int UNCOUNTED = 0xffff;
+
+    /// The byte that stands for all counts and lengths of a zipmap from this number on.
+    private static final int LONG_IN_ZIPMAP = 254;
 
     private static final byte END = -1;
 
@@ -24,7 +28,7 @@ enum Packing {
     List<Bytes> unpack(Bytes packed, RdbInput in) {
         var all = ByteBuffer.wrap(packed.toArray()).order(ByteOrder.LITTLE_ENDIAN);
         try {
-            var elements = this == INTSET ? integers(all) : entries(all);
+            var elements = switch (this) { case INTSET -> integers(all); case ZIPMAP -> fields(all); case LISTPACK, ZIPLIST -> entries(all); };
             require(!all.hasRemaining());
             return elements;
         } catch (BufferUnderflowException
@@ -44,6 +48,28 @@ enum Packing {
             integers.add(integer(all, size));
         }
         return integers;
+    }
+
+    private static List<Bytes> fields(ByteBuffer all) {
+        var count = octet(all);
+        var words = new ArrayList<Bytes>();
+        while (all.get(all.position()) != END) {
+            FreeHeap.toGrow(words.size());
+            words.add(text(all, lengthInZipmap(all)));
+            var length = lengthInZipmap(all);
+            var unused = octet(all);
+            words.add(text(all, length));
+            all.position(all.position() + unused);
+        }
+        all.get();
+        require(count >= LONG_IN_ZIPMAP || 2 * count == words.size());
+        return words;
+    }
+
+    private static int lengthInZipmap(ByteBuffer all) {
+        var length = octet(all);
+        require(length <= LONG_IN_ZIPMAP);
+        return length == LONG_IN_ZIPMAP ? all.getInt() : length;
     }
 
     private List<Bytes> entries(ByteBuffer all) {
