@@ -21,7 +21,7 @@ public enum Program {
     /// Other versions have other commands, error texts and payloads.
     REDIS_SERVER("Redis 7.0", "redis-server", "redis-server --version | grep -F ' v=7.0.'"),
     REDIS_6("Redis 6.2", new CondaServer("redis6", "redis", "6.2")),
-REDIS_8("Redis 8.8", new CondaServer("redis", "redis", "8.8")),
+    REDIS_8("Redis 8.8", new CondaServer("redis", "redis", "8.8")),
     VALKEY("Valkey 9.1", new CondaServer("valkey", "valkey", "9.1")),
     REDIS_CLI("redis-cli 7 or newer", "redis-tools", atLeastSeven("redis-cli")),
     REDIS_BENCHMARK("redis-benchmark 7 or newer", "redis-tools", atLeastSeven("redis-benchmark")),

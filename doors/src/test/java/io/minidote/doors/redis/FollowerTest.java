@@ -116,13 +116,18 @@ return all
 
     private void follow(Program server) throws IOException {
         program = server;
-var options = new ArrayList<>(List.of("--sanitize-dump-payload", "yes"));
-if (server != Program.REDIS_6) { options.addAll(List.of("--enable-debug-command", "yes")); }
+        var options = new ArrayList<>(List.of("--sanitize-dump-payload", "yes"));
+        if (server != Program.REDIS_6) {
+            options.addAll(List.of("--enable-debug-command", "yes"));
+        }
         redis =
                 closedLater(
                         new RespClient(
                                 closedLater(
-                                                new RedisServer(server, folder, options.toArray(String[]::new)))
+                                                new RedisServer(
+                                                        server,
+                                                        folder,
+                                                        options.toArray(String[]::new)))
                                         .address()));
         redis.ask("REPLICAOF", "127.0.0.1", "" + door.address().getPort());
         awaitInfo(redis, "master_link_status", "up"::equals);
@@ -130,8 +135,7 @@ if (server != Program.REDIS_6) { options.addAll(List.of("--enable-debug-command"
     }
 
     private static String info(RespClient server, String name) throws IOException {
-        return server.ask("INFO")
-                .replaceFirst(".*?n" + name + ":([^\\\\]*).*", "$1");
+        return server.ask("INFO").replaceFirst(".*?n" + name + ":([^\\\\]*).*", "$1");
     }
 
     private static void awaitInfo(RespClient server, String name, Predicate<String> condition)
@@ -151,12 +155,14 @@ if (server != Program.REDIS_6) { options.addAll(List.of("--enable-debug-command"
 
     private void assertSameData() throws IOException {
         var request =
-                program == Program.REDIS_SERVER || program == Program.REDIS_6 ? new String[] {"EVAL", ALL_DATA, "0"}
+                program == Program.REDIS_SERVER || program == Program.REDIS_6
+                        ? new String[] {"EVAL", ALL_DATA, "0"}
                         : new String[] {"EVAL", ALL_DATA, "0", "fields"};
         if (program == Program.REDIS_6) {
-request[1] = ALL_DATA.replace("call('PEXPIRETIME', key)", "math.min(0, call('TTL', key))");
-}
-assertThat(Comparison.shortest(redis.ask(request)))
+            request[1] =
+                    ALL_DATA.replace("call('PEXPIRETIME', key)", "math.min(0, call('TTL', key))");
+        }
+        assertThat(Comparison.shortest(redis.ask(request)))
                 .startsWith("[")
                 .isEqualTo(a.ask(request));
     }
@@ -220,7 +226,8 @@ assertThat(Comparison.shortest(redis.ask(request)))
             catchUp();
             assertSameData();
         }
-        if (server == Program.REDIS_8 || server == Program.VALKEY) { // older ones refuse the expiries of fields
+        if (server == Program.REDIS_8
+                || server == Program.VALKEY) { // older ones refuse the expiries of fields
             assertThat(info(redis, "unexpected_error_replies")).isEqualTo("0");
         }
         assertThat(redis.ask("DEBUG", "RELOAD")).isEqualTo("+OK");
@@ -300,33 +307,34 @@ assertThat(Comparison.shortest(redis.ask(request)))
     }
 
     @Test
-void redis6FollowsWithoutTheFunctions() throws IOException {
-    var library = "#!lua name=%1$s\nredis.register_function('%1$s', function() return 7 end)";
-    a.ask("FUNCTION", "LOAD", library.formatted("early"));
-    a.ask("SET", "k", "v");
-    follow(Program.REDIS_6);
-    a.ask("MULTI");
-    a.ask("FUNCTION", "LOAD", library.formatted("late"));
-    a.ask("SET", "with", "v");
-    a.ask("EXEC");
-    catchUp();
-    assertSameData();
-    assertThat(info(a, "follower0")).contains("omitted=2");
-}
+    void redis6FollowsWithoutTheFunctions() throws IOException {
+        var library = "#!lua name=%1$s\nredis.register_function('%1$s', function() return 7 end)";
+        a.ask("FUNCTION", "LOAD", library.formatted("early"));
+        a.ask("SET", "k", "v");
+        follow(Program.REDIS_6);
+        a.ask("MULTI");
+        a.ask("FUNCTION", "LOAD", library.formatted("late"));
+        a.ask("SET", "with", "v");
+        a.ask("EXEC");
+        catchUp();
+        assertSameData();
+        assertThat(info(a, "follower0")).contains("omitted=2");
+    }
 
-@Test
-void redis7GetsTheCountersThatItsFileLacks() throws IOException {
-    repeat(10, "'XADD', 'x', 'MAXLEN', 7, i, 'f', i");
-    a.ask("XGROUP", "CREATE", "x", "g", "0");
-    a.ask("XREADGROUP", "GROUP", "g", "c", "COUNT", "4", "STREAMS", "x", ">");
-    follow(Program.REDIS_SERVER);
-    catchUp();
-    assertThat(redis.ask("XINFO", "GROUPS", "x")).isEqualTo(a.ask("XINFO", "GROUPS", "x"));
-    assertThat(redis.ask("XINFO", "STREAM", "x")).contains("\"entries-added\", :10");
-    assertThat(info(redis, "unexpected_error_replies")).isEqualTo("0");
-}
+    @Test
+    void redis7GetsTheCountersThatItsFileLacks() throws IOException {
+        repeat(10, "'XADD', 'x', 'MAXLEN', 7, i, 'f', i");
+        a.ask("XGROUP", "CREATE", "x", "g", "0");
+        a.ask("XREADGROUP", "GROUP", "g", "c", "COUNT", "4", "STREAMS", "x", ">");
+        follow(Program.REDIS_SERVER);
+        catchUp();
+        assertThat(redis.ask("XINFO", "GROUPS", "x")).isEqualTo(a.ask("XINFO", "GROUPS", "x"));
+        assertThat(redis.ask("XINFO", "STREAM", "x")).contains("\"entries-added\", :10");
+        assertThat(info(redis, "unexpected_error_replies")).isEqualTo("0");
+    }
 
-@Test void theFollowerFetchesAllDataAgainAfterAStateWasMerged() throws IOException {
+    @Test
+    void theFollowerFetchesAllDataAgainAfterAStateWasMerged() throws IOException {
         follow(Program.VALKEY);
         replicas.node("a").reportMerge();
         a.ask("SET", "k", "v");

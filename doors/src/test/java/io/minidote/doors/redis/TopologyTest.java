@@ -29,10 +29,12 @@ class TopologyTest {
             assertThat(client.ask("CLUSTER", "MEET", "127.0.0.1", "1"))
                     .startsWith("-ERR CLUSTER MEET is not supported: ");
             assertThat(client.ask("INFO", "cluster")).contains("cluster_enabled:1");
-assertThat(client.ask("CLUSTER", "HELP")).startsWith("[+CLUSTER <subcommand>").contains("KEYSLOT <key>");
-assertThat(client.ask("CLUSTER", "SLOTS")).endsWith(", []]]]");
-client.ask("HELLO", "3");
-assertThat(client.ask("CLUSTER", "SLOTS")).endsWith(", %[]]]]");
+            assertThat(client.ask("CLUSTER", "HELP"))
+                    .startsWith("[+CLUSTER <subcommand>")
+                    .contains("KEYSLOT <key>");
+            assertThat(client.ask("CLUSTER", "SLOTS")).endsWith(", []]]]");
+            client.ask("HELLO", "3");
+            assertThat(client.ask("CLUSTER", "SLOTS")).endsWith(", %[]]]]");
         }
     }
 

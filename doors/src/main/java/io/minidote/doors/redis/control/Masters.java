@@ -27,7 +27,8 @@ record Masters(ShardMap map, Function<Shard, String> id, Predicate<Shard> isDown
                 many(
                         Answer.bulk(shard.host()),
                         Answer.number(shard.port()),
-                        Answer.bulk(id.apply(shard)), new Answer.Pairs(List.of()));
+                        Answer.bulk(id.apply(shard)),
+                        new Answer.Pairs(List.of()));
         return many(Answer.number(shard.first()), Answer.number(shard.last()), node);
     }
 

@@ -56,8 +56,8 @@ public final class Topology {
             List.of(
                     "COUNTKEYSINSLOT",
                     "GETKEYSINSLOT",
-"HELP",
-"INFO",
+                    "HELP",
+                    "INFO",
                     "KEYSLOT",
                     "LINKS",
                     "MYID",
@@ -68,18 +68,19 @@ public final class Topology {
                     "SLAVES",
                     "SLOTS");
 
-    private static final List<String> HELP = List.of(
-"CLUSTER <subcommand> [<argument> ...]. Subcommands are:",
-"COUNTKEYSINSLOT <slot>: the number of keys in a slot.",
-"GETKEYSINSLOT <slot> <count>: some keys of a slot.",
-"HELP: this list.",
-"INFO: the numbers of shards and of reachable slots.",
-"KEYSLOT <key>: the slot of a key.",
-"LINKS, REPLICAS <id>, SLAVES <id>: an empty list.",
-"MYID, MYSHARDID: the id of this shard.",
-"NODES, SHARDS, SLOTS: the shards with their addresses and slots.");
+    private static final List<String> HELP =
+            List.of(
+                    "CLUSTER <subcommand> [<argument> ...]. Subcommands are:",
+                    "COUNTKEYSINSLOT <slot>: the number of keys in a slot.",
+                    "GETKEYSINSLOT <slot> <count>: some keys of a slot.",
+                    "HELP: this list.",
+                    "INFO: the numbers of shards and of reachable slots.",
+                    "KEYSLOT <key>: the slot of a key.",
+                    "LINKS, REPLICAS <id>, SLAVES <id>: an empty list.",
+                    "MYID, MYSHARDID: the id of this shard.",
+                    "NODES, SHARDS, SLOTS: the shards with their addresses and slots.");
 
-public static final List<Command> COMMANDS =
+    public static final List<Command> COMMANDS =
             List.of(
                     CLUSTER.talk(
                             "cluster subcommand [argument …]",
@@ -161,8 +162,9 @@ public static final List<Command> COMMANDS =
             return DISABLED;
         }
         return switch (asked) {
-            case "HELP" -> request.size() == 2 ? Answer.statuses(HELP) : Errors.wrongArity("cluster|help");
-case "SLOTS" -> masters(connection).slots();
+            case "HELP" ->
+                    request.size() == 2 ? Answer.statuses(HELP) : Errors.wrongArity("cluster|help");
+            case "SLOTS" -> masters(connection).slots();
             case "SHARDS" -> masters(connection).shards();
             case "NODES" -> masters(connection).nodes();
             case "INFO" -> masters(connection).info();

@@ -44,7 +44,7 @@ final class Difference {
     private Bytes selected = Bytes.EMPTY;
 
     Difference(Output out, int databases, Omissions omissions, boolean isOld) {
-this.isOld = isOld;
+        this.isOld = isOld;
         this.out = out;
         this.databases = databases;
         this.omissions = omissions;
@@ -66,7 +66,10 @@ this.isOld = isOld;
     private void writeFunctions(View view) {
         var libraries = FunctionLibraries.all(ReadContext.of(view, view.time()::instant));
         if (isOld) {
-            libraries.forEach((name, _) -> omissions.add(new Location(FunctionLibraries.BUCKET, Bytes.of(name)), "functions, which need Redis 7.0,"));
+            libraries.forEach((name, _) ->
+                    omissions.add(
+                            new Location(FunctionLibraries.BUCKET, Bytes.of(name)),
+                            "functions, which need Redis 7.0,"));
         } else {
             out.command("FUNCTION", "FLUSH");
             libraries.values().forEach(code -> out.command("FUNCTION", "LOAD", code));
@@ -76,7 +79,8 @@ this.isOld = isOld;
     /// Writes the parts of a view that its file for a follower lacks.
     void writeRest(View view, RdbWriter.Dialect file) {
         var isOldest = file == RdbWriter.Dialect.OLDEST;
-        if (isOldest && !FunctionLibraries.all(ReadContext.of(view, view.time()::instant)).isEmpty()) {
+        if (isOldest
+                && !FunctionLibraries.all(ReadContext.of(view, view.time()::instant)).isEmpty()) {
             writeFunctions(view);
         }
         RedisKey.forEach(
@@ -90,7 +94,8 @@ this.isOld = isOld;
                                 key(at, View.EMPTY, view, new ChangedParts());
                         case EntryStream stream when isOldest && !isOld -> {
                             select(at);
-                            new StreamDifference(out, at, stream, stream, omissions, false).writeCounters();
+                            new StreamDifference(out, at, stream, stream, omissions, false)
+                                    .writeCounters();
                         }
                         case null, default -> {}
                     }

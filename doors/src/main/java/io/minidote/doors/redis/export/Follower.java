@@ -61,7 +61,7 @@ final class Follower {
 
     final FollowerVersion version = new FollowerVersion();
 
-private final Connection connection;
+    private final Connection connection;
     private final Queue<CompletableFuture<Long>> awaitingOffset = new ConcurrentLinkedQueue<>();
     private final Set<Location> logged = new HashSet<>();
     private volatile @Nullable Thread thread;
@@ -129,9 +129,9 @@ private final Connection connection;
 
     void acknowledge(long offset) {
         version.acknowledge(offset);
-var isAwaited = acknowledged < awaited;
-acknowledged = Math.max(0, offset);
-if (isAwaited) {
+        var isAwaited = acknowledged < awaited;
+        acknowledged = Math.max(0, offset);
+        if (isAwaited) {
             LockSupport.unpark(thread);
         }
     }
@@ -187,7 +187,7 @@ if (isAwaited) {
                 new Backlog(door.replica(), door.options().limits().clientOutput(), this::giveUp)) {
             var view = backlog.cut().view();
             var dialect = acknowledges ? version.dialect(view) : RdbWriter.Dialect.FOLLOWER;
-var hasRest = sendFile(view, dialect, acknowledges);
+            var hasRest = sendFile(view, dialect, acknowledges);
             // Redis finds the end mark only at the end of its input.
             if (takesEndMark) {
                 awaitAcknowledgement(0);

@@ -56,11 +56,11 @@ final class RdbStreamWriter {
         out.number(nodes.getSum());
         id(stream.lastId(), out);
         if (out.hasCounters()) {
-var first = stream.range(StreamId.ZERO, StreamId.GREATEST, 1);
-        id(first.isEmpty() ? StreamId.ZERO : first.getFirst().id(), out);
-        id(StreamId.ZERO, out); // the greatest deleted id is not known
-        out.number(GroupPlace.added(stream));
-}
+            var first = stream.range(StreamId.ZERO, StreamId.GREATEST, 1);
+            id(first.isEmpty() ? StreamId.ZERO : first.getFirst().id(), out);
+            id(StreamId.ZERO, out); // the greatest deleted id is not known
+            out.number(GroupPlace.added(stream));
+        }
         var names = StreamProducers.otherGroups(stream);
         out.number(names.size());
         for (var name : names) {
@@ -126,8 +126,8 @@ var first = stream.range(StreamId.ZERO, StreamId.GREATEST, 1);
         var place = GroupPlace.of(stream, group);
         id(place.last(), out);
         if (out.hasCounters()) {
-out.number(place.read());
-}
+            out.number(place.read());
+        }
         var owners = group.owners();
         out.number(owners.values().stream().mapToLong(Integer::longValue).sum());
         for (var pending : group.pendingFrom(StreamId.ZERO)) {

@@ -27,7 +27,8 @@ final class RdbWriter {
         ANY("REDIS0010"),
         /// The same without the parts on which servers differ; these follow as commands.
         FOLLOWER("REDIS0010"),
-        /// The same for a follower that may be Redis 6.2. Functions and the counters of streams follow as commands, too.
+        /// The same for a follower that may be Redis 6.2. Functions and the counters of streams
+        /// follow as commands, too.
         OLDEST("REDIS0009"),
         /// Redis 7.4 and later.
         REDIS("REDIS0012"),
@@ -51,7 +52,7 @@ final class RdbWriter {
     private static final int HASH = 4;
     private static final int SORTED_SET = 5;
     private static final int STREAM_WITHOUT_COUNTERS = 15;
-private static final int STREAM = 19;
+    private static final int STREAM = 19;
     private static final int EXPIRING_HASH_OF_VALKEY = 22;
     private static final int EXPIRING_HASH_OF_REDIS = 24;
     private static final int FUNCTIONS = 0xf5;
@@ -100,7 +101,9 @@ private static final int STREAM = 19;
         out.write(Bytes.of(dialect.magic));
         FunctionLibraries.all(ReadContext.of(view, view.time()::instant))
                 .forEach((name, code) -> {
-                    if (dialect == Dialect.OLDEST) { hasRest = true; } else if (libraries.add(name)) {
+                    if (dialect == Dialect.OLDEST) {
+                        hasRest = true;
+                    } else if (libraries.add(name)) {
                         out.write(FUNCTIONS);
                         string(code);
                     }
@@ -168,7 +171,7 @@ private static final int STREAM = 19;
             case RecursiveResetMap hash -> hash(at, hash);
             case EntryStream stream -> {
                 begin(hasCounters() ? STREAM : STREAM_WITHOUT_COUNTERS, at);
-hasRest |= !hasCounters();
+                hasRest |= !hasCounters();
                 if (RdbStreamWriter.write(stream, this) < stream.size()) {
                     omissions.add(at, RdbStreamWriter.REPEATED_IDS);
                 }

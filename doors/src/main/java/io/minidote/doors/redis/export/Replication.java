@@ -82,8 +82,7 @@ public final class Replication {
     private static Answer export(Connection connection, Request request) {
         var follower = Follower.of(connection);
         for (var dialect : RdbWriter.Dialect.values()) {
-            if (!dialect.isForFollower()
-                    && dialect.name().equals(request.keyword(1))) {
+            if (!dialect.isForFollower() && dialect.name().equals(request.keyword(1))) {
                 return begin(connection, () -> follower.export(dialect, request.from(2)));
             }
         }
@@ -123,12 +122,15 @@ public final class Replication {
                 case "LISTENING-PORT" -> follower.port = number;
                 case "CAPA" -> {
                     if (value.equals("EOF")) {
-                        follower.takesEndMark = true; } else if (value.equals("RDB-CHANNEL-REPL")) { follower.version.noteRecent(); }
+                        follower.takesEndMark = true;
+                    } else if (value.equals("RDB-CHANNEL-REPL")) {
+                        follower.version.noteRecent();
+                    }
                 }
                 case "RDB-ONLY" -> follower.wantsFileOnly = number == 1;
                 case "RDB-FILTER-ONLY" -> follower.wantsFunctionsOnly = true;
                 case "VERSION" -> follower.version.noteRecent();
-case "IP-ADDRESS", "RDB-NO-COMPRESS", "RDB-NO-CHECKSUM" -> {}
+                case "IP-ADDRESS", "RDB-NO-COMPRESS", "RDB-NO-CHECKSUM" -> {}
                 default -> {
                     return Answer.error(
                             "Unrecognized REPLCONF option: " + Errors.shortened(request.word(i)));

@@ -47,8 +47,14 @@ final class StreamDifference {
     private final NavigableSet<StreamId> deleted = new TreeSet<>();
 
     StreamDifference(
-            Output out, Location at, EntryStream old, EntryStream stream, Omissions omissions, boolean isOld) { this.out = out;
-this.isOld = isOld;
+            Output out,
+            Location at,
+            EntryStream old,
+            EntryStream stream,
+            Omissions omissions,
+            boolean isOld) {
+        this.out = out;
+        this.isOld = isOld;
         this.at = at;
         this.old = old;
         this.stream = stream;
@@ -101,7 +107,8 @@ this.isOld = isOld;
         if (isOld) {
             out.command("XGROUP", subcommand, key, group, place.last());
         } else {
-            out.command("XGROUP", subcommand, key, group, place.last(), "ENTRIESREAD", place.read());
+            out.command(
+                    "XGROUP", subcommand, key, group, place.last(), "ENTRIESREAD", place.read());
         }
     }
 
@@ -169,9 +176,9 @@ this.isOld = isOld;
             RedisKey.forEach(
                     old, first, StreamId.GREATEST, entry -> out.command("XDEL", key, entry.id()));
             if (!isOld) {
-// The last id can't go below the greatest deleted one.
-out.command("XSETID", key, old.lastId(), "MAXDELETEDID", LEAST);
-}
+                // The last id can't go below the greatest deleted one.
+                out.command("XSETID", key, old.lastId(), "MAXDELETEDID", LEAST);
+            }
             out.command("XSETID", key, first.previous().orElseThrow());
         }
         var placeholders = new ArrayDeque<>(deleted.tailSet(first));

@@ -292,7 +292,8 @@ public final class Ingest {
                 request.door()
                         .commands()
                         .asked(words)
-                        .flatMap(Command::changing)
+                        .flatMap(command ->
+                                command.changing().map(usual -> Replay.of(command, usual)))
                         .map(changing -> attempt.answer(changing, call))
                         .orElse(Answer.OK);
         return answer instanceof Answer.ScriptFailure(var failure) ? failure : answer;

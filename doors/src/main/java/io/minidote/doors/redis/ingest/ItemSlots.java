@@ -29,17 +29,50 @@ public record ItemSlots(CommandTable commands) {
                     keyByKey(item, 2, parts); // Redis passes on only an MSETNX that has succeeded
             default -> {
                 var slot = slot(words);
-                var fit =
-                        slot == Slots.SEVERAL
-                                ? Item.skipped(
-                                        item.database(),
-                                        words.get(1),
-                                        Request.upper(words.getFirst())
-                                                + " uses keys of several slots; give them the same hash tag")
-                                : item;
-                parts.accept(fit, Math.max(0, slot));
+                if (slot == Slots.SEVERAL) {
+                    acrossSlots(item, parts);
+                } else {
+                    parts.accept(item, Math.max(0, slot));
+                }
             }
         }
+    }
+
+    /// Redis passes on these commands only after a success, so their conditions hold.
+    private static void acrossSlots(Item item, ObjIntConsumer<Item> parts) {
+        var words = item.words();
+        var name = Request.upper(words.getFirst());
+        var single = new ArrayList<List<Bytes>>();
+        switch (name) {
+            case "MSETEX" -> {
+                var end = (int) Math.min(words.size(), 2 + 2 * words.get(1).integer().orElse(0));
+                var options =
+                        words.subList(end, words.size()).stream()
+                                .filter(word -> !Request.upper(word).matches("NX|XX"))
+                                .toList();
+                for (var at = 2; at + 1 < end; at += 2) {
+                    var set =
+                            new ArrayList<>(
+                                    List.of(Bytes.of("SET"), words.get(at), words.get(at + 1)));
+                    set.addAll(options);
+                    single.add(set);
+                }
+            }
+            case "SMOVE" -> {
+                single.add(List.of(Bytes.of("SREM"), words.get(1), words.get(3)));
+                single.add(List.of(Bytes.of("SADD"), words.get(2), words.get(3)));
+            }
+            default ->
+                    parts.accept(
+                            Item.skipped(
+                                    item.database(),
+                                    words.get(1),
+                                    name
+                                            + " uses keys of several slots; give them the same hash tag"),
+                            0);
+        }
+        single.forEach(
+                each -> parts.accept(new Item.Call(item.database(), each), Slots.of(each.get(1))));
     }
 
     private static void keyByKey(Item item, int width, ObjIntConsumer<Item> parts) {

@@ -12,9 +12,9 @@ import java.util.Locale;
 /// The encodings in which Redis keeps the elements of a small collection in one string.
 enum Packing {
     INTSET,
-LISTPACK,
-ZIPLIST,
-ZIPMAP;
+    LISTPACK,
+    ZIPLIST,
+    ZIPMAP;
 
     /// The count in the header of a listpack or ziplist whose entries were not counted.
     private static final int UNCOUNTED = 0xffff;
@@ -28,7 +28,12 @@ ZIPMAP;
     List<Bytes> unpack(Bytes packed, RdbInput in) {
         var all = ByteBuffer.wrap(packed.toArray()).order(ByteOrder.LITTLE_ENDIAN);
         try {
-            var elements = switch (this) { case INTSET -> integers(all); case ZIPMAP -> fields(all); case LISTPACK, ZIPLIST -> entries(all); };
+            var elements =
+                    switch (this) {
+                        case INTSET -> integers(all);
+                        case ZIPMAP -> fields(all);
+                        case LISTPACK, ZIPLIST -> entries(all);
+                    };
             require(!all.hasRemaining());
             return elements;
         } catch (BufferUnderflowException

@@ -68,7 +68,7 @@ public final class RdbValue {
             case 1, 2, 3, 4, 5, 22 -> elements(type, 0);
             case 7 -> unfit = "Minidote lacks the module type " + skipModule(in);
             case 9 -> addEach(Kind.HASH, unpack(Packing.ZIPMAP), 2);
-case 10 -> addEach(Kind.LIST, unpack(Packing.ZIPLIST), 1);
+            case 10 -> addEach(Kind.LIST, unpack(Packing.ZIPLIST), 1);
             case 11 -> addEach(Kind.SET, unpack(Packing.INTSET), 1);
             case 12 -> scores(unpack(Packing.ZIPLIST));
             case 13 -> addEach(Kind.HASH, unpack(Packing.ZIPLIST), 2);
