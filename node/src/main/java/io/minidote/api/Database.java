@@ -24,6 +24,7 @@ import io.minidote.crdt.StringValue;
 import io.minidote.crdt.TwoPhaseSet;
 import io.minidote.replica.Change;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /// Objects by bucket and key, each with the operations of its type.
@@ -47,9 +48,12 @@ public abstract sealed class Database permits Minidote, Session, Transaction, Ea
         update(List.of(new Change<>(key, operation)));
     }
 
-    /// See [Place#updateIf].
-    abstract <S extends Crdt<S, O, E>, O, E> boolean updateIf(
-            Key<S, O, E> key, Predicate<S> condition, O operation);
+    /// Reads and updates one object without another update in between. For a strong key the group
+    /// orders that. The function may run several times.
+    ///
+    /// @param sample names the object, and is as large as the data that the function brings
+    abstract <S extends Crdt<S, O, E>, O, E, R> R inOneStep(
+            Change<S, O, E> sample, Function<OpenObject<S, O>, R> step);
 
     private <S extends Crdt<S, O, E>, O, E> Place<S, O> place(
             String bucket, String name, DataType<S, O, E> type) {
@@ -67,7 +71,13 @@ public abstract sealed class Database permits Minidote, Session, Transaction, Ea
 
             @Override
             public boolean updateIf(Predicate<S> condition, O operation) {
-                return Database.this.updateIf(key, condition, operation);
+                return inOneStep(new Change<>(key, operation), object -> {
+                    var holds = condition.test(object.read());
+                    if (holds) {
+                        object.update(operation);
+                    }
+                    return holds;
+                });
             }
         };
     }

@@ -6,7 +6,7 @@ import io.minidote.crdt.Key;
 import io.minidote.replica.Change;
 import io.minidote.state.View;
 import java.util.List;
-import java.util.function.Predicate;
+import java.util.function.Function;
 
 /// All objects as they were at an earlier moment. Holds on to their memory for as long as it is
 /// held itself.
@@ -38,8 +38,8 @@ public final class Earlier extends Database {
     }
 
     @Override
-    <S extends Crdt<S, O, E>, O, E> boolean updateIf(
-            Key<S, O, E> key, Predicate<S> condition, O operation) {
+    <S extends Crdt<S, O, E>, O, E, R> R inOneStep(
+            Change<S, O, E> sample, Function<OpenObject<S, O>, R> step) {
         throw refusal();
     }
 

@@ -40,7 +40,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /// A replica inside this program.
@@ -420,26 +420,16 @@ public final class Minidote extends Database implements AutoCloseable {
     }
 
     @Override
-    <S extends Crdt<S, O, E>, O, E> boolean updateIf(
-            Key<S, O, E> key, Predicate<S> condition, O operation) {
-        return run(conditional(key, condition, operation), VectorClock.EMPTY).result().equals(true);
+    <S extends Crdt<S, O, E>, O, E, R> R inOneStep(
+            Change<S, O, E> sample, Function<OpenObject<S, O>, R> step) {
+        var single = step(sample, step);
+        return single.result(run(single.intent(), VectorClock.EMPTY));
     }
 
-    /// Its result says whether the condition held. For a strong key the group decides that.
-    <S extends Crdt<S, O, E>, O, E> Intent conditional(
-            Key<S, O, E> key, Predicate<S> condition, O operation) {
-        slots.demand(key);
-        var update = admission.intent(List.of(new Change<>(key, operation)));
-        return update.instead(writing -> {
-            if (writing.strong().covers(key.bucket(), key.key())) {
-                writing.requireStrong();
-            }
-            if (!condition.test(writing.read(key))) {
-                return new Intent.Outcome.Done(false);
-            }
-            var outcome = update.on(writing);
-            return outcome instanceof Intent.Outcome.Done ? new Intent.Outcome.Done(true) : outcome;
-        });
+    <S extends Crdt<S, O, E>, O, E, R> SingleStep<S, O, E, R> step(
+            Change<S, O, E> sample, Function<OpenObject<S, O>, R> step) {
+        slots.demand(sample.key());
+        return new SingleStep<>(admission, sample, step);
     }
 
     Response.Updated run(Intent intent, VectorClock clock) {

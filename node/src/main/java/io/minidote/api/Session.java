@@ -6,7 +6,7 @@ import io.minidote.crdt.Key;
 import io.minidote.replica.Change;
 import io.minidote.replica.RequestId;
 import java.util.List;
-import java.util.function.Predicate;
+import java.util.function.Function;
 
 /// A client's requests, one after another: each sees all that the session has seen and done before.
 ///
@@ -59,11 +59,12 @@ public final class Session extends Database {
     }
 
     @Override
-    <S extends Crdt<S, O, E>, O, E> boolean updateIf(
-            Key<S, O, E> key, Predicate<S> condition, O operation) {
-        var updated = database.run(database.conditional(key, condition, operation), clock());
+    <S extends Crdt<S, O, E>, O, E, R> R inOneStep(
+            Change<S, O, E> sample, Function<OpenObject<S, O>, R> step) {
+        var single = database.step(sample, step);
+        var updated = database.run(single.intent(), clock());
         saw(updated.clock());
-        return updated.result().equals(true);
+        return single.result(updated);
     }
 
     /// Begins an interactive transaction on a view with all that this session has seen and done.

@@ -9,12 +9,13 @@ import io.minidote.replica.Change;
 import io.minidote.replica.ChangeSize;
 import io.minidote.replica.Intent;
 import io.minidote.replica.RequestId;
+import io.minidote.replica.ValueLimit;
 import io.minidote.shard.Slots;
 import io.minidote.state.TakenBack;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
+import java.util.function.Function;
 
 /// An interactive transaction: sees one moment and what it has done itself, and happens as a whole
 /// when it is committed.
@@ -113,13 +114,24 @@ public final class Transaction extends Database implements AutoCloseable {
     }
 
     @Override
-    <S extends Crdt<S, O, E>, O, E> boolean updateIf(
-            Key<S, O, E> key, Predicate<S> condition, O operation) {
-        var holds = condition.test(read(key));
-        if (holds) {
-            update(key, operation);
-        }
-        return holds;
+    <S extends Crdt<S, O, E>, O, E, R> R inOneStep(
+            Change<S, O, E> sample, Function<OpenObject<S, O>, R> step) {
+        return step.apply(new OpenObject<>() {
+            @Override
+            public S read() {
+                return Transaction.this.read(sample.key());
+            }
+
+            @Override
+            public void update(O operation) {
+                Transaction.this.update(sample.key(), operation);
+            }
+
+            @Override
+            public ValueLimit limit() {
+                return admission.limit();
+            }
+        });
     }
 
     /// Makes it happen, everywhere and as a whole.
