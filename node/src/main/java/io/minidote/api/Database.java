@@ -71,13 +71,15 @@ public abstract sealed class Database permits Minidote, Session, Transaction, Ea
 
             @Override
             public boolean updateIf(Predicate<S> condition, O operation) {
-                return inOneStep(new Change<>(key, operation), object -> {
-                    var holds = condition.test(object.read());
-                    if (holds) {
-                        object.update(operation);
-                    }
-                    return holds;
-                });
+                return inOneStep(
+                        new Change<>(key, operation),
+                        object -> {
+                            var holds = condition.test(object.read());
+                            if (holds) {
+                                object.update(operation);
+                            }
+                            return holds;
+                        });
             }
         };
     }

@@ -22,9 +22,9 @@ record SingleStep<S extends Crdt<S, O, E>, O, E, R>(
         var tooLarge = admission.refusal(size, 0);
         Intent intent =
                 writing -> {
-            if (writing.strong().covers(key.bucket(), key.key())) {
-                writing.requireStrong();
-            }
+                    if (writing.strong().covers(key.bucket(), key.key())) {
+                        writing.requireStrong();
+                    }
                     try {
                         return new Intent.Outcome.Done(step.apply(open(writing, tooLarge)));
                     } catch (NotDone.Refused refused) {

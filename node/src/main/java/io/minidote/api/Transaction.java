@@ -116,22 +116,23 @@ public final class Transaction extends Database implements AutoCloseable {
     @Override
     <S extends Crdt<S, O, E>, O, E, R> R inOneStep(
             Change<S, O, E> sample, Function<OpenObject<S, O>, R> step) {
-        return step.apply(new OpenObject<>() {
-            @Override
-            public S read() {
-                return Transaction.this.read(sample.key());
-            }
+        return step.apply(
+                new OpenObject<>() {
+                    @Override
+                    public S read() {
+                        return Transaction.this.read(sample.key());
+                    }
 
-            @Override
-            public void update(O operation) {
-                Transaction.this.update(sample.key(), operation);
-            }
+                    @Override
+                    public void update(O operation) {
+                        Transaction.this.update(sample.key(), operation);
+                    }
 
-            @Override
-            public ValueLimit limit() {
-                return admission.limit();
-            }
-        });
+                    @Override
+                    public ValueLimit limit() {
+                        return admission.limit();
+                    }
+                });
     }
 
     /// Makes it happen, everywhere and as a whole.

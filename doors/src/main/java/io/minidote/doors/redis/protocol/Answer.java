@@ -156,6 +156,9 @@ public sealed interface Answer {
     /// An answer that was written before: in RESP2, and in RESP3.
     record Written(Bytes second, Bytes third) implements Answer {}
 
+    /// A reply that has one shape in RESP2, and another in RESP3.
+    record ByProtocol(Answer second, Answer third) implements Answer {}
+
     record BigNumber(BigInteger value) implements Answer {}
 
     record Truth(boolean value) implements Answer {}

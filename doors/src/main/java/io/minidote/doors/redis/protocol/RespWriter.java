@@ -141,6 +141,8 @@ public final class RespWriter {
             }
             case Answer.Written(var second, var third) ->
                     out.add(protocol == RESP3 ? third : second);
+            case Answer.ByProtocol(var second, var third) ->
+                    write(protocol == RESP3 ? third : second, protocol);
             case Answer.BigNumber(var value) -> writeBig(value, protocol);
             case Answer.Truth(var value) -> writeTruth(value, protocol);
         }
