@@ -46,6 +46,7 @@
         <module>tools/torture</module>
         <module>tools/benchmark</module>
         <module>tools/benchmark-programs</module>
+        <module>tools/commands</module>
         <module>cli</module>
     </modules>
 
@@ -179,6 +180,11 @@
             <dependency>
                 <groupId>io.minidote</groupId>
                 <artifactId>minidote-torture</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.minidote</groupId>
+                <artifactId>minidote-commands</artifactId>
                 <version>${project.version}</version>
             </dependency>
             <dependency>

@@ -38,27 +38,11 @@
         </dependency>
         <dependency>
             <groupId>io.minidote</groupId>
-            <artifactId>minidote-sim</artifactId>
-        </dependency>
-        <dependency>
-            <groupId>io.minidote</groupId>
-            <artifactId>minidote-history</artifactId>
-        </dependency>
-        <dependency>
-            <groupId>io.minidote</groupId>
             <artifactId>minidote-migration</artifactId>
         </dependency>
         <dependency>
             <groupId>io.minidote</groupId>
             <artifactId>minidote-local</artifactId>
-        </dependency>
-        <dependency>
-            <groupId>io.minidote</groupId>
-            <artifactId>minidote-torture</artifactId>
-        </dependency>
-        <dependency>
-            <groupId>io.minidote</groupId>
-            <artifactId>minidote-benchmark</artifactId>
         </dependency>
         <dependency>
             <groupId>info.picocli</groupId>
@@ -246,6 +230,22 @@
     </build>
 
     <profiles>
+        <profile>
+            <!-- Only the installation gets the plug-in. -Dminidote.no-tools builds the server without tools/. -->
+            <id>tools</id>
+            <activation>
+                <property>
+                    <name>!minidote.no-tools</name>
+                </property>
+            </activation>
+            <dependencies>
+                <dependency>
+                    <groupId>io.minidote</groupId>
+                    <artifactId>minidote-commands</artifactId>
+                    <scope>runtime</scope>
+                </dependency>
+            </dependencies>
+        </profile>
         <profile>
             <!-- A build without tests, such as the launcher's, has no jars of tests to depend on. -->
             <id>tests</id>

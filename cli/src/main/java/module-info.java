@@ -3,21 +3,19 @@
 module io.minidote.cli {
     requires static org.jspecify;
     requires info.picocli;
-    requires io.minidote.benchmark;
     requires io.minidote.core;
     requires io.minidote.client;
     requires io.minidote.local;
     requires io.minidote.migration;
-    requires io.minidote.torture;
     requires io.minidote.storage;
     requires io.minidote.node;
-    requires io.minidote.history;
     requires io.minidote.http;
-    requires io.minidote.sim;
     requires io.minidote.doors;
     requires jdk.management;
     requires org.slf4j;
     requires tools.jackson.core;
+
+    uses io.minidote.client.PluginCommand;
 
     opens io.minidote.cli to
             info.picocli;

@@ -1,5 +1,9 @@
 package io.minidote.cli;
 
+import java.util.stream.Stream;
+import java.util.ServiceConfigurationError;
+import java.util.ServiceLoader;
+import io.minidote.client.PluginCommand;
 import io.minidote.client.CommandFailed;
 import io.minidote.client.Environment;
 import io.minidote.client.ExitCode;
@@ -31,7 +35,7 @@ import picocli.CommandLine.Spec;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /// The `minidote` command. A subcommand is a `Callable<Integer>` that returns the number of an
-/// [ExitCode]. Its class must be in [#COMMANDS].
+/// [ExitCode]. Its class is in [#COMMANDS], or is a [PluginCommand].
 @Command(
         name = "minidote",
         description = "A causally consistent, active-active CRDT database.",
@@ -66,12 +70,10 @@ public final class Main implements Runnable, Environment {
                     ImportCommand.class,
                     ExportCommand.class,
                     InspectCommand.class,
-                    SimulateCommand.class,
-                    CheckCommand.class,
-                    TortureCommand.class,
-                    BenchCommand.class,
-                    RehearseCommand.class,
-                    HelpCommand.class);
+                    RehearseCommand.class);
+
+    /// The commands of the plug-in in `tools/`.
+    private static final List<String> TOOLS = List.of("simulate", "check", "torture", "bench");
 
     private static final String DEBUG_VARIABLE = "MINIDOTE_DEBUG";
 
@@ -100,7 +102,11 @@ public final class Main implements Runnable, Environment {
             Map<String, String> environment, PrintWriter out, PrintWriter err, String... args) {
         var main = new Main(environment);
         var serve = Serve.parse(args);
-        return serve.isPresent() ? main.serve(serve.get(), out, err) : main.execute(out, err, args);
+        try {
+            return serve.isPresent() ? main.serve(serve.get(), out, err) : main.execute(out, err, args);
+        } catch (NoClassDefFoundError lacking) {
+            return main.failed(lacksTool(args).orElseThrow(() -> lacking), err);
+        }
     }
 
     private int serve(Serve serve, PrintWriter out, PrintWriter err) {
@@ -114,7 +120,11 @@ public final class Main implements Runnable, Environment {
 
     private int execute(PrintWriter out, PrintWriter err, String... args) {
         var line = new CommandLine(this);
-        commands(args).forEach(command -> line.addSubcommand(new CommandLine(command)));
+        addCommands(line, args);
+        var lacking = lacksTool(args);
+        if (lacking.isPresent() && !line.getSubcommands().keySet().containsAll(TOOLS)) {
+            return failed(lacking.get(), err);
+        }
         line.setOut(out)
                 .setErr(err)
                 .setParameterExceptionHandler(this::misused)
@@ -129,19 +139,36 @@ public final class Main implements Runnable, Environment {
         return line.execute(args);
     }
 
-    /// The command that is named first. All of them if there is none: reading their annotations
+    /// Adds the command that is named first. All of them if there is none: reading their annotations
     /// takes a third of the time until a small command begins.
-    private static List<Class<?>> commands(String... args) {
-        var named =
-                COMMANDS.stream()
-                        .filter(command -> args.length > 0 && isNamed(command, args[0]))
-                        .toList();
-        return named.isEmpty() ? COMMANDS : named;
+    private static void addCommands(CommandLine line, String... args) {
+        var name = (args.length == 0 ? "" : args[0]) + "Command";
+        var named = COMMANDS.stream().filter(each -> each.getSimpleName().equalsIgnoreCase(name)).toList();
+        (named.isEmpty() ? COMMANDS : named).forEach(each -> line.addSubcommand(new CommandLine(each)));
+        if (named.isEmpty()) {
+            try {
+                ServiceLoader.load(PluginCommand.class, Main.class.getClassLoader()).forEach(line::addSubcommand);
+            } catch (ServiceConfigurationError | NoClassDefFoundError _) {
+                // The other commands work without the jars of a plug-in.
+            }
+            line.addSubcommand(new CommandLine(HelpCommand.class));
+        }
     }
 
-    private static boolean isNamed(Class<?> command, String name) {
-        return command != HelpCommand.class
-                && command.getSimpleName().equalsIgnoreCase(name + "Command");
+    /// The error for a command of the tools, if their jars are missing.
+    private static Optional<CommandFailed> lacksTool(String... args) {
+        return Stream.of(args)
+                .dropWhile("help"::equals)
+                .findFirst()
+                .filter(TOOLS::contains)
+                .map(name -> new CommandFailed(
+                        ExitCode.USAGE,
+                        "'%s' needs the jars of the test tools, which this installation lacks; the released archive has them in lib/".formatted(name)));
+    }
+
+    @Override
+    public String build() {
+        return Build.current().toString();
     }
 
     @Override

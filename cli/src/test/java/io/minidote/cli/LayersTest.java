@@ -39,6 +39,13 @@ class LayersTest {
     }
 
     @Test
+    void theToolsAreListedLast() throws IOException {
+        var list = page().split("```")[1];
+        assertThat(list.substring(list.indexOf("\ntools/")).strip().lines())
+                .allMatch(line -> line.startsWith("tools/") || line.startsWith(" "));
+    }
+
+    @Test
     void offencesAreFoundInTheWrongOrder() throws IOException {
         assertThat(offences(order().reversed()))
                 .contains(

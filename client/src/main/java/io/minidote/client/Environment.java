@@ -7,4 +7,7 @@ public interface Environment {
 
     /// The variables, without those of the command itself.
     Map<String, String> settings();
+
+    /// The version and commit of the program.
+    String build();
 }

@@ -1,5 +1,6 @@
-package io.minidote.cli;
+package io.minidote.commands;
 
+import io.minidote.client.PluginCommand;
 import io.minidote.client.CommandFailed;
 import io.minidote.client.DurationConverter;
 import io.minidote.client.ExitCode;
@@ -17,7 +18,6 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -45,7 +45,7 @@ import picocli.CommandLine.Spec;
             "  minidote torture --nodes 5 --clients 20 --faults kill,partition,wipe",
             "  minidote torture --keep --folder ./run"
         })
-final class TortureCommand implements Callable<Integer> {
+public final class TortureCommand implements PluginCommand {
 
     private static final int MOST_CLIENTS = 1_000;
     private static final String ALL = "all";

@@ -1,5 +1,6 @@
-package io.minidote.cli;
+package io.minidote.commands;
 
+import io.minidote.client.PluginCommand;
 import io.minidote.client.ExitCode;
 import io.minidote.sim.Campaign;
 import io.minidote.sim.Measurement;
@@ -9,7 +10,6 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Model.CommandSpec;
@@ -34,7 +34,7 @@ import picocli.CommandLine.TypeConversionException;
             "  minidote simulate --seeds 1..100 --replicas 5 --steps 20000",
             "  minidote simulate --measure 3,10,30,100"
         })
-final class SimulateCommand implements Callable<Integer> {
+public final class SimulateCommand implements PluginCommand {
 
     /// A range of seeds; both ends are included.
     private record Seeds(long first, long last) {}

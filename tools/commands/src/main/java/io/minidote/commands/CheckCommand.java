@@ -1,5 +1,6 @@
-package io.minidote.cli;
+package io.minidote.commands;
 
+import io.minidote.client.PluginCommand;
 import io.minidote.client.CommandFailed;
 import io.minidote.client.ExitCode;
 import io.minidote.history.History;
@@ -18,7 +19,6 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -41,7 +41,7 @@ import picocli.CommandLine.Spec;
             "  minidote check --format plume history.txt",
             "  minidote check history.jsonl --write history.txt --format plume"
         })
-final class CheckCommand implements Callable<Integer> {
+public final class CheckCommand implements PluginCommand {
 
     /// Number of transactions above which the command reports its progress.
     private static final int LONG = 20_000;

@@ -1,5 +1,8 @@
-package io.minidote.cli;
+package io.minidote.commands;
 
+import picocli.CommandLine.ParentCommand;
+import io.minidote.client.Environment;
+import io.minidote.client.PluginCommand;
 import io.minidote.benchmark.Bench;
 import io.minidote.benchmark.BenchOptions;
 import io.minidote.benchmark.report.Scale;
@@ -16,7 +19,6 @@ import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -88,7 +90,7 @@ import picocli.CommandLine.Spec;
             "  minidote bench --curves --markdown docs/performance/results.md",
             "  minidote bench --texts automerge-paper.json.gz"
         })
-final class BenchCommand implements Callable<Integer> {
+public final class BenchCommand implements PluginCommand {
 
     private static final int LARGEST_COUNT = 1_000;
     private static final List<String> USUAL = List.of("sites", "everyday");
@@ -107,6 +109,7 @@ final class BenchCommand implements Callable<Integer> {
     }
 
     @Spec private CommandSpec spec;
+    @ParentCommand private Environment environment;
 
     @Option(names = "--curves", description = "Measure whether cost grows.")
     private boolean curves;
@@ -236,7 +239,7 @@ final class BenchCommand implements Callable<Integer> {
                         results,
                         pages,
                         curves ? "curves" : traces.isEmpty() ? "bench" : "texts",
-                        Build.current().toString(),
+                        environment.build(),
                         traces);
         try {
             var measured = new Bench(options, spec.commandLine().getOut()).run();

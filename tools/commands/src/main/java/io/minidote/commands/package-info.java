@@ -1,0 +1,2 @@
+/// The commands of the test tools. Each is a [io.minidote.client.PluginCommand].
+package io.minidote.commands;
