@@ -13,7 +13,6 @@ module io.minidote.cli {
     requires io.minidote.doors;
     requires jdk.management;
     requires org.slf4j;
-    requires tools.jackson.core;
 
     uses io.minidote.client.PluginCommand;
 

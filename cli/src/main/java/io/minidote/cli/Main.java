@@ -1,12 +1,11 @@
 package io.minidote.cli;
 
-import java.util.stream.Stream;
-import java.util.ServiceConfigurationError;
-import java.util.ServiceLoader;
-import io.minidote.client.PluginCommand;
+import io.minidote.cli.server.Build;
+import io.minidote.cli.server.Serve;
 import io.minidote.client.CommandFailed;
 import io.minidote.client.Environment;
 import io.minidote.client.ExitCode;
+import io.minidote.client.PluginCommand;
 import io.minidote.migration.backup.BackupCommand;
 import io.minidote.migration.backup.RestoreCommand;
 import io.minidote.migration.exporting.ExportCommand;
@@ -22,7 +21,10 @@ import java.nio.file.NoSuchFileException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.ServiceConfigurationError;
+import java.util.ServiceLoader;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.HelpCommand;
@@ -103,7 +105,9 @@ public final class Main implements Runnable, Environment {
         var main = new Main(environment);
         var serve = Serve.parse(args);
         try {
-            return serve.isPresent() ? main.serve(serve.get(), out, err) : main.execute(out, err, args);
+            return serve.isPresent()
+                    ? main.serve(serve.get(), out, err)
+                    : main.execute(out, err, args);
         } catch (NoClassDefFoundError lacking) {
             return main.failed(lacksTool(args).orElseThrow(() -> lacking), err);
         }
@@ -139,15 +143,20 @@ public final class Main implements Runnable, Environment {
         return line.execute(args);
     }
 
-    /// Adds the command that is named first. All of them if there is none: reading their annotations
-    /// takes a third of the time until a small command begins.
+    /// Adds the command that is named first. All of them if there is none: reading their
+    /// annotations takes a third of the time until a small command begins.
     private static void addCommands(CommandLine line, String... args) {
         var name = (args.length == 0 ? "" : args[0]) + "Command";
-        var named = COMMANDS.stream().filter(each -> each.getSimpleName().equalsIgnoreCase(name)).toList();
-        (named.isEmpty() ? COMMANDS : named).forEach(each -> line.addSubcommand(new CommandLine(each)));
+        var named =
+                COMMANDS.stream()
+                        .filter(each -> each.getSimpleName().equalsIgnoreCase(name))
+                        .toList();
+        (named.isEmpty() ? COMMANDS : named)
+                .forEach(each -> line.addSubcommand(new CommandLine(each)));
         if (named.isEmpty()) {
             try {
-                ServiceLoader.load(PluginCommand.class, Main.class.getClassLoader()).forEach(line::addSubcommand);
+                ServiceLoader.load(PluginCommand.class, Main.class.getClassLoader())
+                        .forEach(line::addSubcommand);
             } catch (ServiceConfigurationError | NoClassDefFoundError _) {
                 // The other commands work without the jars of a plug-in.
             }
@@ -161,9 +170,11 @@ public final class Main implements Runnable, Environment {
                 .dropWhile("help"::equals)
                 .findFirst()
                 .filter(TOOLS::contains)
-                .map(name -> new CommandFailed(
-                        ExitCode.USAGE,
-                        "'%s' needs the jars of the test tools, which this installation lacks; the released archive has them in lib/".formatted(name)));
+                .map(name ->
+                        new CommandFailed(
+                                ExitCode.USAGE,
+                                "'%s' needs the jars of the test tools, which this installation lacks; the released archive has them in lib/"
+                                        .formatted(name)));
     }
 
     @Override

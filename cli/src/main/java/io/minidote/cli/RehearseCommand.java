@@ -1,5 +1,7 @@
 package io.minidote.cli;
 
+import io.minidote.cli.server.Serve;
+import io.minidote.cli.server.Server;
 import io.minidote.client.CommandFailed;
 import io.minidote.client.ExitCode;
 import io.minidote.client.Reply;

@@ -1,5 +1,6 @@
 package io.minidote.cli;
 
+import io.minidote.cli.server.Serve;
 import io.minidote.client.ConfiguredNode;
 import io.minidote.client.Environment;
 import io.minidote.client.ExitCode;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 import static org.awaitility.Awaitility.await;
 
+import io.minidote.cli.server.Server;
 import io.minidote.link.TlsFiles;
 import io.minidote.link.tls.Tls;
 import io.minidote.local.FreePorts;

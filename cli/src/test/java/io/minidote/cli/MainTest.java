@@ -2,6 +2,7 @@ package io.minidote.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.minidote.cli.server.Build;
 import io.minidote.client.ExitCode;
 import java.io.IOException;
 import java.net.InetAddress;

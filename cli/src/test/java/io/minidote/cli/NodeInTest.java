@@ -2,6 +2,7 @@ package io.minidote.cli;
 
 import static org.awaitility.Awaitility.await;
 
+import io.minidote.cli.server.Server;
 import io.minidote.client.Reply;
 import io.minidote.client.RespConnection;
 import io.minidote.local.FreePorts;

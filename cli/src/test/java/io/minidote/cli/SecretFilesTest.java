@@ -3,6 +3,8 @@ package io.minidote.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.minidote.cli.server.DoorSecurity;
+import io.minidote.cli.server.Server;
 import io.minidote.client.PasswordFile;
 import io.minidote.client.Reply;
 import io.minidote.client.RespConnection;

@@ -4,6 +4,7 @@ import static io.minidote.cli.ShardsInTest.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.minidote.cli.server.Server;
 import io.minidote.client.ExitCode;
 import io.minidote.client.Reply;
 import io.minidote.client.ShardLogin;

@@ -2,6 +2,7 @@ package io.minidote.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.minidote.cli.server.Serve;
 import io.minidote.local.NodeProcess;
 import java.io.IOException;
 import java.nio.file.Files;

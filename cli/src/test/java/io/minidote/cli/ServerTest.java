@@ -3,6 +3,7 @@ package io.minidote.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.minidote.cli.server.Server;
 import io.minidote.node.Configuration;
 import io.minidote.node.Setting;
 import java.io.IOException;

@@ -3,6 +3,7 @@ package io.minidote.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.minidote.cli.server.Server;
 import io.minidote.client.Reply;
 import io.minidote.client.RespConnection;
 import io.minidote.local.NodePlace;

@@ -49,7 +49,8 @@ class WithoutToolsTest {
 
     /// @param missing all jars of the tools, or some
     @ParameterizedTest
-    @ValueSource(strings = {"commands|sim|history|torture|benchmark", "sim|history|torture|benchmark"})
+    @ValueSource(
+            strings = {"commands|sim|history|torture|benchmark", "sim|history|torture|benchmark"})
     void aCommandOfTheToolsNamesTheMissingJars(String missing) throws Exception {
         var isMissing = Pattern.compile("(/tools/|/minidote-)(" + missing + ")/").asPredicate();
         var kept = new ArrayList<URL>();
@@ -58,11 +59,14 @@ class WithoutToolsTest {
                 kept.add(Path.of(entry).toUri().toURL());
             }
         }
-        try (var server = new URLClassLoader(kept.toArray(URL[]::new), ClassLoader.getPlatformClassLoader())) {
+        try (var server =
+                new URLClassLoader(
+                        kept.toArray(URL[]::new), ClassLoader.getPlatformClassLoader())) {
             var help = run(server, "--help");
             assertThat(help.exitCode()).isZero();
             assertThat(help.out()).contains("serve", "backup");
-            for (var line : List.of("simulate --seed 1", "check x", "torture", "bench", "help bench")) {
+            for (var line :
+                    List.of("simulate --seed 1", "check x", "torture", "bench", "help bench")) {
                 var said = run(server, line.split(" "));
                 assertThat(said.exitCode()).as(line).isEqualTo(2);
                 assertThat(said.err()).contains("needs the jars of the test tools");
@@ -75,7 +79,12 @@ class WithoutToolsTest {
         var err = new StringWriter();
         var exitCode =
                 server.loadClass(Main.class.getName())
-                        .getMethod("run", Map.class, PrintWriter.class, PrintWriter.class, String[].class)
+                        .getMethod(
+                                "run",
+                                Map.class,
+                                PrintWriter.class,
+                                PrintWriter.class,
+                                String[].class)
                         .invoke(null, Map.of(), new PrintWriter(out), new PrintWriter(err), args);
         return new Said((int) exitCode, out.toString(), err.toString());
     }

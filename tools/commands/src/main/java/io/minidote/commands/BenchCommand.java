@@ -1,8 +1,5 @@
 package io.minidote.commands;
 
-import picocli.CommandLine.ParentCommand;
-import io.minidote.client.Environment;
-import io.minidote.client.PluginCommand;
 import io.minidote.benchmark.Bench;
 import io.minidote.benchmark.BenchOptions;
 import io.minidote.benchmark.report.Scale;
@@ -11,7 +8,9 @@ import io.minidote.benchmark.workload.Choice;
 import io.minidote.benchmark.workload.DataSet;
 import io.minidote.benchmark.workload.Workload;
 import io.minidote.client.CommandFailed;
+import io.minidote.client.Environment;
 import io.minidote.client.ExitCode;
+import io.minidote.client.PluginCommand;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,6 +24,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParentCommand;
 import picocli.CommandLine.Spec;
 
 /// `minidote bench`: compares this build with other systems on this machine.

@@ -1,8 +1,8 @@
 package io.minidote.commands;
 
-import io.minidote.client.PluginCommand;
 import io.minidote.client.CommandFailed;
 import io.minidote.client.ExitCode;
+import io.minidote.client.PluginCommand;
 import io.minidote.history.History;
 import io.minidote.history.HistoryReader;
 import io.minidote.history.HistoryWriter;

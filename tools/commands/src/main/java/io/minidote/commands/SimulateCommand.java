@@ -1,7 +1,7 @@
 package io.minidote.commands;
 
-import io.minidote.client.PluginCommand;
 import io.minidote.client.ExitCode;
+import io.minidote.client.PluginCommand;
 import io.minidote.sim.Campaign;
 import io.minidote.sim.Measurement;
 import io.minidote.sim.SimulationOptions;

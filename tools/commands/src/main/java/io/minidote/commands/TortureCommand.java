@@ -1,9 +1,9 @@
 package io.minidote.commands;
 
-import io.minidote.client.PluginCommand;
 import io.minidote.client.CommandFailed;
 import io.minidote.client.DurationConverter;
 import io.minidote.client.ExitCode;
+import io.minidote.client.PluginCommand;
 import io.minidote.torture.Torture;
 import io.minidote.torture.TortureOptions;
 import io.minidote.torture.fault.FaultKind;

@@ -1,4 +1,4 @@
-package io.minidote.cli;
+package io.minidote.cli.server;
 
 import java.util.Arrays;
 

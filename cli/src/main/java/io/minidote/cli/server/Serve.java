@@ -1,4 +1,4 @@
-package io.minidote.cli;
+package io.minidote.cli.server;
 
 import io.minidote.client.CommandFailed;
 import io.minidote.client.ConfiguredNode;
@@ -20,14 +20,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// One run of a node in this process, as [ServeCommand] describes it.
+/// One run of a node in this process, as `minidote serve --help` describes it.
 ///
 /// @param file the configuration file, if it is not the usual one
 /// @param flags the settings on the command line, by their keys
 /// @param stopWithParent whether the node stops when standard input ends
-record Serve(Optional<Path> file, Map<String, String> flags, boolean stopWithParent) {
+public record Serve(Optional<Path> file, Map<String, String> flags, boolean stopWithParent) {
 
-    Serve {
+    public Serve {
         flags = Map.copyOf(flags);
     }
 
@@ -35,7 +35,7 @@ record Serve(Optional<Path> file, Map<String, String> flags, boolean stopWithPar
     /// That saves a tenth of the start of an empty node.
     ///
     /// @return empty for other commands, help, other spellings and all errors
-    static Optional<Serve> parse(String... args) {
+    public static Optional<Serve> parse(String... args) {
         var rest = new ArrayDeque<>(List.of(args));
         if (!"serve".equals(rest.poll())) {
             return Optional.empty();
@@ -75,7 +75,8 @@ record Serve(Optional<Path> file, Map<String, String> flags, boolean stopWithPar
     }
 
     /// @param folder has the usual configuration file
-    Configuration configuration(Path folder, Map<String, String> environment) throws IOException {
+    public Configuration configuration(Path folder, Map<String, String> environment)
+            throws IOException {
         try {
             return Configuration.load(folder, file, environment, new TreeMap<>(flags));
         } catch (WrongConfiguration wrong) {
@@ -84,7 +85,7 @@ record Serve(Optional<Path> file, Map<String, String> flags, boolean stopWithPar
     }
 
     /// Returns when the node has ended.
-    void run(Map<String, String> environment, PrintWriter out) throws IOException {
+    public void run(Map<String, String> environment, PrintWriter out) throws IOException {
         var configuration = configuration(Path.of(""), environment);
         // The logging reads these properties when the first logger is created.
         System.setProperty("log.level", configuration.text(Setting.LOG_LEVEL));

@@ -1,4 +1,4 @@
-package io.minidote.cli;
+package io.minidote.cli.server;
 
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -9,14 +9,14 @@ import java.util.Properties;
 /// The version and commit of this build. The commit is empty if it was unknown to the build.
 public record Build(String version, String commit) {
 
-    private static final String RESOURCE = "build.properties";
+    private static final String RESOURCE = "/io/minidote/cli/build.properties";
 
     /// The build that contains this class.
     public static Build current() {
         var properties = new Properties();
         try (var stream = Build.class.getResourceAsStream(RESOURCE)) {
             if (stream == null) {
-                throw new IllegalStateException(RESOURCE + " is missing beside " + Build.class);
+                throw new IllegalStateException(RESOURCE + " is missing");
             }
             properties.load(new InputStreamReader(stream, StandardCharsets.UTF_8));
         } catch (IOException e) {

@@ -1,4 +1,4 @@
-package io.minidote.cli;
+package io.minidote.cli.server;
 
 import io.minidote.base.Bytes;
 import io.minidote.client.CommandFailed;
@@ -22,7 +22,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The password and the certificate of a server's doors. Their files are read again after a change.
-final class DoorSecurity implements AutoCloseable {
+public final class DoorSecurity implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(DoorSecurity.class);
 
@@ -58,7 +58,7 @@ final class DoorSecurity implements AutoCloseable {
     ///
     /// @throws CommandFailed if a file is unusable, or if a port without protection is open to
     ///   other machines
-    static DoorSecurity of(Configuration configuration) {
+    public static DoorSecurity of(Configuration configuration) {
         checkPorts(configuration);
         try {
             return new DoorSecurity(configuration);

@@ -1,4 +1,4 @@
-package io.minidote.cli;
+package io.minidote.cli.server;
 
 import io.minidote.base.Bytes;
 import io.minidote.client.ConnectionFailure;

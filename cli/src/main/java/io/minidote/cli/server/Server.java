@@ -1,4 +1,4 @@
-package io.minidote.cli;
+package io.minidote.cli.server;
 
 import io.minidote.base.Durations;
 import io.minidote.client.CommandFailed;
@@ -39,7 +39,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
 /// A node and its doors.
-final class Server implements AutoCloseable {
+public final class Server implements AutoCloseable {
 
     /// The settings that CONFIG SET can change while the server runs.
     private static final List<Setting<?>> TUNED =
@@ -80,7 +80,7 @@ final class Server implements AutoCloseable {
     /// Opens the doors, and then lets the node read its data. Early clients receive LOADING.
     ///
     /// @throws CommandFailed with the exit code for the reason
-    static Server open(Configuration wanted) {
+    public static Server open(Configuration wanted) {
         checkTransport();
         var heap = Runtime.getRuntime().maxMemory();
         var disk = FileDisk.size(wanted.get(Setting.DATA_DIR)).orElse(Long.MAX_VALUE);
@@ -333,11 +333,11 @@ final class Server implements AutoCloseable {
         return replica.join();
     }
 
-    Node node() {
+    public Node node() {
         return node;
     }
 
-    InetSocketAddress redis() {
+    public InetSocketAddress redis() {
         return door.address();
     }
 
@@ -353,7 +353,7 @@ final class Server implements AutoCloseable {
     }
 
     /// The address for browsers and HTTP clients, or the reason why there is none.
-    String http() {
+    public String http() {
         return http.door()
                 .map(open ->
                         "HTTP at %s://%s"
@@ -371,7 +371,7 @@ final class Server implements AutoCloseable {
     /// Waits until the node has stopped, by itself or by [#close].
     ///
     /// @throws CommandFailed if the node stopped because of a failure
-    void awaitEnd() {
+    public void awaitEnd() {
         try {
             node.ended().join();
         } catch (CompletionException failed) {
