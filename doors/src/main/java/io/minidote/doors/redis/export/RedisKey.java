@@ -32,6 +32,9 @@ record RedisKey(@Nullable Crdt<?, ?, ?> value, OptionalLong due) {
 
     static final RedisKey ABSENT = new RedisKey(null, OptionalLong.empty());
 
+    /// In place of a number of databases: each bucket counts as one.
+    static final int ALL_BUCKETS = -1;
+
     /// Number of elements that are read at a time.
     static final int PAGE = 128;
 
@@ -56,7 +59,7 @@ record RedisKey(@Nullable Crdt<?, ?, ?> value, OptionalLong due) {
             return ABSENT;
         }
         var index = at.bucket().integer().orElse(-1);
-        if (index < 0 || index >= databases) {
+        if (databases != ALL_BUCKETS && (index < 0 || index >= databases)) {
             if (!at.bucket().text().startsWith("minidote:")) {
                 omissions.add(at, "a key of a bucket that is no database");
             }
