@@ -87,7 +87,7 @@ final class CommandRules {
     private void check(String rule) throws WrongRule {
         var word = rule.substring(1);
         if (word.startsWith("@")) {
-            if (!KnownCommands.CATEGORIES.contains(word.substring(1))) {
+            if (!known.categories().contains(word.substring(1))) {
                 throw new WrongRule(UNKNOWN);
             }
         } else if (known.with(word).isEmpty()) {

@@ -1,18 +1,18 @@
 package io.minidote.doors.users;
 
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
 
 /// The commands that users can be allowed to run, with their categories. A subcommand is called
 /// `client|list`.
 public final class KnownCommands {
 
-    /// In the order of ACL CAT.
+    /// Those of Redis, in the order of ACL CAT. Commands may have others.
     public static final List<String> CATEGORIES =
             List.of(
                     "keyspace",
@@ -38,21 +38,21 @@ public final class KnownCommands {
                     "scripting");
 
     private final SortedSet<String> names;
-    private final Map<String, SortedSet<String>> byCategory = new TreeMap<>();
+    private final Map<String, SortedSet<String>> byCategory = new LinkedHashMap<>();
 
     /// @param categories of each command, by its name
     public KnownCommands(Map<String, Set<String>> categories) {
         names = Collections.unmodifiableSortedSet(new TreeSet<>(categories.keySet()));
         CATEGORIES.forEach(category -> byCategory.put(category, new TreeSet<>()));
-        categories.forEach((name, all) ->
-                all.forEach(category -> {
-                    var in = byCategory.get(category);
-                    if (in == null) {
-                        throw new IllegalArgumentException(
-                                "%s is in @%s, which is no category".formatted(name, category));
-                    }
-                    in.add(name);
-                }));
+        for (var name : names) {
+            for (var category : categories.getOrDefault(name, Set.of())) {
+                byCategory.computeIfAbsent(category, _ -> new TreeSet<>()).add(name);
+            }
+        }
+    }
+
+    public List<String> categories() {
+        return List.copyOf(byCategory.keySet());
     }
 
     SortedSet<String> names() {

@@ -2,7 +2,6 @@ package io.minidote.doors.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.minidote.doors.redis.command.CommandCategories;
 import io.minidote.doors.users.KnownCommands;
 import io.minidote.programs.RedisServer;
 import java.io.IOException;
@@ -31,8 +30,7 @@ class CommandCategoriesTest {
         }
         Commands.ALL.stream()
                 .filter(command -> command.isThere() && theirs.containsKey(command.name()))
-                .forEach(command ->
-                        ours.put(command.name(), new TreeSet<>(CommandCategories.of(command))));
+                .forEach(command -> ours.put(command.name(), new TreeSet<>(command.categories())));
         theirs.keySet().retainAll(ours.keySet());
         assertThat(ours).hasSizeGreaterThan(200).isEqualTo(theirs);
     }

@@ -31,7 +31,7 @@ class KeyUseTest {
     void aKeyIsIdleSinceItWasLastUsed() {
         var uses = new KeyUse(at(100), new Eviction());
         var door = door();
-        for (var line : new String[] {"MGET a b", "TTL c"}) {
+        for (var line : new String[] {"MGET a b", "TTL c", "MINIDOTE.READ 2 counter c"}) {
             var words = words(line);
             var request = new Request(BUCKET, words, 0, door, Optional.empty());
             var command = Commands.TABLE.asked(words).orElseThrow();
@@ -42,6 +42,7 @@ class KeyUseTest {
         assertThat(uses.idle(BUCKET, Bytes.of("a"), at(137))).isEqualTo(7);
         assertThat(uses.idle(BUCKET, Bytes.of("b"), at(137))).isEqualTo(7);
         assertThat(uses.idle(BUCKET, Bytes.of("c"), at(137))).as("looked at only").isEqualTo(37);
+        assertThat(uses.idle(Bytes.of("2"), Bytes.of("c"), at(137))).isEqualTo(7);
         assertThat(uses.idle(Bytes.of("1"), Bytes.of("a"), at(137))).isEqualTo(37);
     }
 

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
 import io.minidote.doors.redis.command.Databases;
+import io.minidote.doors.redis.command.Fact;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.connection.DoorContext;
-import io.minidote.doors.redis.data.ReadWork;
 import io.minidote.doors.redis.options.Admin;
 import io.minidote.doors.redis.options.NodeInfo;
 import java.io.IOException;
@@ -177,8 +177,9 @@ class LongReadsTest extends OneDoor {
         var words = Stream.of(line.split(" ")).map(Bytes::of).toArray(Bytes[]::new);
         var door = new DoorContext(OPTIONS, node, Admin.none(), NodeInfo.none(), Commands.TABLE);
         var request = new Request(Databases.bucket(0), words, 0, door, Optional.empty());
-        return ReadWork.of(Commands.TABLE.asked(words).orElseThrow())
-                        .elements(ReadContext.of(node.view(), node::now), request)
-                > ReadWork.MANY;
+        var command = request.command();
+        return command.fact(Fact.Work.class)
+                        .elements(command, ReadContext.of(node.view(), node::now), request)
+                > Fact.Work.MANY;
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
 import io.minidote.doors.redis.command.Command;
+import io.minidote.doors.redis.command.Fact;
 import io.minidote.doors.redis.options.Admin;
 import io.minidote.doors.redis.options.NodeInfo;
 import io.minidote.doors.redis.options.RedisDoorOptions;
@@ -404,8 +405,7 @@ class UserRightsTest {
         }
     }
 
-    /// A command whose keys the table does not know would be open to all users. `RequestAccess`
-    /// knows those of two.
+    /// A command whose keys the table does not know would be open to all users.
     @Test
     void theTableKnowsTheKeysOfAllCommands() {
         assertThat(
@@ -416,7 +416,8 @@ class UserRightsTest {
                                                 .matches(
                                                         ".*[ \\[](key|source|destination)[ \\]].*"))
                                 .filter(command -> !command.hasKeys())
+                                .filter(command -> command.fact(Fact.OtherKeys.class) == null)
                                 .map(Command::name))
-                .containsExactly("minidote.watch");
+                .isEmpty();
     }
 }

@@ -1,12 +1,16 @@
 package io.minidote.doors.redis.backup;
 
+import static io.minidote.doors.redis.command.CommandGroup.MINIDOTE;
+
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
 import io.minidote.crdt.BoundedCounter;
 import io.minidote.crdt.TwoPhaseSet;
 import io.minidote.doors.redis.command.Command;
-import io.minidote.doors.redis.command.CommandGroup;
 import io.minidote.doors.redis.command.Errors;
+import io.minidote.doors.redis.command.Fact;
+import io.minidote.doors.redis.command.KeyAccess;
+import io.minidote.doors.redis.command.Keys;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.data.Lifetimes;
 import io.minidote.doors.redis.protocol.Answer;
@@ -21,29 +25,29 @@ import java.util.List;
 /// cluster, and brings back no replica ids.
 public final class Imports {
 
-    private static final CommandGroup MINIDOTE = new CommandGroup("minidote");
-
     public static final List<Command> COMMANDS =
             List.of(
                     MINIDOTE.write(
                             "minidote.import bucket key expires data …",
                             Command.Manner.ADDS,
-                            new Command.Keys(2, 2, 1),
+                            Keys.SECOND.behindBucket(1).as(KeyAccess.CHANGED),
                             "Gives a key the data that MINIDOTE.EXPORT returned, in place of what it holds."
                                     + " A later part of a key adds to the earlier ones. *expires* is a time in"
                                     + " milliseconds, or 0. Several *data* are joined. Answers INCOMPLETE if a"
                                     + " set_2p in a map_go refuses removed elements.",
                             "as RESTORE with REPLACE: concurrent updates survive, except at a key with a set_2p",
-                            Imports::restore),
+                            Imports::restore,
+                            Fact.categories("admin")),
                     MINIDOTE.write(
                             "minidote.clear bucket key [bytes]",
                             Command.Manner.TAKES,
-                            new Command.Keys(2, 2, 1),
+                            Keys.SECOND.behindBucket(1).as(KeyAccess.CHANGED),
                             "Empties a key of any type, for `minidote restore`. Answers KEPT if a set remains"
                                     + " that nothing can empty. *bytes* limits the transaction: repeat the"
                                     + " command while it answers MORE.",
                             "as DEL; as MINIDOTE.DEL with *bytes*, and at a key with a set_2p",
-                            Imports::clear));
+                            Imports::clear,
+                            Fact.categories("admin")));
 
     static final Answer MORE = new Answer.Status("MORE");
     private static final Answer KEPT = new Answer.Status("KEPT");

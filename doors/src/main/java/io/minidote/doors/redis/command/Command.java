@@ -7,10 +7,16 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/// One row of the command table: the syntax of a command, and its action.
+/// One row of the command table: all facts of a command, and its action.
 ///
 /// @param name in small letters; a subcommand has its container's before it: `client|list`
 /// @param usage its arguments, as a help text shows them
@@ -18,6 +24,7 @@ import java.util.SequencedMap;
 /// @param keys the positions of the keys
 /// @param summary one sentence
 /// @param concurrent the result if other replicas write at the same time; empty for reads
+/// @param facts those of its group and its row, without the traits
 public record Command(
         String group,
         String name,
@@ -27,10 +34,11 @@ public record Command(
         Keys keys,
         String summary,
         String concurrent,
-        Action action) {
+        Action action,
+        List<Fact> facts,
+        Set<Trait> traits) {
 
     private static final String BLOCKING = "blocking";
-    private static final String NUMBER_OF_KEYS = "numkeys";
     private static final Bytes NO_KEYS = Bytes.of(0);
 
     /// The flags of a command, as Redis's COMMAND INFO shows them. Redis's clients and access lists
@@ -89,33 +97,6 @@ public record Command(
         public List<String> flags() {
             return flags;
         }
-    }
-
-    /// The positions of the keys in a request.
-    ///
-    /// @param last counted from the end where it is negative
-    public record Keys(int first, int last, int step) {
-
-        public static final Keys NONE = new Keys(0, 0, 0);
-
-        /// A word gives the number of keys behind it.
-        public static final Keys COUNTED = new Keys(0, 0, 0);
-
-        /// Behind the first key, a word gives the number of further keys.
-        public static final Keys ONE_AND_COUNTED = new Keys(1, 1, 1);
-
-        /// The first half of the words behind the word STREAMS.
-        public static final Keys STREAMS = new Keys(0, 0, 0);
-
-        public static final Keys ONE = new Keys(1, 1, 1);
-        public static final Keys SECOND = new Keys(2, 2, 1);
-        public static final Keys TWO = new Keys(1, 2, 1);
-        public static final Keys ALL = new Keys(1, -1, 1);
-        public static final Keys ALL_BUT_LAST = new Keys(1, -2, 1);
-        public static final Keys ALL_BUT_FIRST = new Keys(2, -1, 1);
-        public static final Keys EVERY_SECOND = new Keys(1, -1, 2);
-        public static final Keys THIRD = new Keys(3, 3, 1);
-        public static final Keys EVERY_THIRD = new Keys(3, -1, 3);
     }
 
     /// The action of a command. The cases differ in what the action may use.
@@ -195,6 +176,57 @@ public record Command(
         Answer answer(Writing writing, Request request);
     }
 
+    public boolean has(Trait trait) {
+        return traits.contains(trait);
+    }
+
+    /// Whether a request has a trait, which may be [conditional][Trait#when].
+    public boolean has(Trait trait, ReadContext context, Request request) {
+        var some = fact(Fact.Conditional.class);
+        return has(trait)
+                || some != null && some.trait() == trait && some.holds().test(context, request);
+    }
+
+    /// Its fact of a kind; null if it has none.
+    public <F extends Fact> @Nullable F fact(Class<F> kind) {
+        for (var i = 0; i < facts.size(); i++) {
+            if (kind.isInstance(facts.get(i))) {
+                return kind.cast(facts.get(i));
+            }
+        }
+        return null;
+    }
+
+    public KeyEvent event() {
+        return Objects.requireNonNullElse(fact(KeyEvent.class), KeyEvent.OF_EFFECTS);
+    }
+
+    /// The slot of a request that has a valid number of words.
+    public int slot(List<Bytes> words) {
+        var own = fact(Fact.Slot.class);
+        return own == null ? keys.slot(words) : own.ofWords().applyAsInt(words);
+    }
+
+    /// The categories by which users are given the right to it.
+    public SortedSet<String> categories() {
+        var all = new TreeSet<String>();
+        for (var fact : facts) {
+            if (fact instanceof Fact.Categories(var names)) {
+                all.addAll(names);
+            }
+        }
+        var flags = manner.flags();
+        Stream.of("write", "admin", "pubsub", BLOCKING).filter(flags::contains).forEach(all::add);
+        if (flags.contains("readonly") && !has(Trait.DECLARES_KEYS)) {
+            all.add("read");
+        }
+        if (all.contains("admin")) {
+            all.add("dangerous");
+        }
+        all.add(flags.contains("fast") && !all.contains("slow") ? "fast" : "slow");
+        return all;
+    }
+
     /// The name in the usual form: `CLIENT LIST`.
     public String spoken() {
         return name.replace('|', ' ').toUpperCase(Locale.ROOT);
@@ -214,15 +246,6 @@ public record Command(
         return !(action instanceof Action.Refuse);
     }
 
-    /// The position of the word that gives the number of keys behind it, or 0.
-    public int countAt() {
-        var place =
-                usage.contains(NUMBER_OF_KEYS)
-                        ? List.of(usage.split(" ")).indexOf(NUMBER_OF_KEYS)
-                        : -1;
-        return place < 0 ? 0 : place + (isSubcommand() ? 2 : 1);
-    }
-
     /// The position of the first key in a request, or 0. Of the commands with a number of keys,
     /// only those that run scripts are examined.
     public int firstKeyAt(Request request) {
@@ -233,7 +256,7 @@ public record Command(
 
     /// Whether any of its words are keys.
     public boolean hasKeys() {
-        return keys.first() > 0 || countAt() > 0 || keys == Keys.STREAMS;
+        return keys.exist();
     }
 
     /// Its action inside a transaction, if that only reads.
@@ -273,7 +296,7 @@ public record Command(
 
     /// All flags that COMMAND INFO shows.
     public List<String> flags() {
-        if (keys != Keys.COUNTED && keys != Keys.ONE_AND_COUNTED && keys != Keys.STREAMS) {
+        if (keys.movable() == null) {
             return manner.flags();
         }
         var flags = new ArrayList<>(manner.flags());
@@ -298,23 +321,19 @@ public record Command(
 
     /// Whether it needs little time and memory, whatever the data.
     public boolean isSmall() {
-        return manner.flags().contains("fast") && (manner == Manner.PUBLISHES || keys == Keys.ONE)
-                || manner == Manner.ADDS && group.equals("string");
+        return manner.flags().contains("fast") && (manner == Manner.PUBLISHES || keys.isOne())
+                || has(Trait.SMALL);
     }
 
     /// Whether the writer usually runs it in microseconds: it runs no script, and neither copies
     /// nor combines whole objects. A thread that has read such requests may run them itself.
     public boolean isBrief() {
         return isSmall()
-                || switch (group) {
-                    case "string", "hash", "list", "stream" -> !name.equals("lcs");
-                    case "generic" -> keys == Keys.ALL;
-                    case "scripting", "server", "minidote" -> false;
-                    default ->
-                            keys == Keys.ONE
-                                    || waits()
-                                    || hasKeys() && manner.flags().contains("fast");
-                };
+                || has(Trait.BRIEF)
+                || has(Trait.OF_TYPE)
+                        && (keys.isOne()
+                                || waits()
+                                || hasKeys() && manner.flags().contains("fast"));
     }
 
     /// Whether a replica that is still loading refuses it, because it needs the data or because
@@ -340,9 +359,7 @@ public record Command(
                         Answer.number(keys.last()),
                         Answer.number(keys.step()),
                         Answer.statuses(
-                                CommandCategories.of(this).stream()
-                                        .map(category -> "@" + category)
-                                        .toList()),
+                                categories().stream().map(category -> "@" + category).toList()),
                         Answer.NOTHING,
                         Answer.NOTHING,
                         new Answer.Many(

@@ -1,42 +1,76 @@
 package io.minidote.doors.redis.command;
 
 import io.minidote.doors.redis.command.Command.Action;
-import io.minidote.doors.redis.command.Command.Keys;
 import io.minidote.doors.redis.command.Command.Manner;
 import io.minidote.doors.redis.protocol.Answer;
+import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Makes the rows of one group of the command table: those of commands about data.
+/// Makes the rows of one group of the command table. A row begins with its usage: the name and the
+/// arguments of the command.
 public class CommandGroup {
+
+    public static final CommandGroup STRING = ofType("string", "string");
+    public static final CommandGroup BITMAP = ofType("bitmap", "bitmap");
+    public static final CommandGroup HYPERLOGLOG = ofType("hyperloglog", "hyperloglog");
+    public static final CommandGroup HASH = ofType("hash", "hash", Trait.OF_COLLECTION);
+    public static final CommandGroup SET = ofType("set", "set", Trait.OF_COLLECTION);
+    public static final CommandGroup GEO = ofType("geo", "geo", Trait.OF_COLLECTION);
+    public static final CommandGroup SORTED_SET =
+            ofType("sorted-set", "sortedset", Trait.OF_COLLECTION);
+    public static final CommandGroup LIST =
+            ofType("list", "list", Trait.OF_COLLECTION, Trait.BRIEF);
+    public static final CommandGroup STREAM =
+            ofType("stream", "stream", Trait.OF_COLLECTION, Trait.BRIEF);
+    public static final CommandGroup GENERIC =
+            new CommandGroup("generic", Fact.categories("keyspace"));
+    public static final CommandGroup SERVER = new CommandGroup("server");
+    public static final CommandGroup MINIDOTE = new CommandGroup("minidote", Trait.NAMES_BUCKETS);
 
     private static final String MORE = "…";
 
     private final String name;
+    private final List<Fact> shared;
 
     /// @param name Redis's word for the group
-    public CommandGroup(String name) {
+    /// @param shared the facts of all its rows
+    public CommandGroup(String name, Fact... shared) {
         this.name = name;
+        this.shared = List.of(shared);
+    }
+
+    /// Some rows of a group, which share more facts.
+    public CommandGroup(CommandGroup whole, Fact... more) {
+        name = whole.name;
+        shared = Stream.concat(whole.shared.stream(), Stream.of(more)).toList();
+    }
+
+    private static CommandGroup ofType(String name, String category, Fact... more) {
+        return new CommandGroup(
+                new CommandGroup(name, Fact.categories(category), Trait.OF_TYPE), more);
     }
 
     /// A command that reads data.
-    ///
-    /// @param usage its name and its arguments
     public Command read(
-            String usage, Manner manner, Keys keys, String summary, Command.Reading reading) {
-        return row(usage, manner, keys, summary, "", new Action.Read(reading));
+            String usage,
+            Manner manner,
+            Keys keys,
+            String summary,
+            Command.Reading reading,
+            Fact... facts) {
+        return row(usage, manner, keys, summary, "", new Action.Read(reading), facts);
     }
 
     /// A command that reads all keys.
-    ///
-    /// @param usage its name and its arguments
-    public Command readAll(String usage, Manner manner, String summary, Command.Reading reading) {
-        return row(usage, manner, Keys.NONE, summary, "", new Action.ReadAll(reading));
+    public Command readAll(
+            String usage, Manner manner, String summary, Command.Reading reading, Fact... facts) {
+        return row(usage, manner, Keys.NONE, summary, "", new Action.ReadAll(reading), facts);
     }
 
     /// A command that changes data.
     ///
-    /// @param usage its name and its arguments
     /// @param concurrent the result if other replicas write at the same time
     public Command write(
             String usage,
@@ -44,24 +78,28 @@ public class CommandGroup {
             Keys keys,
             String summary,
             String concurrent,
-            Command.Changing changing) {
-        return row(usage, manner, keys, summary, concurrent, new Action.Write(changing));
+            Command.Changing changing,
+            Fact... facts) {
+        return row(usage, manner, keys, summary, concurrent, new Action.Write(changing), facts);
     }
 
     /// A command that changes the order of requests, such as WAIT.
-    ///
-    /// @param usage its name and its arguments
-    public Command flow(String usage, Manner manner, String summary, Command.Step step) {
-        return flow(usage, manner, summary, "", step);
+    public Command flow(
+            String usage, Manner manner, String summary, Command.Step step, Fact... facts) {
+        return flow(usage, manner, summary, "", step, facts);
     }
 
     /// The same for one that changes data.
     ///
-    /// @param usage its name and its arguments
     /// @param concurrent the result if other replicas write at the same time
     public Command flow(
-            String usage, Manner manner, String summary, String concurrent, Command.Step step) {
-        return row(usage, manner, Keys.NONE, summary, concurrent, new Action.Flow(step));
+            String usage,
+            Manner manner,
+            String summary,
+            String concurrent,
+            Command.Step step,
+            Fact... facts) {
+        return row(usage, manner, Keys.NONE, summary, concurrent, new Action.Flow(step), facts);
     }
 
     /// The same for one with keys.
@@ -71,19 +109,22 @@ public class CommandGroup {
             Keys keys,
             String summary,
             String concurrent,
-            Command.Step step) {
-        return row(usage, manner, keys, summary, concurrent, new Action.Flow(step));
+            Command.Step step,
+            Fact... facts) {
+        return row(usage, manner, keys, summary, concurrent, new Action.Flow(step), facts);
     }
 
-    /// A command that consists of its subcommands.
-    public Command container(String name, String summary) {
-        return row(
-                name + " subcommand [argument …]",
-                Manner.CONTAINS,
-                Keys.NONE,
-                summary,
-                "",
-                new Action.Contain((_, _) -> Errors.wrongArity(name)));
+    /// A command that consists of its subcommands. It has none of the group's facts.
+    public Command container(String name, String summary, Fact... facts) {
+        return new CommandGroup(this.name)
+                .row(
+                        name + " subcommand [argument …]",
+                        Manner.CONTAINS,
+                        Keys.NONE,
+                        summary,
+                        "",
+                        new Action.Contain((_, _) -> Errors.wrongArity(name)),
+                        facts);
     }
 
     /// The HELP of a container, which lists its subcommands.
@@ -118,15 +159,19 @@ public class CommandGroup {
     }
 
     /// Any row.
-    ///
-    /// @param usage its name and its arguments
     public Command row(
             String usage,
             Manner manner,
             Keys keys,
             String summary,
             String concurrent,
-            Action action) {
+            Action action,
+            Fact... facts) {
+        var traits = EnumSet.noneOf(Trait.class);
+        var others = new ArrayList<Fact>();
+        for (var fact : new CommandGroup(this, facts).shared) {
+            var _ = fact instanceof Trait trait ? traits.add(trait) : others.add(fact);
+        }
         var end = usage.indexOf(' ');
         return new Command(
                 name,
@@ -137,7 +182,9 @@ public class CommandGroup {
                 keys,
                 summary,
                 concurrent,
-                action);
+                action,
+                List.copyOf(others),
+                traits);
     }
 
     /// Counts the words of the usage. Those in brackets are optional, and `…` repeats the last

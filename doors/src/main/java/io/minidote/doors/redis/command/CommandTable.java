@@ -1,6 +1,7 @@
 package io.minidote.doors.redis.command;
 
 import io.minidote.base.Bytes;
+import io.minidote.doors.users.KnownCommands;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +29,7 @@ public final class CommandTable {
     private final boolean[] isNested;
 
     public CommandTable(List<Command> all) {
+        all.forEach(CommandTable::requireFacts);
         this.all = List.copyOf(all);
         subcommands =
                 all.stream()
@@ -43,6 +45,35 @@ public final class CommandTable {
                     all.get(i).isSubcommand()
                             || all.get(i).action() instanceof Command.Action.Contain;
         }
+    }
+
+    private static void requireFacts(Command row) {
+        var isRead = row.reading().isPresent();
+        var isSlow = !row.flags().contains("fast");
+        String lacking = null;
+        if (row.has(Trait.OF_TYPE) && (isRead || row.changing().isPresent()) && !row.hasKeys()) {
+            lacking = "the positions of its keys, such as Keys.ONE";
+        } else if (row.hasKeys() && !isRead && row.keys().access() == null) {
+            lacking = "the access to its keys, such as Keys.ONE.as(KeyAccess.UPDATED)";
+        } else if (row.has(Trait.OF_TYPE)
+                && isRead
+                && isSlow
+                && row.fact(Fact.Work.class) == null) {
+            lacking = "an estimate of its work, such as Fact.Work.SHORT";
+        } else if (row.waits() && row.fact(Fact.Waiting.class) == null) {
+            lacking = "the limit of its wait, a Fact.Waiting";
+        }
+        if (lacking != null) {
+            throw new IllegalArgumentException("the row of " + row.spoken() + " lacks " + lacking);
+        }
+    }
+
+    /// The commands as the rights of users name them.
+    public KnownCommands known() {
+        return new KnownCommands(
+                all.stream()
+                        .filter(Command::isThere)
+                        .collect(Collectors.toMap(Command::name, Command::categories)));
     }
 
     public List<Command> all() {

@@ -1,5 +1,8 @@
 package io.minidote.doors.redis.command;
 
+import static io.minidote.doors.redis.command.CommandGroup.GENERIC;
+import static io.minidote.doors.redis.command.CommandGroup.SERVER;
+
 import io.minidote.base.Bytes;
 import io.minidote.doors.heap.FreeHeap;
 import io.minidote.doors.redis.command.Command.Manner;
@@ -15,9 +18,6 @@ import java.util.stream.LongStream;
 
 /// The commands about all keys of a database.
 public final class Databases {
-
-    private static final CommandGroup GENERIC = new CommandGroup("generic");
-    private static final CommandGroup SERVER = new CommandGroup("server");
 
     /// The names of those that most requests are for.
     private static final List<Bytes> FIRST = LongStream.range(0, 16).mapToObj(Bytes::of).toList();
@@ -35,13 +35,20 @@ public final class Databases {
                             "keys pattern",
                             Manner.READS,
                             "Returns all keys that match a pattern.",
-                            Databases::keys),
+                            Databases::keys,
+                            Trait.READS_OTHER_KEYS,
+                            Fact.categories("dangerous"),
+                            (Fact.Work)
+                                    (_, context, request) ->
+                                            context.bucket(request.bucket()).count()),
                     SERVER.readAll(
                             "dbsize",
                             Manner.READS_AT_ONCE,
                             "Returns the number of keys.",
                             (context, request) ->
-                                    Answer.number(context.bucket(request.bucket()).count())));
+                                    Answer.number(context.bucket(request.bucket()).count()),
+                            Trait.COUNTS_KEYS,
+                            Fact.categories("keyspace")));
 
     private Databases() {}
 
@@ -120,7 +127,7 @@ public final class Databases {
         if (!told) {
             return List.of();
         }
-        if (request.keyword(0).equals("FLUSHDB")) {
+        if (!request.command().has(Trait.ALL_DATABASES)) {
             return List.of(request.bucket());
         }
         var all = new ArrayList<Bytes>();

@@ -107,6 +107,11 @@ public final class Request {
         return door;
     }
 
+    /// Looks up the row of a request that is known to have one.
+    public Command command() {
+        return door.commands().asked(words).orElseThrow();
+    }
+
     /// The number from which [#chance] follows.
     public long seed() {
         return chance;

@@ -44,13 +44,14 @@ public final class StoredReply {
     /// Adds a command to those by which a repetition is recognized. EVAL counts as EVALSHA, because
     /// client libraries change between the two by themselves.
     public void include(Request command) {
-        var name = command.keyword(0);
+        var row = command.command();
         content.add(command.bucket()).add(command.size());
-        switch (name) {
-            case "EVAL" ->
-                    content.add("EVALSHA").add(Request.upper(ScriptHash.of(command.word(1))));
-            case "EVALSHA" -> content.add(name).add(command.keyword(1));
-            default -> content.add(name).add(command.size() > 1 ? command.word(1) : Bytes.EMPTY);
+        if (row.runsScripts() && row.has(Trait.SENDS_SCRIPT)) {
+            content.add("EVALSHA").add(Request.upper(ScriptHash.of(command.word(1))));
+        } else if (row.runsScripts() && row.has(Trait.NAMES_SCRIPT)) {
+            content.add("EVALSHA").add(command.keyword(1));
+        } else {
+            content.add(command.keyword(0)).add(command.size() > 1 ? command.word(1) : Bytes.EMPTY);
         }
         command.from(Math.min(2, command.size())).forEach(content::add);
     }

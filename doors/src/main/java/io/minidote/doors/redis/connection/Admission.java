@@ -10,16 +10,15 @@ import io.minidote.doors.redis.command.Command.Action;
 import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.command.Permissions;
 import io.minidote.doors.redis.command.Request;
+import io.minidote.doors.redis.command.Trait;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.script.Scripts;
 import io.minidote.doors.users.User;
 import io.minidote.doors.users.UserData;
 import io.minidote.replica.ReplicaAccess;
 import java.time.Duration;
-import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.BooleanSupplier;
 
 /// Decides whether a request of a client may begin.
@@ -28,27 +27,6 @@ import java.util.function.BooleanSupplier;
 /// change their results, so a run of such commands is checked once. Runs on the connection's event
 /// loop.
 final class Admission {
-
-    /// The commands that a client with subscriptions may send in RESP2.
-    private static final List<String> FOR_SUBSCRIBERS =
-            List.of(
-                    "subscribe",
-                    "psubscribe",
-                    "unsubscribe",
-                    "punsubscribe",
-                    "ssubscribe",
-                    "sunsubscribe",
-                    "minidote.unwatch",
-                    "ping",
-                    "quit",
-                    "reset");
-
-    /// Never paused, as it ends the pause.
-    private static final String UNPAUSE = "client|unpause";
-
-    /// Commands whose effects outlast the start, during which any client may be admitted.
-    private static final Set<String> FOR_KNOWN_USERS =
-            Set.of("client|kill", "client|pause", "client|unblock", "config|set");
 
     /// The heap always has room to list this number of words.
     private static final int FEW_WORDS = 1_000;
@@ -125,7 +103,7 @@ final class Admission {
         if (command.action() instanceof Action.Contain && request.size() > 1) {
             return Optional.of(Errors.unknownSubcommand(request));
         }
-        if (isSubscriber.getAsBoolean() && !FOR_SUBSCRIBERS.contains(command.name())) {
+        if (isSubscriber.getAsBoolean() && !command.has(Trait.FOR_SUBSCRIBERS)) {
             return Optional.of(
                     Errors.notForSubscribers(request.word(0).text().toLowerCase(Locale.ROOT)));
         }
@@ -162,14 +140,14 @@ final class Admission {
         if (!login.hasEntered() && !command.manner().flags().contains("no_auth")) {
             return Optional.of(Errors.NO_AUTH);
         }
-        if (!login.isCertain() && FOR_KNOWN_USERS.contains(command.name())) {
+        if (!login.isCertain() && command.has(Trait.FOR_KNOWN_USERS)) {
             return Optional.of(Errors.loading("the users are not loaded yet"));
         }
         var data = UserData.of(door.replica().view());
         var context =
                 transaction.isQueueing() ? Permissions.Context.MULTI : Permissions.Context.TOPLEVEL;
         var refused = login.refuses(command, request, data, context);
-        if (refused.isEmpty() && command.name().equals("minidote.at") && request.size() > 2) {
+        if (refused.isEmpty() && command.has(Trait.WRAPS_READ) && request.size() > 2) {
             var inside = request.behind(2);
             return door.commands()
                     .asked(inside)
@@ -181,13 +159,9 @@ final class Admission {
     /// The condition for the end of CLIENT PAUSE, if that holds a request back.
     Optional<BooleanSupplier> pause(Command command, Request request) {
         var writes = door.pause().left(true) > 0 && changesData(command, request);
-        return isPaused(writes) && !command.name().equals(UNPAUSE)
+        return isPaused(writes) && !command.has(Trait.ENDS_PAUSE)
                 ? Optional.of(() -> !isPaused(writes))
                 : Optional.empty();
-    }
-
-    static boolean isExec(Command command) {
-        return command.name().equals("exec");
     }
 
     private boolean writes(Command command) {
@@ -199,10 +173,10 @@ final class Admission {
     /// Whether CLIENT PAUSE WRITE applies to a request. The writer also runs scripts that only
     /// read.
     private boolean changesData(Command command, Request request) {
-        if (isExec(command)) {
+        if (command.has(Trait.RUNS_TRANSACTION)) {
             return transaction.hasQueued(this::changesData);
         }
-        return writes(command) && !Scripts.onlyReads(command, request, session.readContext());
+        return writes(command) && !command.has(Trait.ONLY_READS, session.readContext(), request);
     }
 
     /// Whether CLIENT PAUSE holds a request back. If so, the connection is woken at its end.

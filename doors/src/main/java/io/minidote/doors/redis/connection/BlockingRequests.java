@@ -76,22 +76,14 @@ public final class BlockingRequests {
     }
 
     /// SAVE and its like.
-    public void save(Request request) {
+    public void save(Request request, Answer begun) {
         if (request.size() > 2 || request.size() == 2 && !request.keyword(1).equals("SCHEDULE")) {
             replyQueue.reply(Errors.SYNTAX);
             return;
         }
         administer(
                 List.of(Bytes.of("save")),
-                answer -> answer instanceof Answer.Failure ? answer : saving(request));
-    }
-
-    private static Answer saving(Request request) {
-        return switch (request.keyword(0)) {
-            case "SAVE" -> Answer.OK;
-            case "BGSAVE" -> new Answer.Status("Background saving started");
-            default -> new Answer.Status("Background append only file rewriting started");
-        };
+                answer -> answer instanceof Answer.Failure ? answer : begun);
     }
 
     /// Whether it waits for another client or replica, without a time limit.
@@ -111,7 +103,7 @@ public final class BlockingRequests {
 
     /// Reads the clock in word 1 and the milliseconds in word 2, which may be missing. Replies with
     /// an error and returns nothing if one is malformed.
-    private Optional<Until> until(Request request) {
+    private Optional<Until> until(Request request, boolean isNewest) {
         var patience = client.door().options().sessionTimeout();
         if (request.size() == 3) {
             var millis = request.word(2).integer();
@@ -127,7 +119,7 @@ public final class BlockingRequests {
             patience = Duration.ofMillis(millis.getAsLong());
         }
 
-        if (asksForNewest(request)) {
+        if (isNewest) {
             return Optional.of(new Until(VectorClock.EMPTY, patience));
         }
         return switch (SessionToken.parse(request.door().shards(), request.word(1).text())) {
@@ -137,10 +129,6 @@ public final class BlockingRequests {
             }
             case Decoded.Value<VectorClock>(var clock) -> Optional.of(new Until(clock, patience));
         };
-    }
-
-    private static boolean asksForNewest(Request request) {
-        return request.keyword(0).equals("MINIDOTE.AFTER") && request.keyword(1).equals("NOW");
     }
 
     /// MINIDOTE.AFTER NOW
@@ -173,11 +161,11 @@ public final class BlockingRequests {
             replyQueue.reply(Errors.wrongArity("minidote.after"));
             return;
         }
-        if (asksForNewest(request)) {
-            until(request).ifPresent(this::afterNewest);
+        if (request.isKeyword(1, "NOW")) {
+            until(request, true).ifPresent(this::afterNewest);
             return;
         }
-        until(request)
+        until(request, false)
                 .ifPresent(until -> {
                     var replica = client.replica();
                     var clock = until.clock();
@@ -202,7 +190,7 @@ public final class BlockingRequests {
         } else if (request.size() == 1) {
             open(new Until(VectorClock.EMPTY, client.door().options().sessionTimeout()), begin);
         } else {
-            until(request).ifPresent(until -> open(until, begin));
+            until(request, false).ifPresent(until -> open(until, begin));
         }
     }
 

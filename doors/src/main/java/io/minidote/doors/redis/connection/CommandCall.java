@@ -8,7 +8,6 @@ import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.strong.Forwarded;
 import io.minidote.doors.redis.strong.Placement;
-import io.minidote.doors.redis.strong.StrongWait;
 import io.minidote.doors.users.User;
 import io.minidote.replica.Intent;
 import io.minidote.replica.Writing;
@@ -161,8 +160,9 @@ final class CommandCall extends Call {
         runners.here().ranAtLeader(route, request, answer);
     }
 
-    /// See [StrongWait#limit].
+    /// The maximum wait; empty if the request does not wait, or is invalid.
     Optional<Duration> longestWait() {
-        return StrongWait.limit(route.command(), request);
+        var waiting = route.waiting();
+        return waiting == null ? Optional.empty() : waiting.limit().apply(request);
     }
 }

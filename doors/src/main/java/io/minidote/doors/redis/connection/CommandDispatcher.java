@@ -9,6 +9,7 @@ import io.minidote.doors.redis.command.Permissions;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.command.StoredReply;
+import io.minidote.doors.redis.command.Trait;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.users.User;
 import io.minidote.replica.RequestId;
@@ -136,7 +137,7 @@ public final class CommandDispatcher {
 
     /// Replies with an error. A rejected EXEC ends its transaction.
     private void reject(Command command, Answer why) {
-        if (Admission.isExec(command) && why instanceof Answer.Failure failure) {
+        if (command.has(Trait.RUNS_TRANSACTION) && why instanceof Answer.Failure failure) {
             transaction.end();
             replyQueue.reply(Errors.aborted(failure));
         } else {
@@ -223,7 +224,7 @@ public final class CommandDispatcher {
         } else {
             step.run(client.connected(), request);
         }
-        if (!Admission.isExec(route.command())) {
+        if (!route.command().has(Trait.RUNS_TRANSACTION)) {
             client.show(route.command(), request);
         }
         runners.here().done(route, request, began, Answer.OK);

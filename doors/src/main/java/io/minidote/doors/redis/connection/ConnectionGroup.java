@@ -2,9 +2,10 @@ package io.minidote.doors.redis.connection;
 
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Command.Action;
-import io.minidote.doors.redis.command.Command.Keys;
 import io.minidote.doors.redis.command.Command.Manner;
 import io.minidote.doors.redis.command.CommandGroup;
+import io.minidote.doors.redis.command.Fact;
+import io.minidote.doors.redis.command.Keys;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.protocol.Answer;
 
@@ -12,25 +13,31 @@ import io.minidote.doors.redis.protocol.Answer;
 /// the server.
 public final class ConnectionGroup extends CommandGroup {
 
+    public static final ConnectionGroup CONNECTION =
+            new ConnectionGroup("connection", Fact.categories("connection"));
+
     /// The action of a command that uses only its connection.
     @FunctionalInterface
     public interface Talking {
         Answer answer(Connection connection, Request request);
     }
 
-    public ConnectionGroup(String name) {
-        super(name);
+    public ConnectionGroup(String name, Fact... shared) {
+        super(name, shared);
+    }
+
+    public ConnectionGroup(CommandGroup whole, Fact... more) {
+        super(whole, more);
     }
 
     /// A command that uses only its connection.
-    ///
-    /// @param usage its name and its arguments
-    public Command talk(String usage, String summary, Talking talking) {
-        return talk(usage, Manner.TALKS, summary, talking);
+    public Command talk(String usage, String summary, Talking talking, Fact... facts) {
+        return talk(usage, Manner.TALKS, summary, talking, facts);
     }
 
-    public Command talk(String usage, Manner manner, String summary, Talking talking) {
-        return row(usage, manner, Keys.NONE, summary, "", new Action.Talk(command(talking)));
+    public Command talk(
+            String usage, Manner manner, String summary, Talking talking, Fact... facts) {
+        return row(usage, manner, Keys.NONE, summary, "", new Action.Talk(command(talking)), facts);
     }
 
     /// A command with subcommands that can also be used without one.

@@ -6,7 +6,6 @@ import io.minidote.crdt.stream.StreamReaders;
 import io.minidote.doors.redis.backpressure.OutputBudget;
 import io.minidote.doors.redis.backpressure.Pause;
 import io.minidote.doors.redis.backpressure.WaitingLine;
-import io.minidote.doors.redis.command.CommandCategories;
 import io.minidote.doors.redis.command.CommandTable;
 import io.minidote.doors.redis.command.ConsumerPolls;
 import io.minidote.doors.redis.command.Request;
@@ -123,7 +122,7 @@ public final class DoorContext implements ScriptContext {
         longReads = new LongReads(options.threads());
         commandStats = new CommandStats(commands);
         routes = new Routes(commands, commandStats);
-        users = new Users(CommandCategories.known(commands.all()));
+        users = new Users(commands.known());
         users.password(options.password());
         deadlines = new Deadlines(options.sessionTimeout());
         runningScript = new RunningScript(options.scripts().timeout());

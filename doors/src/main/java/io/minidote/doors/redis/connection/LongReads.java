@@ -1,14 +1,13 @@
 package io.minidote.doors.redis.connection;
 
 import io.minidote.crdt.StringValue;
+import io.minidote.doors.redis.command.Fact;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
-import io.minidote.doors.redis.data.ReadWork;
-import io.minidote.doors.redis.data.RequestKeys;
+import io.minidote.doors.redis.command.Trait;
 import io.minidote.doors.redis.protocol.Answer;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -17,16 +16,13 @@ import java.util.concurrent.TimeUnit;
 /// they would delay other clients.
 final class LongReads {
 
-    private static final int MANY = ReadWork.MANY;
+    private static final int MANY = Fact.Work.MANY;
 
     /// The weight of a collection with about [#MANY] elements.
     private static final long HEAVY = 1 << 20;
 
     /// Replies with at most this number of parts are searched for a long part.
     private static final int FEW = 16;
-
-    /// Commands that read other objects than those at the keys in their requests.
-    private static final Set<String> NEED_OTHER_KEYS = Set.of("keys", "sort", "sort_ro");
 
     private final ThreadPoolExecutor threads;
 
@@ -54,17 +50,17 @@ final class LongReads {
     /// Whether a read takes long to make its reply.
     static boolean isLong(Route route, Request request, ReadContext context) {
         var work = route.work();
-        return work != null && work.elements(context, request) > MANY;
+        return work != null && work.elements(route.command(), context, request) > MANY;
     }
 
     /// Runs a read behind an update. If it takes long and depends only on the objects at its keys,
     /// the thread that encodes the reply runs it.
     static Answer answer(Route route, Request request, ReadContext context) {
         var reading = route.reading();
-        if (!isLong(route, request, context) || NEED_OTHER_KEYS.contains(route.name())) {
+        if (!isLong(route, request, context) || route.command().has(Trait.READS_OTHER_KEYS)) {
             return reading.answer(context, request);
         }
-        var keys = RequestKeys.of(route.command(), request.from(0)).orElse(List.of());
+        var keys = route.command().keys().in(request.from(0)).orElse(List.of());
         var kept = new KeptObjects(context, request.bucket(), keys);
         return new Answer.Apart(() -> reading.answer(kept, request));
     }

@@ -11,6 +11,7 @@ import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.command.Permissions;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
+import io.minidote.doors.redis.command.Trait;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.protocol.Limits;
 import io.minidote.doors.redis.strong.Forwarded;
@@ -125,7 +126,7 @@ final class Multi extends Call {
             isSmall &= route.isSmall() && queue.size() <= FEW;
             weight += EACH + request.weight();
         }
-        if (command.name().equals("select")) {
+        if (command.has(Trait.CHOOSES_DATABASE)) {
             request.word(1)
                     .integer()
                     .ifPresent(index -> {
@@ -190,7 +191,7 @@ final class Multi extends Call {
 
     /// Whether a command is WAIT, which needs the number of members with the earlier updates.
     boolean asksForCopies() {
-        return talks && queue.stream().anyMatch(each -> each.command().name().equals("wait"));
+        return talks && queue.stream().anyMatch(each -> each.command().has(Trait.COUNTS_COPIES));
     }
 
     /// Runs the commands about the connection, after all others.

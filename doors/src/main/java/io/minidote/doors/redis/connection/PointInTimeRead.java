@@ -10,7 +10,7 @@ import io.minidote.doors.redis.command.Command.Action;
 import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
-import io.minidote.doors.redis.data.RequestKeys;
+import io.minidote.doors.redis.command.Trait;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.shard.ShardMap;
 import io.minidote.state.PointInTime;
@@ -93,10 +93,10 @@ sealed interface PointInTimeRead {
         if (!command.takes(request.size())) {
             return new Wrong(Errors.wrongArity(command.name()));
         }
-        if (command.name().equals("minidote.export") && request.keyword(1).equals("BEGIN")) {
+        if (command.has(Trait.EXPORTS) && request.keyword(1).equals("BEGIN")) {
             return new Question(then, Scope.ALL, view -> exports.begin(request, view));
         }
-        var scope = RequestKeys.of(command, words).map(Scope::of).orElse(Scope.ALL);
+        var scope = command.keys().in(words).map(Scope::of).orElse(Scope.ALL);
         return switch (command.action()) {
             case Action.Read(var reading) ->
                     question(then, command.hasKeys() ? scope : Scope.ALL, reading, request);

@@ -4,6 +4,7 @@ import io.minidote.base.Bytes;
 import io.minidote.doors.redis.command.Permissions;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
+import io.minidote.doors.redis.command.Trait;
 import io.minidote.doors.users.User;
 import io.minidote.state.View;
 import java.util.ArrayList;
@@ -79,7 +80,8 @@ final class Reads {
                 fetchAhead(route, request, now);
             }
             read(route, request, now, user);
-        } else if (route.isSort() && LongReads.isLong(route, request, context())) {
+        } else if (route.command().has(Trait.READS_OTHER_KEYS)
+                && LongReads.isLong(route, request, context())) {
             readAlone(route, request);
         } else {
             readAtWriter(route, request);
@@ -127,7 +129,7 @@ final class Reads {
     /// begin.
     void readAlone(Route route, Request request) {
         replyQueue.whenAlone(() -> {
-            if (route.name().equals("dbsize") && onlyWriterCounts()) {
+            if (route.command().has(Trait.COUNTS_KEYS) && onlyWriterCounts()) {
                 readAtWriter(route, request);
             } else {
                 var now = session.readContext();

@@ -2,17 +2,15 @@ package io.minidote.doors.redis.connection;
 
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Command.Action;
+import io.minidote.doors.redis.command.Fact;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
-import io.minidote.doors.redis.data.ReadWork;
-import io.minidote.doors.redis.data.Sorting;
-import io.minidote.doors.redis.data.StreamReads;
+import io.minidote.doors.redis.command.Trait;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.statistics.CommandStats;
 import io.minidote.doors.redis.statistics.KeyUse;
 import io.minidote.state.Location;
 import java.util.Optional;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// A command with everything that its requests would otherwise derive from its row again and again.
@@ -34,22 +32,22 @@ record Route(
         Command.Reading reading,
         Command.Changing changing,
         Optional<Command.Talking> talking,
-        ReadWork.@Nullable Estimate work,
+        Fact.@Nullable Work work,
+        Fact.@Nullable Waiting waiting,
+        Fact.@Nullable Reads someReads,
         boolean isRead,
         boolean isOnData,
         boolean isOrdinary,
         boolean isSmall,
         boolean isBrief,
         boolean isDeferred,
-        boolean isUse,
-        boolean isSort) {
-
-    private static final Set<String> COLLECTIONS =
-            Set.of("list", "hash", "set", "sorted-set", "stream", "geo");
+        boolean isUse) {
 
     static Route of(Command command, CommandStats.Of calls) {
-        var isSort = command.name().startsWith("sort");
-        var reading = command.reading().orElse(isSort ? Sorting::sorted : Route::noRead);
+        var someReads = command.fact(Fact.Reads.class);
+        var work = command.fact(Fact.Work.class);
+        var reading =
+                command.reading().orElse(someReads == null ? Route::noRead : someReads.reading());
         var action = command.action();
         return new Route(
                 command,
@@ -59,20 +57,21 @@ record Route(
                         .orElse((writing, request) ->
                                 reading.answer(ReadContext.of(writing), request)),
                 command.talking(),
-                ReadWork.of(command),
+                Fact.Work.SHORT.equals(work) ? null : work,
+                command.fact(Fact.Waiting.class),
+                someReads,
                 command.reading().isPresent(),
                 command.reading().isPresent() || command.changing().isPresent(),
                 (action instanceof Action.Read || action instanceof Action.Write)
-                        && !isSort
-                        && !command.name().startsWith("minidote."),
+                        && !command.has(Trait.READS_OTHER_KEYS)
+                        && !command.has(Trait.NAMES_BUCKETS),
                 command.isSmall(),
                 command.isBrief(),
                 action instanceof Action.Read
-                        && command.keys() == Command.Keys.ONE
+                        && command.keys().isOne()
                         && !command.isSmall()
-                        && COLLECTIONS.contains(command.group()),
-                KeyUse.isUse(command),
-                isSort);
+                        && command.has(Trait.OF_COLLECTION),
+                KeyUse.isUse(command));
     }
 
     private static Answer noRead(ReadContext context, Request request) {
@@ -85,23 +84,12 @@ record Route(
 
     /// Whether a view is enough for a request outside of a transaction.
     boolean reads(Request request) {
-        return isRead ? !mayBlock(request) : isSort && Sorting.onlyReads(command, request);
+        return isRead ? !mayBlock(request) : someReads != null && someReads.applies().test(request);
     }
 
     /// Whether a request may wait for an element.
     boolean mayBlock(Request request) {
-        if (!command.waits() || command.keys() != Command.Keys.STREAMS) {
-            return command.waits();
-        }
-        if (isRead) {
-            return StreamReads.waits(command, request);
-        }
-        for (var i = 1; i < request.size(); i++) {
-            if (request.isKeyword(i, "BLOCK")) {
-                return true;
-            }
-        }
-        return false;
+        return waiting != null && waiting.mayBlock().test(request);
     }
 
     boolean changesUsers() {

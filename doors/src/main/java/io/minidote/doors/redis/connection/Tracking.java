@@ -3,7 +3,7 @@ package io.minidote.doors.redis.connection;
 import io.minidote.base.Bytes;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Request;
-import io.minidote.doors.redis.data.RequestKeys;
+import io.minidote.doors.redis.command.Trait;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.protocol.RespWriter;
 import io.minidote.doors.redis.pubsub.Invalidations;
@@ -157,12 +157,9 @@ public final class Tracking implements Invalidations.Cache {
     /// CLIENT CACHING applies to one command, or to one transaction from MULTI to its end.
     void began(Command command, boolean inTransaction) {
         if (hasChosen()) {
-            choose(
-                    switch (command.name()) {
-                        case "multi" -> true;
-                        case "exec", "discard" -> false;
-                        default -> inTransaction || command.name().startsWith("client");
-                    });
+            var ends =
+                    command.has(Trait.RUNS_TRANSACTION) || command.has(Trait.DISCARDS_TRANSACTION);
+            choose(command.has(Trait.KEEPS_CACHING) || inTransaction && !ends);
         }
     }
 
@@ -186,7 +183,8 @@ public final class Tracking implements Invalidations.Cache {
     /// since.
     void readEarlier(Command command, Request request) {
         if (request.reader() != Request.NOBODY) {
-            RequestKeys.of(command, request.from(0))
+            command.keys()
+                    .in(request.from(0))
                     .filter(keys -> !keys.isEmpty())
                     .ifPresent(keys -> tell(new Answer.Many(Answer.bytes(keys))));
         }
@@ -247,10 +245,11 @@ public final class Tracking implements Invalidations.Cache {
         var read = new ArrayList<Request>(requests.size());
         for (var request : requests) {
             read.add(request.readBy(reader(next)));
-            if (isAbout("TRACKING", request)) {
+            var command = request.command();
+            if (command.has(Trait.CHOOSES_TRACKING)) {
                 next = next.track(client, request).choice();
                 changes = true;
-            } else if (isAbout("CACHING", request)) {
+            } else if (command.has(Trait.CHOOSES_CACHING)) {
                 next = next.cache(request).choice();
             }
         }
@@ -261,12 +260,6 @@ public final class Tracking implements Invalidations.Cache {
             }
         }
         return read;
-    }
-
-    private static boolean isAbout(String subcommand, Request request) {
-        return request.size() > 2
-                && request.keyword(0).equals("CLIENT")
-                && request.keyword(1).equals(subcommand);
     }
 
     /// Called when the transaction has run or was refused.

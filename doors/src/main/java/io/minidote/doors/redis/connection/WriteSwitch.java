@@ -2,6 +2,7 @@ package io.minidote.doors.redis.connection;
 
 import io.minidote.clock.VectorClock;
 import io.minidote.doors.redis.command.Command;
+import io.minidote.doors.redis.command.CommandGroup;
 import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.protocol.Answer;
@@ -17,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 public final class WriteSwitch {
 
     public static final Command COMMAND =
-            new ConnectionGroup("minidote")
+            new ConnectionGroup(CommandGroup.MINIDOTE)
                     .flow(
                             "minidote.writes ON|OFF",
                             Command.Manner.SAVES,

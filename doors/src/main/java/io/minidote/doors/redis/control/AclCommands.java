@@ -3,18 +3,18 @@ package io.minidote.doors.redis.control;
 import io.minidote.doors.redis.access.Login;
 import io.minidote.doors.redis.access.RequestAccess;
 import io.minidote.doors.redis.command.Command;
-import io.minidote.doors.redis.command.Command.Keys;
 import io.minidote.doors.redis.command.Command.Manner;
 import io.minidote.doors.redis.command.Errors;
+import io.minidote.doors.redis.command.Keys;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
+import io.minidote.doors.redis.command.Trait;
 import io.minidote.doors.redis.connection.Authentication;
 import io.minidote.doors.redis.connection.Connection;
 import io.minidote.doors.redis.connection.ConnectionGroup;
 import io.minidote.doors.redis.connection.ConnectionStep;
 import io.minidote.doors.redis.connection.DoorContext;
 import io.minidote.doors.redis.protocol.Answer;
-import io.minidote.doors.users.KnownCommands;
 import io.minidote.doors.users.User;
 import io.minidote.doors.users.Users;
 import io.minidote.replica.Writing;
@@ -29,7 +29,7 @@ import java.util.Locale;
 /// ACL: the users and their rights.
 public final class AclCommands {
 
-    private static final ConnectionGroup SERVER = new ConnectionGroup("server");
+    private static final ConnectionGroup SERVER = new ConnectionGroup("server", Trait.SECRET);
 
     private static final int BITS = 256;
     private static final int MOST_BITS = 4096;
@@ -177,15 +177,16 @@ public final class AclCommands {
     }
 
     private static Answer categories(Connection connection, Request request) {
+        var known = connection.door().users().commands();
         if (request.size() == 2) {
-            return Answer.bulks(KnownCommands.CATEGORIES);
+            return Answer.bulks(known.categories());
         }
         if (request.size() > 3) {
             return Errors.wrongSubcommand(request);
         }
         var name = request.word(2).text().toLowerCase(Locale.ROOT);
-        return KnownCommands.CATEGORIES.contains(name)
-                ? Answer.bulks(List.copyOf(connection.door().users().commands().in(name)))
+        return known.categories().contains(name)
+                ? Answer.bulks(List.copyOf(known.in(name)))
                 : Answer.error(
                         "Unknown category '%s'".formatted(Errors.shortened(request.word(2))));
     }

@@ -3,7 +3,9 @@ package io.minidote.doors.redis.control;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Command.Manner;
 import io.minidote.doors.redis.command.Errors;
+import io.minidote.doors.redis.command.Fact;
 import io.minidote.doors.redis.command.Request;
+import io.minidote.doors.redis.command.Trait;
 import io.minidote.doors.redis.connection.BlockingRequests;
 import io.minidote.doors.redis.connection.Connected;
 import io.minidote.doors.redis.connection.Connection;
@@ -22,49 +24,54 @@ import java.util.stream.Collectors;
 /// The commands about connections: CLIENT.
 public final class ClientCommands {
 
-    private static final ConnectionGroup CONNECTION = new ConnectionGroup("connection");
+    private static final ConnectionGroup CLIENT =
+            new ConnectionGroup(
+                    ConnectionGroup.CONNECTION, Fact.categories("slow"), Trait.KEEPS_CACHING);
 
     public static final List<Command> COMMANDS =
             List.of(
-                    CONNECTION.container("client", "Manages connections."),
-                    CONNECTION.talk(
+                    CLIENT.container("client", "Manages connections.", Trait.KEEPS_CACHING),
+                    CLIENT.talk(
                             "client|id",
                             "Returns the id of this connection.",
                             (connection, _) -> Answer.number(connection.clientInfo().id)),
-                    CONNECTION.talk(
+                    CLIENT.talk(
                             "client|info",
                             "Describes this connection.",
                             (connection, _) -> new Answer.Text(connection.describe() + "\n")),
-                    CONNECTION.talk(
+                    CLIENT.talk(
                             "client|list [TYPE NORMAL|MASTER|REPLICA|PUBSUB] [ID client-id …]",
                             "Describes all connections.",
-                            ClientCommands::list),
-                    CONNECTION.talk(
+                            ClientCommands::list,
+                            Fact.categories("admin")),
+                    CLIENT.talk(
                             "client|getname",
                             "Returns the name of this connection.",
                             (connection, _) ->
                                     connection.clientInfo().name.isEmpty()
                                             ? Answer.NIL
                                             : Answer.bulk(connection.clientInfo().name)),
-                    CONNECTION.talk(
+                    CLIENT.talk(
                             "client|setname connection-name",
                             "Names this connection.",
                             ClientCommands::setName),
-                    CONNECTION.talk(
+                    CLIENT.talk(
                             "client|setinfo LIB-NAME|LIB-VER text",
                             "Records the client's library.",
                             ClientCommands::setInfo),
-                    CONNECTION.talk(
+                    CLIENT.talk(
                             "client|kill address|ADDR|LADDR|ID|TYPE|USER|MAXAGE|SKIPME [value] …",
                             Manner.ADMINISTERS,
                             "Closes connections and returns their number.",
-                            ClientCommands::kill),
-                    CONNECTION.talk(
+                            ClientCommands::kill,
+                            Trait.FOR_KNOWN_USERS),
+                    CLIENT.talk(
                             "client|pause milliseconds [WRITE|ALL]",
                             Manner.ADMINISTERS,
                             "Pauses all clients, or those that write, for some time.",
-                            ClientCommands::pause),
-                    CONNECTION.talk(
+                            ClientCommands::pause,
+                            Trait.FOR_KNOWN_USERS),
+                    CLIENT.talk(
                             "client|unpause",
                             Manner.ADMINISTERS,
                             "Resumes paused clients.",
@@ -72,8 +79,9 @@ public final class ClientCommands {
                                 connection.door().pause().end();
                                 connection.door().connections().forEach(Connected::wake);
                                 return Answer.OK;
-                            }),
-                    CONNECTION.flow(
+                            },
+                            Trait.ENDS_PAUSE),
+                    CLIENT.flow(
                             "client|reply ON|OFF|SKIP",
                             Manner.ORDERS,
                             "Switches replies on, off, or off for the next request.",
@@ -81,41 +89,45 @@ public final class ClientCommands {
                                     connection
                                             .replyQueue()
                                             .reply(connection.replyMode().choose(request)))),
-                    CONNECTION.flow(
+                    CLIENT.flow(
                             "client|unblock client-id [TIMEOUT|ERROR]",
                             Manner.ADMINISTERS,
                             "Ends the wait of a blocked client, as after its timeout.",
-                            ConnectionStep.waiting(BlockingRequests::unblock)),
-                    CONNECTION.talk(
+                            ConnectionStep.waiting(BlockingRequests::unblock),
+                            Trait.FOR_KNOWN_USERS),
+                    CLIENT.talk(
                             "client|no-evict ON|OFF",
                             "Accepted without effect: clients are not evicted.",
-                            ClientCommands::onOrOff),
-                    CONNECTION.talk(
+                            ClientCommands::onOrOff,
+                            Fact.categories("admin")),
+                    CLIENT.talk(
                             "client|no-touch ON|OFF",
                             "Chooses whether this connection's reads count as use of keys.",
                             ClientCommands::noTouch),
-                    CONNECTION.talk(
+                    CLIENT.talk(
                             "client|tracking ON|OFF [REDIRECT client-id] [PREFIX prefix …] [BCAST]"
                                     + " [OPTIN] [OPTOUT] [NOLOOP]",
                             "Sends this client, or another, invalidations of keys it has read, or "
                                     + "with BCAST of all keys with a prefix; also for changes at other "
                                     + "replicas.",
-                            (connection, request) -> connection.tracking().choose(request)),
-                    CONNECTION.talk(
+                            (connection, request) -> connection.tracking().choose(request),
+                            Trait.CHOOSES_TRACKING),
+                    CLIENT.talk(
                             "client|caching YES|NO",
                             "Chooses whether the next command's keys are tracked, after OPTIN or "
                                     + "OPTOUT.",
-                            (connection, request) -> connection.tracking().chooseNext(request)),
-                    CONNECTION.talk(
+                            (connection, request) -> connection.tracking().chooseNext(request),
+                            Trait.CHOOSES_CACHING),
+                    CLIENT.talk(
                             "client|trackinginfo",
                             "Returns the options of CLIENT TRACKING.",
                             (connection, _) -> connection.tracking().describe()),
-                    CONNECTION.talk(
+                    CLIENT.talk(
                             "client|getredir",
                             "Returns the connection that receives invalidations: 0 for this one, -1 "
                                     + "if tracking is off.",
                             (connection, _) -> Answer.number(connection.tracking().target())),
-                    CONNECTION.help("client"));
+                    CLIENT.help("client"));
 
     /// Describing so many clients takes a millisecond or two.
     private static final int MANY = 500;

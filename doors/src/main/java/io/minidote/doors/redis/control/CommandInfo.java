@@ -1,16 +1,15 @@
 package io.minidote.doors.redis.control;
 
 import io.minidote.base.Bytes;
-import io.minidote.doors.redis.access.KeyAccess;
 import io.minidote.doors.redis.command.Command;
-import io.minidote.doors.redis.command.CommandCategories;
+import io.minidote.doors.redis.command.CommandGroup;
 import io.minidote.doors.redis.command.CommandTable;
 import io.minidote.doors.redis.command.Errors;
+import io.minidote.doors.redis.command.Fact;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.connection.Connection;
 import io.minidote.doors.redis.connection.ConnectionGroup;
 import io.minidote.doors.redis.data.AnyTypeCommands;
-import io.minidote.doors.redis.data.RequestKeys;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.protocol.Glob;
 import java.util.LinkedHashMap;
@@ -25,7 +24,8 @@ import java.util.stream.Stream;
 /// The commands about commands: what the table says.
 public final class CommandInfo {
 
-    private static final ConnectionGroup SERVER = new ConnectionGroup("server");
+    private static final ConnectionGroup SERVER =
+            new ConnectionGroup("server", Fact.categories("connection", "slow"));
 
     private static final Answer NO_SUCH_COMMAND = Answer.error("Invalid command specified");
 
@@ -65,15 +65,15 @@ public final class CommandInfo {
                                                             List.of(
                                                                     new Answer.Bulk(key),
                                                                     Answer.statuses(
-                                                                            KeyAccess.of(
-                                                                                            command,
+                                                                            command.keys()
+                                                                                    .accessTo(
                                                                                             request
                                                                                                     .from(
-                                                                                                            2))
-                                                                                    .flags(
-                                                                                            place)))))),
+                                                                                                            2),
+                                                                                            place)
+                                                                                    .flags()))))),
                     SERVER.help("command"),
-                    new ConnectionGroup("minidote")
+                    new ConnectionGroup(CommandGroup.MINIDOTE)
                             .talk(
                                     "minidote.help [types]",
                                     "Lists all commands, or all data types with their operations.",
@@ -109,7 +109,7 @@ public final class CommandInfo {
                 case "ACLCAT" ->
                         wanted =
                                 command ->
-                                        CommandCategories.of(command)
+                                        command.categories()
                                                 .contains(word.toLowerCase(Locale.ROOT));
                 case "PATTERN" -> {
                     if (word.length() > Glob.LONGEST) {
@@ -179,7 +179,8 @@ public final class CommandInfo {
         if (!command.takes(words.size())) {
             return Answer.error("Invalid number of arguments specified for command");
         }
-        return RequestKeys.of(command, words)
+        return command.keys()
+                .in(words)
                 .<Answer>map(keys ->
                         new Answer.Many(
                                 IntStream.range(0, keys.size())

@@ -1,13 +1,16 @@
 package io.minidote.doors.redis.control;
 
+import static io.minidote.doors.redis.connection.ConnectionGroup.CONNECTION;
+
 import io.minidote.base.Bytes;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Command.Manner;
 import io.minidote.doors.redis.command.Databases;
 import io.minidote.doors.redis.command.Errors;
+import io.minidote.doors.redis.command.Fact;
 import io.minidote.doors.redis.command.Request;
+import io.minidote.doors.redis.command.Trait;
 import io.minidote.doors.redis.connection.Connection;
-import io.minidote.doors.redis.connection.ConnectionGroup;
 import io.minidote.doors.redis.connection.ConnectionStep;
 import io.minidote.doors.redis.protocol.Answer;
 import java.util.List;
@@ -15,27 +18,35 @@ import java.util.List;
 /// The commands with which a connection begins.
 public final class ConnectionCommands {
 
-    private static final ConnectionGroup CONNECTION = new ConnectionGroup("connection");
-
     public static final List<Command> COMMANDS =
             List.of(
                     CONNECTION.talk(
                             "ping [message]",
                             Manner.ANSWERS,
                             "Returns PONG or the message; LOADING until this replica serves clients.",
-                            ConnectionCommands::ping),
+                            ConnectionCommands::ping,
+                            new Fact.InScript((_, request) ->
+                                    request.size() > 1
+                                            ? new Answer.Bulk(request.word(1))
+                                            : Answer.PONG),
+                            Trait.FOR_SUBSCRIBERS),
                     CONNECTION.talk(
-                            "echo message", "Returns the message.", ConnectionCommands::echo),
+                            "echo message",
+                            "Returns the message.",
+                            ConnectionCommands::echo,
+                            new Fact.InScript((_, request) -> new Answer.Bulk(request.word(1)))),
                     CONNECTION.flow(
                             "auth [username] password",
                             Manner.GREETS,
                             "Logs in; without a name as the user default.",
                             ConnectionStep.of((connection, request) ->
-                                    connection.authentication().auth(request))),
+                                    connection.authentication().auth(request)),
+                            Trait.SECRET),
                     CONNECTION.talk(
                             "select index",
                             "Chooses the database, and so the bucket of that name.",
-                            ConnectionCommands::select));
+                            ConnectionCommands::select,
+                            Trait.CHOOSES_DATABASE));
 
     private ConnectionCommands() {}
 

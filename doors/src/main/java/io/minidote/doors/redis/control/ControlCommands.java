@@ -1,22 +1,33 @@
 package io.minidote.doors.redis.control;
 
+import static io.minidote.doors.redis.connection.ConnectionGroup.CONNECTION;
+
+import io.minidote.base.Bytes;
 import io.minidote.doors.redis.command.Command;
-import io.minidote.doors.redis.command.Command.Keys;
 import io.minidote.doors.redis.command.Command.Manner;
+import io.minidote.doors.redis.command.CommandGroup;
 import io.minidote.doors.redis.command.Errors;
+import io.minidote.doors.redis.command.Fact;
+import io.minidote.doors.redis.command.KeyAccess;
+import io.minidote.doors.redis.command.Keys;
+import io.minidote.doors.redis.command.Request;
+import io.minidote.doors.redis.command.Trait;
 import io.minidote.doors.redis.connection.BlockingRequests;
 import io.minidote.doors.redis.connection.ConnectionGroup;
 import io.minidote.doors.redis.connection.ConnectionStep;
 import io.minidote.doors.redis.protocol.Answer;
+import io.minidote.doors.users.Access.KeyUse;
+import io.minidote.shard.Slots;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
 /// The commands about the order of requests itself, which only their `Connection` can carry out.
 public final class ControlCommands {
 
-    private static final ConnectionGroup TRANSACTIONS = new ConnectionGroup("transactions");
-    private static final ConnectionGroup CONNECTION = new ConnectionGroup("connection");
-    private static final ConnectionGroup MINIDOTE = new ConnectionGroup("minidote");
+    private static final ConnectionGroup TRANSACTIONS =
+            new ConnectionGroup("transactions", Fact.categories("transaction"));
+    private static final ConnectionGroup MINIDOTE = new ConnectionGroup(CommandGroup.MINIDOTE);
 
     public static final List<Command> COMMANDS =
             List.of(
@@ -28,7 +39,8 @@ public final class ControlCommands {
                                             connection
                                                     .replyQueue()
                                                     .reply(connection.transaction().begin()))
-                                    .anywhere()),
+                                    .anywhere(),
+                            Trait.KEEPS_CACHING),
                     TRANSACTIONS.flow(
                             "exec",
                             Manner.EXECUTES,
@@ -44,7 +56,8 @@ public final class ControlCommands {
                                     .once((connection, request, reply) ->
                                             connection
                                                     .transaction()
-                                                    .execute(request, Optional.of(reply)))),
+                                                    .execute(request, Optional.of(reply))),
+                            Trait.RUNS_TRANSACTION),
                     TRANSACTIONS.flow(
                             "discard",
                             Manner.ORDERS,
@@ -53,11 +66,12 @@ public final class ControlCommands {
                                             connection
                                                     .replyQueue()
                                                     .reply(connection.transaction().discard()))
-                                    .anywhere()),
+                                    .anywhere(),
+                            Trait.DISCARDS_TRANSACTION),
                     TRANSACTIONS.flow(
                             "watch key …",
                             Manner.ORDERS,
-                            Keys.ALL,
+                            Keys.ALL.as(KeyAccess.LOOKED_AT),
                             "Makes the next EXEC return nil and do nothing if a key has changed by "
                                     + "then.",
                             "changes that are visible at this replica count, local or remote; "
@@ -83,7 +97,8 @@ public final class ControlCommands {
                                     .queued((connection, request) ->
                                             connection
                                                     .authentication()
-                                                    .helloInTransaction(request))),
+                                                    .helloInTransaction(request)),
+                            Trait.SECRET),
                     CONNECTION.flow(
                             "reset",
                             Manner.GREETS,
@@ -95,7 +110,8 @@ public final class ControlCommands {
                                                         .replyQueue()
                                                         .reply(new Answer.Status("RESET"));
                                             })
-                                    .anywhere()),
+                                    .anywhere(),
+                            Trait.FOR_SUBSCRIBERS),
                     CONNECTION.flow(
                             "quit [argument …]",
                             Manner.GREETS,
@@ -105,7 +121,8 @@ public final class ControlCommands {
                                                 connection.replyQueue().reply(Answer.OK);
                                                 connection.endAfterThis();
                                             })
-                                    .anywhere()),
+                                    .anywhere(),
+                            Trait.FOR_SUBSCRIBERS),
                     MINIDOTE.flow(
                             "minidote.clock [NODE]",
                             Manner.READS_AT_ONCE,
@@ -183,7 +200,9 @@ public final class ControlCommands {
                                     + "prefix, or anything in a bucket.",
                             ConnectionStep.of((connection, request) ->
                                             connection.objectWatch().begin(request))
-                                    .withData()),
+                                    .withData(),
+                            new Fact.OtherKeys(ControlCommands::watched),
+                            new Fact.Slot(ControlCommands::slotOfWatched)),
                     MINIDOTE.flow(
                             "minidote.unwatch",
                             Manner.SUBSCRIBES,
@@ -192,7 +211,8 @@ public final class ControlCommands {
                                 connection.outgoing().writeMessages();
                                 connection.objectWatch().end();
                                 return Answer.OK;
-                            })),
+                            }),
+                            Trait.FOR_SUBSCRIBERS),
                     MINIDOTE.flow(
                             "minidote.at clock|time [command [argument …]]",
                             Manner.READS,
@@ -200,7 +220,8 @@ public final class ControlCommands {
                                     + "log.history.* reaches: that of a clock, or of a time such as "
                                     + "2026-01-31T08:30:00Z, also in seconds or milliseconds since 1970. "
                                     + "Without a command it returns the clock of that moment.",
-                            ConnectionStep.waiting(BlockingRequests::at).withData()),
+                            ConnectionStep.waiting(BlockingRequests::at).withData(),
+                            Trait.WRAPS_READ),
                     MINIDOTE.flow(
                             "minidote.admin word …",
                             Manner.ADMINISTERS,
@@ -219,7 +240,31 @@ public final class ControlCommands {
                             + " LIMITS answers the largest argument and part of an import, whether all members are"
                             + " upgraded, and whether the user has every right."
                             + " PATTERNS answers the bucket and text of each pattern of strong keys.",
-                    (connection, request) -> connection.exports().answer(request));
+                    (connection, request) -> connection.exports().answer(request),
+                    Trait.EXPORTS,
+                    Fact.categories("read"));
 
     private ControlCommands() {}
+
+    /// The keys of MINIDOTE.WATCH. A prefix stands for all keys that begin like it, and a bucket
+    /// for all there are.
+    private static List<KeyUse> watched(List<Bytes> words) {
+        var uses = new ArrayList<KeyUse>();
+        var at = words.size() > 1 && Request.upper(words.get(1)).equals("FROM") ? 3 : 1;
+        while (at + 1 < words.size()) {
+            var kind = Request.upper(words.get(at));
+            var isBucket = kind.equals("BUCKET");
+            var key = isBucket || at + 2 >= words.size() ? Bytes.EMPTY : words.get(at + 2);
+            uses.add(new KeyUse(key, true, false, !kind.equals("KEY")));
+            at += isBucket ? 2 : 3;
+        }
+        return uses;
+    }
+
+    private static int slotOfWatched(List<Bytes> words) {
+        return watched(words).stream()
+                .filter(use -> !use.isPrefix())
+                .mapToInt(use -> Slots.of(use.key()))
+                .reduce(Slots.NONE, Slots::common);
+    }
 }

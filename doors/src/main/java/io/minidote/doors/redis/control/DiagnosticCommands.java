@@ -5,12 +5,15 @@ import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.Key;
 import io.minidote.doors.redis.command.Command;
-import io.minidote.doors.redis.command.Command.Keys;
 import io.minidote.doors.redis.command.Command.Manner;
 import io.minidote.doors.redis.command.Databases;
 import io.minidote.doors.redis.command.Errors;
+import io.minidote.doors.redis.command.Fact;
+import io.minidote.doors.redis.command.KeyAccess;
+import io.minidote.doors.redis.command.Keys;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
+import io.minidote.doors.redis.command.Trait;
 import io.minidote.doors.redis.connection.BlockingRequests;
 import io.minidote.doors.redis.connection.Connection;
 import io.minidote.doors.redis.connection.ConnectionGroup;
@@ -38,8 +41,6 @@ public final class DiagnosticCommands {
 
     /// Number of entries of the slow log that are returned by default.
     private static final long USUALLY = 10;
-
-    private static final Keys SECOND = new Keys(2, 2, 1);
 
     private static final String BY_ITSELF = "the Java machine gives memory back by itself";
     private static final String NO_DRAWING =
@@ -121,9 +122,10 @@ public final class DiagnosticCommands {
                     SERVER.read(
                             "memory|usage key [SAMPLES count]",
                             Manner.READS,
-                            SECOND,
+                            Keys.SECOND.as(KeyAccess.LOOKED_AT),
                             "Returns the weight of a key in bytes, as memory.max counts it.",
-                            DiagnosticCommands::usage),
+                            DiagnosticCommands::usage,
+                            Trait.NO_USE),
                     SERVER.talk(
                             "memory|stats",
                             Manner.LOOKS_INSIDE,
@@ -145,7 +147,7 @@ public final class DiagnosticCommands {
                             "Refused: " + BY_ITSELF + ".",
                             (_, _) -> Errors.notThere("memory|malloc-stats", BY_ITSELF)),
                     SERVER.help("memory"),
-                    SERVER.container("debug", "Helps to test clients."),
+                    SERVER.container("debug", "Helps to test clients.", Fact.categories("admin")),
                     SERVER.flow(
                             "debug|sleep seconds",
                             Manner.ADMINISTERS,
@@ -161,9 +163,10 @@ public final class DiagnosticCommands {
                     SERVER.read(
                             "debug|object key",
                             Manner.READS,
-                            SECOND,
+                            Keys.SECOND,
                             "Returns the types of the objects at a key, and their weights.",
-                            DiagnosticCommands::object),
+                            DiagnosticCommands::object,
+                            Trait.NO_USE),
                     SERVER.talk(
                             "debug|log message",
                             Manner.ADMINISTERS,

@@ -3,6 +3,8 @@ package io.minidote.doors.redis.control;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Command.Manner;
 import io.minidote.doors.redis.command.Databases;
+import io.minidote.doors.redis.command.Fact;
+import io.minidote.doors.redis.command.Trait;
 import io.minidote.doors.redis.connection.ConnectionGroup;
 import io.minidote.doors.redis.connection.ConnectionStep;
 import java.util.List;
@@ -30,13 +32,18 @@ public final class FlushCommands {
                             Manner.TAKES,
                             "Deletes all keys of the database, and answers when they are gone.",
                             IN_PARTS,
-                            FLUSH),
+                            FLUSH,
+                            Trait.FOR_EVERY_SHARD,
+                            Fact.categories("dangerous", "keyspace")),
                     SERVER.flow(
                             "flushall [ASYNC|SYNC]",
                             Manner.TAKES,
                             "Deletes all keys of all databases, and answers when they are gone.",
                             IN_PARTS,
-                            FLUSH));
+                            FLUSH,
+                            Trait.ALL_DATABASES,
+                            Trait.FOR_EVERY_SHARD,
+                            Fact.categories("dangerous", "keyspace")));
 
     private FlushCommands() {}
 }

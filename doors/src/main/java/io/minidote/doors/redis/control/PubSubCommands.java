@@ -2,10 +2,12 @@ package io.minidote.doors.redis.control;
 
 import io.minidote.base.Bytes;
 import io.minidote.doors.redis.command.Command;
-import io.minidote.doors.redis.command.Command.Keys;
 import io.minidote.doors.redis.command.Command.Manner;
 import io.minidote.doors.redis.command.Errors;
+import io.minidote.doors.redis.command.Fact;
+import io.minidote.doors.redis.command.Keys;
 import io.minidote.doors.redis.command.Request;
+import io.minidote.doors.redis.command.Trait;
 import io.minidote.doors.redis.connection.Connection;
 import io.minidote.doors.redis.connection.ConnectionGroup;
 import io.minidote.doors.redis.connection.ConnectionStep;
@@ -14,6 +16,7 @@ import io.minidote.doors.redis.protocol.Glob;
 import io.minidote.doors.redis.pubsub.ClientSubscriptions;
 import io.minidote.doors.redis.pubsub.Subscriptions;
 import io.minidote.doors.redis.pubsub.Subscriptions.Where;
+import io.minidote.doors.users.Access.ChannelUse;
 import io.minidote.eviction.EvictedKeys;
 import io.minidote.replica.Writing;
 import io.minidote.transaction.Announcement;
@@ -27,6 +30,9 @@ public final class PubSubCommands {
 
     private static final ConnectionGroup PUBSUB = new ConnectionGroup("pubsub");
 
+    private static final Fact PUBLISHED =
+            new Fact.Channels(words -> List.of(new ChannelUse(words.get(1), false)));
+
     public static final List<Command> COMMANDS =
             List.of(
                     PUBSUB.write(
@@ -37,27 +43,34 @@ public final class PubSubCommands {
                                     + "their number at reachable ones.",
                             "every subscriber hears a message behind all that was known where it"
                                     + " was sent, messages and data; concurrent ones in any order",
-                            (writing, request) -> publish(writing, request, request.word(1))),
+                            (writing, request) -> publish(writing, request, request.word(1)),
+                            PUBLISHED),
                     PUBSUB.flow(
                             "subscribe channel …",
                             Manner.SUBSCRIBES,
                             "Subscribes to channels.",
-                            hearing(ClientSubscriptions::subscribeChannels)),
+                            hearing(ClientSubscriptions::subscribeChannels),
+                            Trait.FOR_SUBSCRIBERS,
+                            channels(false)),
                     PUBSUB.flow(
                             "psubscribe pattern …",
                             Manner.SUBSCRIBES,
                             "Subscribes to channels whose names match patterns.",
-                            hearing(ClientSubscriptions::subscribePatterns)),
+                            hearing(ClientSubscriptions::subscribePatterns),
+                            Trait.FOR_SUBSCRIBERS,
+                            channels(true)),
                     PUBSUB.flow(
                             "unsubscribe [channel …]",
                             Manner.SUBSCRIBES,
                             "Unsubscribes from channels, or from all.",
-                            hearing(ClientSubscriptions::unsubscribeChannels)),
+                            hearing(ClientSubscriptions::unsubscribeChannels),
+                            Trait.FOR_SUBSCRIBERS),
                     PUBSUB.flow(
                             "punsubscribe [pattern …]",
                             Manner.SUBSCRIBES,
                             "Unsubscribes from patterns, or from all.",
-                            hearing(ClientSubscriptions::unsubscribePatterns)),
+                            hearing(ClientSubscriptions::unsubscribePatterns),
+                            Trait.FOR_SUBSCRIBERS),
                     PUBSUB.write(
                             "spublish shardchannel message",
                             Manner.PUBLISHES,
@@ -66,20 +79,24 @@ public final class PubSubCommands {
                                     + "of its channel.",
                             "as PUBLISH",
                             (writing, request) ->
-                                    publish(
-                                            writing,
-                                            request,
-                                            Subscriptions.shard(request.word(1)))),
+                                    publish(writing, request, Subscriptions.shard(request.word(1))),
+                            PUBLISHED,
+                            new Fact.Slot(Keys.ONE::slot)),
                     PUBSUB.flow(
                             "ssubscribe shardchannel …",
                             Manner.SUBSCRIBES,
                             "Subscribes to the messages of SPUBLISH.",
-                            hearing(ClientSubscriptions::subscribeShards)),
+                            hearing(ClientSubscriptions::subscribeShards),
+                            Trait.FOR_SUBSCRIBERS,
+                            channels(false),
+                            new Fact.Slot(Keys.ALL::slot)),
                     PUBSUB.flow(
                             "sunsubscribe [shardchannel …]",
                             Manner.SUBSCRIBES,
                             "Ends these subscriptions, or all.",
-                            hearing(ClientSubscriptions::unsubscribeShards)),
+                            hearing(ClientSubscriptions::unsubscribeShards),
+                            Trait.FOR_SUBSCRIBERS,
+                            new Fact.Slot(Keys.ALL::slot)),
                     PUBSUB.container("pubsub", "Shows subscriptions at all reachable replicas."),
                     PUBSUB.talk(
                             "pubsub|channels [pattern]",
@@ -177,5 +194,10 @@ public final class PubSubCommands {
             numbers.add(Answer.number(counting.count(channel)));
         }
         return new Answer.Many(numbers);
+    }
+
+    private static Fact channels(boolean arePatterns) {
+        return new Fact.Channels(words ->
+                words.stream().skip(1).map(word -> new ChannelUse(word, arePatterns)).toList());
     }
 }

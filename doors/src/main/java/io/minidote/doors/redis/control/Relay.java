@@ -1,12 +1,16 @@
 package io.minidote.doors.redis.control;
 
+import io.minidote.base.Bytes;
 import io.minidote.doors.redis.access.RequestAccess;
 import io.minidote.doors.redis.command.Command;
+import io.minidote.doors.redis.command.CommandGroup;
+import io.minidote.doors.redis.command.Fact;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.connection.Connection;
 import io.minidote.doors.redis.connection.ConnectionGroup;
 import io.minidote.doors.redis.connection.ConnectionStep;
 import io.minidote.doors.redis.protocol.Answer;
+import io.minidote.doors.users.Access.ChannelUse;
 import io.minidote.transaction.Announcement;
 import java.util.List;
 
@@ -14,12 +18,13 @@ import java.util.List;
 public final class Relay {
 
     public static final Command COMMAND =
-            new ConnectionGroup("minidote")
+            new ConnectionGroup(CommandGroup.MINIDOTE)
                     .flow(
                             "minidote.relay",
                             Command.Manner.SUBSCRIBES,
                             "For nodes of other shards: sends channel and text of each PUBLISH in this shard, until the connection closes.",
-                            ConnectionStep.alone(Relay::begin));
+                            ConnectionStep.alone(Relay::begin),
+                            new Fact.Channels(_ -> List.of(new ChannelUse(Bytes.of("*"), true))));
 
     private Relay() {}
 

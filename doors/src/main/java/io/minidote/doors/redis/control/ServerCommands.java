@@ -3,7 +3,9 @@ package io.minidote.doors.redis.control;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Command.Manner;
 import io.minidote.doors.redis.command.Errors;
+import io.minidote.doors.redis.command.Fact;
 import io.minidote.doors.redis.command.Request;
+import io.minidote.doors.redis.command.Trait;
 import io.minidote.doors.redis.connection.BlockingRequests;
 import io.minidote.doors.redis.connection.Connection;
 import io.minidote.doors.redis.connection.ConnectionGroup;
@@ -23,7 +25,9 @@ import java.util.TreeMap;
 public final class ServerCommands {
 
     private static final ConnectionGroup SERVER = new ConnectionGroup("server");
-    private static final ConnectionGroup GENERIC = new ConnectionGroup("generic");
+    private static final ConnectionGroup GENERIC =
+            new ConnectionGroup("generic", Fact.categories("connection"));
+    private static final ConnectionGroup CONFIG = new ConnectionGroup(SERVER, Trait.SECRET);
 
     private static final String NOT_KEPT =
             "what is set while the server runs is not kept; minidote.toml and flags say it for good";
@@ -33,20 +37,22 @@ public final class ServerCommands {
                     SERVER.talk(
                             "info [section …]",
                             "Returns the state of the server.",
-                            ServerCommands::info),
-                    SERVER.container("config", "Manages settings."),
-                    SERVER.talk(
+                            ServerCommands::info,
+                            Fact.categories("dangerous", "slow")),
+                    CONFIG.container("config", "Manages settings."),
+                    CONFIG.talk(
                             "config|get pattern …",
                             Manner.ADMINISTERS,
                             "Returns settings.",
                             ServerCommands::get),
-                    SERVER.talk(
+                    CONFIG.talk(
                             "config|set parameter value [parameter value …]",
                             Manner.ADMINISTERS,
                             "Changes one of these until the server stops: %s."
                                     .formatted(String.join(", ", Tunable.names())),
-                            ServerCommands::set),
-                    SERVER.talk(
+                            ServerCommands::set,
+                            Trait.FOR_KNOWN_USERS),
+                    CONFIG.talk(
                             "config|resetstat",
                             Manner.ADMINISTERS,
                             "Resets the statistics.",
@@ -55,36 +61,39 @@ public final class ServerCommands {
                                 connection.door().commandStats().reset();
                                 return Answer.OK;
                             }),
-                    SERVER.talk(
+                    CONFIG.talk(
                             "config|rewrite",
                             Manner.ADMINISTERS,
                             "Refused: " + NOT_KEPT + ".",
                             (_, _) -> Errors.notThere("config|rewrite", NOT_KEPT)),
-                    SERVER.help("config"),
+                    CONFIG.help("config"),
                     SERVER.talk(
                             "time",
                             "Returns the time: seconds since 1970, and microseconds.",
-                            (connection, _) -> time(connection.door().replica().now())),
+                            (connection, _) -> time(connection.door().replica().now()),
+                            new Fact.InScript(
+                                    (context, _) -> time(Instant.ofEpochMilli(context.now())))),
                     SERVER.talk(
                             "lastsave",
                             "Returns the time of the newest snapshot, or of the start if there is "
                                     + "none since.",
-                            (connection, _) -> Answer.number(lastSave(connection.door()))),
+                            (connection, _) -> Answer.number(lastSave(connection.door())),
+                            Fact.categories("admin")),
                     SERVER.flow(
                             "bgsave [SCHEDULE]",
                             Manner.SAVES,
                             "Writes a snapshot. Acknowledged writes are on disk without it.",
-                            ConnectionStep.waiting(BlockingRequests::save).withData()),
+                            saving("Background saving started")),
                     SERVER.flow(
                             "save",
                             Manner.SAVES,
                             "The same as BGSAVE; other clients are served meanwhile.",
-                            ConnectionStep.waiting(BlockingRequests::save).withData()),
+                            saving("OK")),
                     SERVER.flow(
                             "bgrewriteaof",
                             Manner.SAVES,
                             "The same as BGSAVE: what a snapshot has is pruned from the log.",
-                            ConnectionStep.waiting(BlockingRequests::save).withData()),
+                            saving("Background append only file rewriting started")),
                     SERVER.flow(
                             "shutdown [NOSAVE|SAVE] [NOW] [FORCE]",
                             Manner.ADMINISTERS,
@@ -106,7 +115,8 @@ public final class ServerCommands {
                                                                     .view()
                                                                     .clock()
                                                                     .total()),
-                                                    Answer.NOTHING))),
+                                                    Answer.NOTHING)),
+                            Fact.categories("admin")),
                     SERVER.talk(
                             "monitor",
                             Manner.ADMINISTERS,
@@ -136,7 +146,8 @@ public final class ServerCommands {
                             ConnectionStep.waiting(BlockingRequests::copies)
                                     .withData()
                                     .queued((connection, request) ->
-                                            connection.blockingRequests().counted(request))),
+                                            connection.blockingRequests().counted(request)),
+                            Trait.COUNTS_COPIES),
                     GENERIC.flow(
                             "waitaof numlocal numreplicas milliseconds",
                             Manner.AWAITS,
@@ -230,5 +241,10 @@ public final class ServerCommands {
     private static long lastSave(DoorContext door) {
         var saved = door.nodeInfo().section("persistence").get("rdb_last_save_time");
         return saved == null ? door.opened().getEpochSecond() : Long.parseLong(saved);
+    }
+
+    private static ConnectionStep saving(String reply) {
+        var begun = new Answer.Status(reply);
+        return ConnectionStep.waiting((waits, request) -> waits.save(request, begun)).withData();
     }
 }

@@ -5,6 +5,7 @@ import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Command.Manner;
 import io.minidote.doors.redis.command.Databases;
 import io.minidote.doors.redis.command.Errors;
+import io.minidote.doors.redis.command.Fact;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.command.ScriptHash;
 import io.minidote.doors.redis.connection.Connection;
@@ -102,7 +103,8 @@ public final class Topology {
                             "module|list",
                             Manner.CONTAINS,
                             "Returns an empty list.",
-                            (_, _) -> Answer.NOTHING),
+                            (_, _) -> Answer.NOTHING,
+                            Fact.categories("admin")),
                     SERVER.help("module"),
                     follow("replicaof"),
                     follow("slaveof"));
@@ -114,7 +116,8 @@ public final class Topology {
                 name,
                 manner,
                 "OK with shards or cluster-enabled, and without effect.",
-                (connection, _) -> isCluster(connection) ? Answer.OK : DISABLED);
+                (connection, _) -> isCluster(connection) ? Answer.OK : DISABLED,
+                Fact.categories("connection"));
     }
 
     private static Command follow(String name) {

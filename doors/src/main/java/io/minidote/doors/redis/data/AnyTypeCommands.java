@@ -1,5 +1,7 @@
 package io.minidote.doors.redis.data;
 
+import static io.minidote.doors.redis.command.CommandGroup.MINIDOTE;
+
 import io.minidote.base.Bytes;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
@@ -9,15 +11,17 @@ import io.minidote.crdt.Prepared;
 import io.minidote.crdt.Sequence;
 import io.minidote.crdt.Syntax;
 import io.minidote.doors.redis.command.Command;
-import io.minidote.doors.redis.command.Command.Keys;
 import io.minidote.doors.redis.command.Command.Manner;
-import io.minidote.doors.redis.command.CommandGroup;
 import io.minidote.doors.redis.command.Errors;
+import io.minidote.doors.redis.command.KeyAccess;
+import io.minidote.doors.redis.command.Keys;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
+import io.minidote.doors.redis.command.Trait;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.replica.ValueLimit;
 import io.minidote.replica.Writing;
+import io.minidote.state.StrongKeys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -29,23 +33,23 @@ public final class AnyTypeCommands {
     /// A sequence whose value is read as one text.
     private static final String TEXT = "sequence_text";
 
-    private static final CommandGroup MINIDOTE = new CommandGroup("minidote");
-
     public static final List<Command> COMMANDS =
             List.of(
                     MINIDOTE.read(
                             "minidote.read bucket type key [bucket type key …]",
                             Manner.READS,
-                            Keys.EVERY_THIRD,
+                            Keys.at(3, -1, 3).behindBucket(2),
                             "Returns the values of objects of any type, all of one moment.",
                             AnyTypeCommands::read),
                     MINIDOTE.write(
                             "minidote.update bucket type key operation [argument …]",
                             Manner.ADDS,
-                            Keys.THIRD,
+                            Keys.at(3, 3, 1).behindBucket(2).as(KeyAccess.CHANGED),
                             "Runs an operation of any data type.",
                             "as docs/data-types.md says of the type",
-                            AnyTypeCommands::update));
+                            AnyTypeCommands::update,
+                            Trait.NEEDS_NO_ORDER.when((_, request) ->
+                                    operation(request).filter(StrongKeys::isLocal).isPresent())));
 
     private AnyTypeCommands() {}
 
@@ -120,7 +124,7 @@ public final class AnyTypeCommands {
     }
 
     /// The operation of a MINIDOTE.UPDATE; empty if the request is invalid.
-    public static Optional<Object> operation(Request request) {
+    private static Optional<Object> operation(Request request) {
         var name = request.word(4).text();
         return DataTypes.named(request.word(2).text()).stream()
                 .flatMap(type -> type.operations().stream())

@@ -1,5 +1,7 @@
 package io.minidote.doors.redis.data;
 
+import static io.minidote.doors.redis.command.CommandGroup.BITMAP;
+
 import io.minidote.base.Bytes;
 import io.minidote.base.PatchedBytes;
 import io.minidote.crdt.BitField;
@@ -8,10 +10,10 @@ import io.minidote.crdt.Edit;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.StringValue;
 import io.minidote.doors.redis.command.Command;
-import io.minidote.doors.redis.command.Command.Keys;
 import io.minidote.doors.redis.command.Command.Manner;
-import io.minidote.doors.redis.command.CommandGroup;
 import io.minidote.doors.redis.command.Errors;
+import io.minidote.doors.redis.command.KeyAccess;
+import io.minidote.doors.redis.command.Keys;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.protocol.Answer;
@@ -24,15 +26,13 @@ import java.util.OptionalLong;
 /// BITFIELD: integers of a few bits each, at any offset in a string.
 public final class BitFields {
 
-    private static final CommandGroup BITMAP = new CommandGroup("bitmap");
-
     public static final List<Command> COMMANDS =
             List.of(
                     BITMAP.write(
                             "bitfield key [[GET bits place] [OVERFLOW WRAP|SAT|FAIL] [SET bits place"
                                     + " n] [INCRBY bits place n] …]",
                             Manner.ADDS,
-                            Keys.ONE,
+                            Keys.ONE.as(BitFields::access),
                             "Reads and writes numbers of a few bits: u1 to u63, and i1 to i64 with a"
                                     + " sign, at an offset in bits, or at #n behind n others of"
                                     + " their size.",
@@ -221,5 +221,15 @@ public final class BitFields {
         return step.what() == What.SET
                 ? new Edit.SetField(step.field(), after.getAsLong())
                 : new Edit.IncrementField(step.field(), step.n(), step.overflow());
+    }
+
+    /// BITFIELD only reads if it has nothing but `GET bits place`, any number of times.
+    private static KeyAccess access(List<Bytes> words) {
+        for (var i = 2; i < words.size(); i += 3) {
+            if (!Request.upper(words.get(i)).equals("GET") || i + 2 >= words.size()) {
+                return KeyAccess.CHANGED;
+            }
+        }
+        return KeyAccess.READ;
     }
 }

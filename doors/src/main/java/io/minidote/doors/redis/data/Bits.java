@@ -1,14 +1,17 @@
 package io.minidote.doors.redis.data;
 
+import static io.minidote.doors.redis.command.CommandGroup.BITMAP;
+
 import io.minidote.base.Bytes;
 import io.minidote.base.PatchedBytes;
 import io.minidote.crdt.Edit;
 import io.minidote.doors.heap.FreeHeap;
 import io.minidote.doors.redis.command.Command;
-import io.minidote.doors.redis.command.Command.Keys;
 import io.minidote.doors.redis.command.Command.Manner;
-import io.minidote.doors.redis.command.CommandGroup;
 import io.minidote.doors.redis.command.Errors;
+import io.minidote.doors.redis.command.Fact;
+import io.minidote.doors.redis.command.KeyAccess;
+import io.minidote.doors.redis.command.Keys;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.protocol.Answer;
@@ -25,14 +28,12 @@ import java.util.OptionalLong;
 /// Commands on the bits of strings. Bit 0 is the highest bit of the first byte, as in Redis.
 public final class Bits {
 
-    private static final CommandGroup BITMAP = new CommandGroup("bitmap");
-
     public static final List<Command> COMMANDS =
             List.of(
                     BITMAP.write(
                             "setbit key offset bit",
                             Manner.ADDS,
-                            Keys.ONE,
+                            Keys.ONE.as(KeyAccess.CHANGED),
                             "Sets a bit and returns the old one.",
                             "of concurrent ones that set the same bit the last counts, in an order"
                                     + " that is the same everywhere; other bits stay as they are",
@@ -48,17 +49,19 @@ public final class Bits {
                             Manner.READS,
                             Keys.ONE,
                             "Counts the bits that are 1.",
-                            Bits::count),
+                            Bits::count,
+                            Fact.Work.SHORT),
                     BITMAP.read(
                             "bitpos key bit [start [end [BYTE|BIT]]]",
                             Manner.READS,
                             Keys.ONE,
                             "Returns the position of the first bit that is 1, or 0.",
-                            Bits::position),
+                            Bits::position,
+                            Fact.Work.SHORT),
                     BITMAP.write(
                             "bitop AND|OR|XOR|NOT|DIFF|DIFF1|ANDOR|ONE destination key …",
                             Manner.ADDS,
-                            Keys.ALL_BUT_FIRST,
+                            Keys.at(2, -1, 1).as(KeyAccess.REPLACED, KeyAccess.READ),
                             "Combines strings bit by bit and stores the result.",
                             "assigns: of concurrent assignments the newest wins",
                             Bits::combine));

@@ -2,6 +2,7 @@ package io.minidote.doors.redis.data;
 
 import io.minidote.base.Bytes;
 import io.minidote.crdt.Key;
+import io.minidote.doors.redis.command.Fact;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.replica.Change;
@@ -9,6 +10,7 @@ import io.minidote.replica.Intent;
 import io.minidote.replica.Writing;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 
 /// Shared parts of commands that wait for an element if there is none.
@@ -20,7 +22,22 @@ final class Blocking {
     /// The sum of this and the present time fits into 64 bits until the year 2039.
     static final double MOST_MILLIS = Long.MAX_VALUE - (1L << 41);
 
+    /// The first or last argument is the timeout, in seconds.
+    static final Fact FIRST = new Fact.Waiting(_ -> true, request -> limit(request.word(1), 1_000));
+
+    static final Fact LAST =
+            new Fact.Waiting(_ -> true, request -> limit(request.word(request.size() - 1), 1_000));
+
     private Blocking() {}
+
+    /// Empty if the word is no timeout.
+    static Optional<Duration> limit(Bytes word, int unitMillis) {
+        var millis = Math.ceil(word.number().orElse(-1) * unitMillis);
+        if (millis == 0) {
+            return Optional.of(Intent.Outcome.Expects.FOR_EVER);
+        }
+        return millis > 0 ? Optional.of(Duration.ofMillis((long) millis)) : Optional.empty();
+    }
 
     /// Runs a command, or waits if it finds no element.
     ///

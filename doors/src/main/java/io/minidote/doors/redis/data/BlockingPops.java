@@ -1,14 +1,18 @@
 package io.minidote.doors.redis.data;
 
+import static io.minidote.doors.redis.command.CommandGroup.LIST;
+
 import io.minidote.base.Bytes;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.Sequence;
 import io.minidote.crdt.Sequence.Effect;
 import io.minidote.crdt.Sequence.Operation;
 import io.minidote.doors.redis.command.Command;
-import io.minidote.doors.redis.command.Command.Keys;
 import io.minidote.doors.redis.command.Command.Manner;
 import io.minidote.doors.redis.command.Errors;
+import io.minidote.doors.redis.command.KeyAccess;
+import io.minidote.doors.redis.command.KeyEvent;
+import io.minidote.doors.redis.command.Keys;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.data.Lists.End;
 import io.minidote.doors.redis.protocol.Answer;
@@ -24,43 +28,53 @@ public final class BlockingPops {
 
     public static final List<Command> COMMANDS =
             List.of(
-                    Lists.LIST.write(
+                    LIST.write(
                             "blpop key … timeout",
                             Manner.WAITS,
-                            Keys.ALL_BUT_LAST,
+                            Keys.ALL_BUT_LAST.as(KeyAccess.TAKEN_FROM),
                             "LPOP on the first list that has elements; otherwise waits up to the "
                                     + "timeout, 0: for ever.",
                             Lists.POPS + WAITS,
-                            (writing, request) -> pop(writing, request, End.LEFT)),
-                    Lists.LIST.write(
+                            (writing, request) -> pop(writing, request, End.LEFT),
+                            Blocking.LAST,
+                            KeyEvent.named("lpop")),
+                    LIST.write(
                             "brpop key … timeout",
                             Manner.WAITS,
-                            Keys.ALL_BUT_LAST,
+                            Keys.ALL_BUT_LAST.as(KeyAccess.TAKEN_FROM),
                             "RPOP on the first list that has elements; otherwise waits.",
                             Lists.POPS + WAITS,
-                            (writing, request) -> pop(writing, request, End.RIGHT)),
-                    Lists.LIST.write(
+                            (writing, request) -> pop(writing, request, End.RIGHT),
+                            Blocking.LAST,
+                            KeyEvent.named("rpop")),
+                    LIST.write(
                             "blmpop timeout numkeys key … LEFT|RIGHT [COUNT count]",
                             Manner.WAITS,
-                            Keys.COUNTED,
+                            Keys.counted(2).as(KeyAccess.TAKEN_FROM),
                             "LMPOP; waits if all lists are empty.",
                             Lists.POPS + WAITS,
-                            BlockingPops::popFirst),
-                    Lists.LIST.write(
+                            BlockingPops::popFirst,
+                            Blocking.FIRST,
+                            Pops.event("LEFT", "lpop", "rpop")),
+                    LIST.write(
                             "blmove source destination LEFT|RIGHT LEFT|RIGHT timeout",
                             Manner.WAITS_AND_ADDS,
-                            Keys.TWO,
+                            Keys.TWO.as(KeyAccess.TAKEN_FROM, KeyAccess.EXTENDED),
                             "LMOVE; waits if the list is empty.",
                             Lists.MOVES + WAITS,
-                            BlockingPops::move),
-                    Lists.LIST.write(
+                            BlockingPops::move,
+                            Blocking.LAST,
+                            Pops.MOVED),
+                    LIST.write(
                             "brpoplpush source destination timeout",
                             Manner.WAITS_AND_ADDS,
-                            Keys.TWO,
+                            Keys.TWO.as(KeyAccess.TAKEN_FROM, KeyAccess.EXTENDED),
                             "RPOPLPUSH; waits if the list is empty.",
                             Lists.MOVES + WAITS,
                             (writing, request) ->
-                                    move(writing, request, End.RIGHT, End.LEFT, request.word(3))));
+                                    move(writing, request, End.RIGHT, End.LEFT, request.word(3)),
+                            Blocking.LAST,
+                            Pops.ROTATED));
 
     private BlockingPops() {}
 

@@ -1,11 +1,15 @@
 package io.minidote.doors.redis.data;
 
+import static io.minidote.doors.redis.command.CommandGroup.SORTED_SET;
+
 import io.minidote.base.Bytes;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.ScoredSet;
 import io.minidote.doors.redis.command.Command;
-import io.minidote.doors.redis.command.Command.Keys;
 import io.minidote.doors.redis.command.Command.Manner;
+import io.minidote.doors.redis.command.KeyAccess;
+import io.minidote.doors.redis.command.KeyEvent;
+import io.minidote.doors.redis.command.Keys;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.data.SortedSetPops.End;
 import io.minidote.doors.redis.protocol.Answer;
@@ -19,27 +23,33 @@ public final class BlockingSortedSetPops {
 
     public static final List<Command> COMMANDS =
             List.of(
-                    SortedSets.SORTED_SET.write(
+                    SORTED_SET.write(
                             "bzpopmin key … timeout",
                             Manner.WAITS_AT_ONCE,
-                            Keys.ALL_BUT_LAST,
+                            Keys.ALL_BUT_LAST.as(KeyAccess.TAKEN_FROM),
                             "ZPOPMIN on the first set that has members; otherwise waits.",
                             CONCURRENT,
-                            (writing, request) -> pop(writing, request, End.MIN)),
-                    SortedSets.SORTED_SET.write(
+                            (writing, request) -> pop(writing, request, End.MIN),
+                            Blocking.LAST,
+                            KeyEvent.named("zpopmin")),
+                    SORTED_SET.write(
                             "bzpopmax key … timeout",
                             Manner.WAITS_AT_ONCE,
-                            Keys.ALL_BUT_LAST,
+                            Keys.ALL_BUT_LAST.as(KeyAccess.TAKEN_FROM),
                             "ZPOPMAX on the first set that has members; otherwise waits.",
                             CONCURRENT,
-                            (writing, request) -> pop(writing, request, End.MAX)),
-                    SortedSets.SORTED_SET.write(
+                            (writing, request) -> pop(writing, request, End.MAX),
+                            Blocking.LAST,
+                            KeyEvent.named("zpopmax")),
+                    SORTED_SET.write(
                             "bzmpop timeout numkeys key … MIN|MAX [COUNT count]",
                             Manner.WAITS,
-                            Keys.COUNTED,
+                            Keys.counted(2).as(KeyAccess.TAKEN_FROM),
                             "ZMPOP; waits if all sets are empty.",
                             CONCURRENT,
-                            BlockingSortedSetPops::popFirst));
+                            BlockingSortedSetPops::popFirst,
+                            Blocking.FIRST,
+                            Pops.event("MIN", "zpopmin", "zpopmax")));
 
     private BlockingSortedSetPops() {}
 

@@ -1,13 +1,15 @@
 package io.minidote.doors.redis.data;
 
+import static io.minidote.doors.redis.command.CommandGroup.STRING;
+
 import io.minidote.base.Bytes;
 import io.minidote.crdt.Decimal;
 import io.minidote.crdt.StringValue;
 import io.minidote.doors.redis.command.Command;
-import io.minidote.doors.redis.command.Command.Keys;
 import io.minidote.doors.redis.command.Command.Manner;
-import io.minidote.doors.redis.command.CommandGroup;
 import io.minidote.doors.redis.command.Errors;
+import io.minidote.doors.redis.command.KeyAccess;
+import io.minidote.doors.redis.command.Keys;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.data.Lifetimes.Life;
@@ -23,18 +25,17 @@ import org.jspecify.annotations.Nullable;
 public final class BoundedIncrement {
 
     public static final Command COMMAND =
-            new CommandGroup("string")
-                    .write(
-                            "increx key [BYINT n | BYFLOAT number] [SATURATE] [LBOUND n] [UBOUND n] [EX seconds"
-                                    + " | PX milliseconds | EXAT unix-seconds | PXAT unix-milliseconds"
-                                    + " | PERSIST] [ENX]",
-                            Manner.ADDS_AT_ONCE,
-                            Keys.ONE,
-                            "Adds a number if the sum is within the bounds, or with SATURATE as much as "
-                                    + "fits. Returns the sum and the increment. ENX keeps an existing expiry.",
-                            "all increments count, so the sum can pass a bound: each replica checks the"
-                                    + " sum that it knows. The latest expiry wins",
-                            (writing, request) -> new BoundedIncrement(request).run(writing));
+            STRING.write(
+                    "increx key [BYINT n | BYFLOAT number] [SATURATE] [LBOUND n] [UBOUND n] [EX seconds"
+                            + " | PX milliseconds | EXAT unix-seconds | PXAT unix-milliseconds"
+                            + " | PERSIST] [ENX]",
+                    Manner.ADDS_AT_ONCE,
+                    Keys.ONE.as(KeyAccess.CHANGED),
+                    "Adds a number if the sum is within the bounds, or with SATURATE as much as "
+                            + "fits. Returns the sum and the increment. ENX keeps an existing expiry.",
+                    "all increments count, so the sum can pass a bound: each replica checks the"
+                            + " sum that it knows. The latest expiry wins",
+                    (writing, request) -> new BoundedIncrement(request).run(writing));
 
     private static final BigDecimal LEAST = BigDecimal.valueOf(Long.MIN_VALUE);
     private static final BigDecimal GREATEST = BigDecimal.valueOf(Long.MAX_VALUE);

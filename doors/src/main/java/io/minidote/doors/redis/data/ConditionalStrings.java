@@ -1,20 +1,26 @@
 package io.minidote.doors.redis.data;
 
+import static io.minidote.doors.redis.command.CommandGroup.STRING;
+
+import io.minidote.base.Bytes;
 import io.minidote.doors.redis.command.Command;
-import io.minidote.doors.redis.command.Command.Keys;
 import io.minidote.doors.redis.command.Command.Manner;
-import io.minidote.doors.redis.command.CommandGroup;
 import io.minidote.doors.redis.command.Errors;
+import io.minidote.doors.redis.command.Fact;
+import io.minidote.doors.redis.command.KeyAccess;
+import io.minidote.doors.redis.command.Keys;
 import io.minidote.doors.redis.command.Request;
+import io.minidote.doors.redis.command.Trait;
 import io.minidote.doors.redis.data.Lifetimes.Life;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.replica.Writing;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// Commands that set or delete strings under a condition. The condition holds at this replica.
 public final class ConditionalStrings {
 
-    private static final CommandGroup STRING = new CommandGroup("string");
     private static final String DELETES =
             "compares at this replica, and removes as DEL does: a concurrent SET survives";
 
@@ -33,18 +39,22 @@ public final class ConditionalStrings {
                                                     string.exists()
                                                             ? Answer.bulk(
                                                                     ValueCondition.digest(string))
-                                                            : Answer.NIL)),
+                                                            : Answer.NIL),
+                            ReadWork.WHOLE),
                     STRING.write(
                             "delex key [" + ValueCondition.USAGE + "]",
                             Manner.TAKES_AT_ONCE,
-                            Keys.ONE,
+                            Keys.ONE.as(words ->
+                                    ValueCondition.isAmong(words, 2)
+                                            ? KeyAccess.SHORTENED
+                                            : KeyAccess.REMOVED),
                             "Deletes a key if its string meets a condition.",
                             DELETES,
                             ConditionalStrings::deleteIf),
                     STRING.write(
                             "delifeq key value",
                             Manner.TAKES_AT_ONCE,
-                            Keys.ONE,
+                            Keys.ONE.as(KeyAccess.REMOVED),
                             "Valkey's name of DELEX with IFEQ.",
                             DELETES,
                             ConditionalStrings::deleteIfEqual),
@@ -52,12 +62,14 @@ public final class ConditionalStrings {
                             "msetex numkeys key value [key value …] [NX|XX] [EX seconds | PX milliseconds"
                                     + " | EXAT unix-seconds | PXAT unix-milliseconds | KEEPTTL]",
                             Manner.ADDS,
-                            Keys.COUNTED,
+                            Keys.NONE.andCounted(1, 2).as(KeyAccess.REPLACED),
                             "Sets several strings with one expiry; with NX only if no key exists, with "
                                     + "XX only if all exist.",
                             "for each key the newest assignment wins, with its time to live; NX and XX"
                                     + " look at this replica",
-                            ConditionalStrings::setAll));
+                            ConditionalStrings::setAll,
+                            Trait.SMALL,
+                            new Fact.Divided(false, ConditionalStrings::singleSets)));
 
     private ConditionalStrings() {}
 
@@ -138,5 +150,20 @@ public final class ConditionalStrings {
             }
         }
         return Answer.ONE;
+    }
+
+    private static List<List<Bytes>> singleSets(List<Bytes> msetex) {
+        var end = (int) Math.min(msetex.size(), 2 + 2 * msetex.get(1).integer().orElse(0));
+        var sets = new ArrayList<List<Bytes>>();
+        for (var at = 2; at + 1 < end; at += 2) {
+            var options =
+                    msetex.stream().skip(end).filter(word -> !Request.upper(word).matches("NX|XX"));
+            sets.add(
+                    Stream.concat(
+                                    Stream.of(Bytes.of("SET"), msetex.get(at), msetex.get(at + 1)),
+                                    options)
+                            .toList());
+        }
+        return sets;
     }
 }

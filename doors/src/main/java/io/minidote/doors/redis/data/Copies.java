@@ -1,5 +1,7 @@
 package io.minidote.doors.redis.data;
 
+import static io.minidote.doors.redis.command.CommandGroup.GENERIC;
+
 import io.minidote.base.Bytes;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
@@ -8,13 +10,15 @@ import io.minidote.crdt.Prepared;
 import io.minidote.doors.heap.FreeHeap;
 import io.minidote.doors.heap.ObjectSize;
 import io.minidote.doors.redis.command.Command;
-import io.minidote.doors.redis.command.Command.Keys;
 import io.minidote.doors.redis.command.Command.Manner;
-import io.minidote.doors.redis.command.CommandGroup;
 import io.minidote.doors.redis.command.Databases;
 import io.minidote.doors.redis.command.Errors;
+import io.minidote.doors.redis.command.KeyAccess;
+import io.minidote.doors.redis.command.KeyEvent;
+import io.minidote.doors.redis.command.Keys;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
+import io.minidote.doors.redis.command.Trait;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.replica.Writing;
 import java.util.List;
@@ -22,8 +26,6 @@ import java.util.List;
 /// Commands that copy or rename keys. A copy gets the values of all objects of the key, and its
 /// expiry. The metadata of an object stays at the old key, and so do concurrent updates.
 public final class Copies {
-
-    private static final CommandGroup GENERIC = new CommandGroup("generic");
 
     private static final String RENAMES =
             "moves what this replica has seen; concurrent updates survive at the old key, and at"
@@ -36,25 +38,29 @@ public final class Copies {
                     GENERIC.write(
                             "rename key newkey",
                             Manner.TAKES,
-                            Keys.TWO,
+                            Keys.TWO.as(KeyAccess.TAKEN_FROM, KeyAccess.REPLACED),
                             "Renames a key, replacing any key of the new name.",
                             RENAMES,
-                            (writing, request) -> rename(writing, request, false)),
+                            (writing, request) -> rename(writing, request, false),
+                            KeyEvent.storing("rename_to").copying("rename_from")),
                     GENERIC.write(
                             "renamenx key newkey",
                             Manner.TAKES_AT_ONCE,
-                            Keys.TWO,
+                            Keys.TWO.as(KeyAccess.TAKEN_FROM, KeyAccess.MADE),
                             "Renames a key if the new name is free.",
                             RENAMES + "; looks at this replica for what has the name",
-                            (writing, request) -> rename(writing, request, true)),
+                            (writing, request) -> rename(writing, request, true),
+                            KeyEvent.storing("rename_to").copying("rename_from")),
                     GENERIC.write(
                             "copy key destination [DB database] [REPLACE]",
                             Manner.ADDS,
-                            Keys.TWO,
+                            Keys.TWO.as(KeyAccess.READ, KeyAccess.REPLACED),
                             "Copies a key.",
                             "copies what this replica has seen; concurrent updates survive where"
                                     + " they were made",
-                            Copies::copy));
+                            Copies::copy,
+                            Trait.ACROSS_DATABASES,
+                            KeyEvent.named("copy_to").copying("del")));
 
     private Copies() {}
 

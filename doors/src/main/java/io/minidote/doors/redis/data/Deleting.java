@@ -1,14 +1,16 @@
 package io.minidote.doors.redis.data;
 
+import static io.minidote.doors.redis.command.CommandGroup.MINIDOTE;
+
 import io.minidote.base.Bytes;
 import io.minidote.crdt.Deletions;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.RecursiveResetMap.Operation;
 import io.minidote.doors.redis.command.Command;
-import io.minidote.doors.redis.command.Command.Keys;
 import io.minidote.doors.redis.command.Command.Manner;
-import io.minidote.doors.redis.command.CommandGroup;
 import io.minidote.doors.redis.command.Deletion;
+import io.minidote.doors.redis.command.KeyAccess;
+import io.minidote.doors.redis.command.Keys;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.replica.Writing;
@@ -29,25 +31,22 @@ public final class Deleting implements Deletion {
 
     public static final List<Command> COMMANDS =
             List.of(
-                    new CommandGroup("minidote")
-                            .write(
-                                    "minidote.del key …",
-                                    Manner.TAKES,
-                                    Keys.ALL,
-                                    "Deletes keys as DEL does, and wins over concurrent updates.",
-                                    "wins over every update that has not seen it",
-                                    Deleting::deleteAndWin),
-                    new CommandGroup("minidote")
-                            .write(
-                                    "minidote.hdel key field …",
-                                    Manner.TAKES,
-                                    Keys.ONE,
-                                    "Removes fields as HDEL does, and wins over concurrent updates of"
-                                            + " them.",
-                                    "wins over every update of the fields that has not seen it",
-                                    (writing, request) ->
-                                            Hashes.delete(
-                                                    writing, request, Operation.Delete::new)));
+                    MINIDOTE.write(
+                            "minidote.del key …",
+                            Manner.TAKES,
+                            Keys.ALL.as(KeyAccess.CHANGED),
+                            "Deletes keys as DEL does, and wins over concurrent updates.",
+                            "wins over every update that has not seen it",
+                            Deleting::deleteAndWin),
+                    MINIDOTE.write(
+                            "minidote.hdel key field …",
+                            Manner.TAKES,
+                            Keys.ONE.as(KeyAccess.CHANGED),
+                            "Removes fields as HDEL does, and wins over concurrent updates of"
+                                    + " them.",
+                            "wins over every update of the fields that has not seen it",
+                            (writing, request) ->
+                                    Hashes.delete(writing, request, Operation.Delete::new)));
 
     private final List<KeyPrefix> wins;
     private final AtomicBoolean warned = new AtomicBoolean();

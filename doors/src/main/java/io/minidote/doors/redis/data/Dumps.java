@@ -1,5 +1,7 @@
 package io.minidote.doors.redis.data;
 
+import static io.minidote.doors.redis.command.CommandGroup.GENERIC;
+
 import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
 import io.minidote.crdt.Crdt;
@@ -7,10 +9,12 @@ import io.minidote.crdt.Key;
 import io.minidote.doors.heap.FreeHeap;
 import io.minidote.doors.heap.ObjectSize;
 import io.minidote.doors.redis.command.Command;
-import io.minidote.doors.redis.command.Command.Keys;
 import io.minidote.doors.redis.command.Command.Manner;
-import io.minidote.doors.redis.command.CommandGroup;
 import io.minidote.doors.redis.command.Errors;
+import io.minidote.doors.redis.command.Fact;
+import io.minidote.doors.redis.command.KeyAccess;
+import io.minidote.doors.redis.command.KeyEvent;
+import io.minidote.doors.redis.command.Keys;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.protocol.Answer;
@@ -25,8 +29,6 @@ import java.util.OptionalLong;
 /// server.
 public final class Dumps {
 
-    private static final CommandGroup GENERIC = new CommandGroup("generic");
-
     public static final List<Command> COMMANDS =
             List.of(
                     GENERIC.read(
@@ -34,17 +36,20 @@ public final class Dumps {
                             Manner.READS,
                             Keys.ONE,
                             "Returns the value of a key as bytes for RESTORE, without its expiry.",
-                            Dumps::dump),
+                            Dumps::dump,
+                            ReadWork.WEIGHED),
                     GENERIC.write(
                             "restore key milliseconds payload [REPLACE] [ABSTTL] [IDLETIME seconds]"
                                     + " [FREQ frequency]",
                             Manner.ADDS,
-                            Keys.ONE,
+                            Keys.ONE.as(KeyAccess.REPLACED),
                             "Restores a value of DUMP, of Minidote or Redis, with a time to live; 0: "
                                     + "no expiry. IDLETIME and FREQ have no effect.",
                             "as COPY: replaces what this replica has seen there; concurrent updates"
                                     + " survive",
-                            Dumps::restore));
+                            Dumps::restore,
+                            Fact.categories("dangerous"),
+                            KeyEvent.storing("restore").copying("del")));
 
     private static final Answer BUSY =
             new Answer.Failure("BUSYKEY Target key name already exists.");

@@ -1,5 +1,7 @@
 package io.minidote.doors.redis.data;
 
+import static io.minidote.doors.redis.command.CommandGroup.HASH;
+
 import io.minidote.base.Bytes;
 import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Field;
@@ -8,10 +10,11 @@ import io.minidote.crdt.RecursiveResetMap;
 import io.minidote.crdt.RecursiveResetMap.Effect;
 import io.minidote.crdt.RecursiveResetMap.Operation;
 import io.minidote.doors.redis.command.Command;
-import io.minidote.doors.redis.command.Command.Keys;
 import io.minidote.doors.redis.command.Command.Manner;
-import io.minidote.doors.redis.command.CommandGroup;
+import io.minidote.doors.redis.command.KeyAccess;
+import io.minidote.doors.redis.command.Keys;
 import io.minidote.doors.redis.command.Request;
+import io.minidote.doors.redis.data.FieldOptions.Form;
 import io.minidote.doors.redis.data.Lifetimes.Condition;
 import io.minidote.doors.redis.data.Lifetimes.Life;
 import io.minidote.doors.redis.protocol.Answer;
@@ -27,8 +30,6 @@ import java.util.function.Supplier;
 /// Commands on the expiry of hash fields. The expiry is an object of the type `expiry` in the same
 /// field as the string.
 public final class FieldLifetimes {
-
-    private static final CommandGroup HASH = new CommandGroup("hash");
 
     private static final String LONGEST =
             "of concurrent expiries the latest wins, and no expiry wins over all";
@@ -49,18 +50,23 @@ public final class FieldLifetimes {
 
     public static final List<Command> COMMANDS =
             List.of(
-                    expiring("hexpire key seconds", "Sets a time to live on fields."),
-                    expiring("hpexpire key milliseconds", "Sets a time to live on fields."),
+                    expiring(Form.EXPIRE, "hexpire key seconds", "Sets a time to live on fields."),
                     expiring(
+                            Form.PEXPIRE,
+                            "hpexpire key milliseconds",
+                            "Sets a time to live on fields."),
+                    expiring(
+                            Form.EXPIREAT,
                             "hexpireat key unix-seconds",
                             "Sets the time at which fields expire, since 1970."),
                     expiring(
+                            Form.PEXPIREAT,
                             "hpexpireat key unix-milliseconds",
                             "Sets the time at which fields expire, since 1970."),
                     HASH.write(
                             "hpersist key FIELDS numfields field …",
                             Manner.TAKES_AT_ONCE,
-                            Keys.ONE,
+                            Keys.ONE.as(KeyAccess.UPDATED),
                             "Removes the expiry of fields.",
                             "wins over every concurrent expiry",
                             FieldLifetimes::persist),
@@ -87,7 +93,7 @@ public final class FieldLifetimes {
                     HASH.write(
                             "hgetdel key FIELDS numfields field …",
                             Manner.TAKES_AT_ONCE,
-                            Keys.ONE,
+                            Keys.ONE.as(KeyAccess.TAKEN_FROM),
                             "Returns the values of fields and removes them.",
                             "removes as HDEL does",
                             FieldLifetimes::getAndDelete),
@@ -95,7 +101,7 @@ public final class FieldLifetimes {
                             "hgetex key [EX seconds | PX milliseconds | EXAT unix-seconds | PXAT"
                                     + " unix-milliseconds | PERSIST] FIELDS numfields field …",
                             Manner.TAKES_AT_ONCE,
-                            Keys.ONE,
+                            Keys.ONE.as(KeyAccess.CHANGED),
                             "Returns the values of fields and changes their expiry.",
                             LONGEST,
                             FieldLifetimes::getAndExpire),
@@ -104,7 +110,7 @@ public final class FieldLifetimes {
                                     + " | PXAT unix-milliseconds | KEEPTTL] FIELDS numfields field"
                                     + " value [field value …]",
                             Manner.ADDS_AT_ONCE,
-                            Keys.ONE,
+                            Keys.ONE.as(KeyAccess.UPDATED),
                             "Sets fields with an expiry; with FNX only if none exists, with FXX only "
                                     + "if all exist. NX and XX ask for the key.",
                             "sets as HSET does, and the newest value has its own time to live;"
@@ -187,21 +193,24 @@ public final class FieldLifetimes {
 
     // --- HEXPIRE and its variants
 
-    private static Command expiring(String usage, String summary) {
+    private static Command expiring(Form form, String usage, String summary) {
         return HASH.write(
                 usage + " [NX|XX|GT|LT] FIELDS numfields field …",
                 Manner.TAKES_AT_ONCE,
-                Keys.ONE,
+                Keys.ONE.as(KeyAccess.UPDATED),
                 summary,
                 LONGEST_HERE,
                 (writing, request) ->
                         Hashes.KIND.change(
-                                writing, request, (key, _) -> expire(writing, request, key)));
+                                writing, request, (key, _) -> expire(form, writing, request, key)));
     }
 
     private static Answer expire(
-            Writing writing, Request request, Key<RecursiveResetMap, Operation, Effect> key) {
-        var options = new FieldOptions(request, FieldOptions.Form.EXPIRE, writing.time().millis());
+            Form form,
+            Writing writing,
+            Request request,
+            Key<RecursiveResetMap, Operation, Effect> key) {
+        var options = new FieldOptions(request, form, writing.time().millis());
         return options.orElse(() ->
                 each(
                         options.fields(),
@@ -301,7 +310,7 @@ public final class FieldLifetimes {
     }
 
     private static Answer getAndExpire(Writing writing, Request request) {
-        var options = new FieldOptions(request, FieldOptions.Form.GET, writing.time().millis());
+        var options = new FieldOptions(request, Form.GET, writing.time().millis());
         var key = Hashes.KIND.key(request, 1);
         Function<Bytes, Answer> one =
                 field -> get(writing, key, field, () -> give(writing, key, field, options.life()));
@@ -323,7 +332,7 @@ public final class FieldLifetimes {
     }
 
     private static Answer set(Writing writing, Request request) {
-        var options = new FieldOptions(request, FieldOptions.Form.SET, writing.time().millis());
+        var options = new FieldOptions(request, Form.SET, writing.time().millis());
         return options.orElse(() ->
                 Hashes.KIND.change(
                         writing,

@@ -23,7 +23,14 @@ final class FieldOptions {
     enum Form {
         SET,
         GET,
-        EXPIRE
+        EXPIRE,
+        PEXPIRE,
+        EXPIREAT,
+        PEXPIREAT;
+
+        boolean expires() {
+            return this != SET && this != GET;
+        }
     }
 
     private final Request request;
@@ -46,13 +53,15 @@ final class FieldOptions {
         this.form = form;
         this.now = now;
         options = new OptionReader(request, 2);
-        if (form == Form.EXPIRE) {
-            var name = request.keyword(0);
+        if (form.expires()) {
+
             until(
                     new Time(
                             options.next(),
-                            name.startsWith("HP") ? Unit.MILLISECONDS : Unit.SECONDS,
-                            !name.endsWith("AT")));
+                            form == Form.PEXPIRE || form == Form.PEXPIREAT
+                                    ? Unit.MILLISECONDS
+                                    : Unit.SECONDS,
+                            form == Form.EXPIRE || form == Form.PEXPIRE));
         }
         while (options.hasNext()) {
             read(request.keyword(options.place()), options.next());
@@ -66,8 +75,7 @@ final class FieldOptions {
         var untimed = form == Form.SET ? "KEEPTTL" : "PERSIST";
         if (option.equals("FIELDS")) {
             readFields();
-        } else if (form != Form.EXPIRE
-                && (StringOptions.isTime(option) || option.equals(untimed))) {
+        } else if (!form.expires() && (StringOptions.isTime(option) || option.equals(untimed))) {
             if (life != null) {
                 options.fail(
                         "Only one of EX, PX, EXAT, PXAT or %s arguments can be specified"
@@ -79,7 +87,7 @@ final class FieldOptions {
             } else {
                 options.fail("missing expire time");
             }
-        } else if (form == Form.EXPIRE && !Condition.of(option).isEmpty()) {
+        } else if (form.expires() && !Condition.of(option).isEmpty()) {
             ofFields = once(ofFields, option, "Multiple condition flags specified");
         } else if (form == Form.SET && (option.equals("FNX") || option.equals("FXX"))) {
             ofFields = once(ofFields, option, "Only one of FXX or FNX arguments can be specified");
@@ -114,7 +122,7 @@ final class FieldOptions {
         }
         if (options.left() < 2) {
             options.fail(
-                    form == Form.EXPIRE
+                    form.expires()
                             ? Answer.error(
                                     "FIELDS requires at least numfields and one field argument")
                             : Errors.wrongArity(name()));
@@ -124,7 +132,7 @@ final class FieldOptions {
         var words = form == Form.SET ? 2 * count : count;
         if (count < 1 || count > Integer.MAX_VALUE) {
             options.fail(
-                    form == Form.EXPIRE
+                    form.expires()
                             ? "Parameter `numFields` should be greater than 0"
                             : "invalid number of fields");
         } else if (words > options.left()) {

@@ -1,13 +1,16 @@
 package io.minidote.doors.redis.data;
 
+import static io.minidote.doors.redis.command.CommandGroup.GEO;
+
 import io.minidote.base.Bytes;
 import io.minidote.crdt.ScoredSet;
 import io.minidote.crdt.ScoredSet.Scored;
 import io.minidote.doors.redis.command.Command;
-import io.minidote.doors.redis.command.Command.Keys;
 import io.minidote.doors.redis.command.Command.Manner;
-import io.minidote.doors.redis.command.CommandGroup;
 import io.minidote.doors.redis.command.Errors;
+import io.minidote.doors.redis.command.Fact;
+import io.minidote.doors.redis.command.KeyAccess;
+import io.minidote.doors.redis.command.Keys;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.data.Area.Found;
@@ -21,12 +24,11 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.function.Function;
 
 /// Commands on places: sorted sets whose scores encode the position of each member.
 public final class Geo {
-
-    private static final CommandGroup GEO = new CommandGroup("geo");
 
     private static final String STORES =
             "replaces what this replica has seen; concurrent adds survive";
@@ -51,7 +53,7 @@ public final class Geo {
                             "geoadd key [NX|XX] [CH] longitude latitude member"
                                     + " [longitude latitude member …]",
                             Manner.ADDS,
-                            Keys.ONE,
+                            Keys.ONE.as(KeyAccess.UPDATED),
                             "Adds members with their coordinates to a sorted set.",
                             "as ZADD: of concurrent places of a member the newest wins",
                             Geo::add),
@@ -60,7 +62,8 @@ public final class Geo {
                             Manner.READS,
                             Keys.ONE,
                             "Returns the distance of two members.",
-                            Geo::distance),
+                            Geo::distance,
+                            Fact.Work.SHORT),
                     GEO.read(
                             "geohash key [member …]",
                             Manner.READS,
@@ -71,7 +74,8 @@ public final class Geo {
                                             context,
                                             request,
                                             score -> Answer.bulk(Places.hash(score)),
-                                            Answer.NIL)),
+                                            Answer.NIL),
+                            Fact.Work.SHORT),
                     GEO.read(
                             "geopos key [member …]",
                             Manner.READS,
@@ -82,19 +86,21 @@ public final class Geo {
                                             context,
                                             request,
                                             score -> Places.answer(Places.of(score)),
-                                            Answer.NO_ARRAY)),
+                                            Answer.NO_ARRAY),
+                            Fact.Work.SHORT),
                     GEO.read(
                             "geosearch key " + AREA + OPTIONS,
                             Manner.READS,
                             Keys.ONE,
                             "The members in a circle, a rectangle or a polygon." + ALTERNATIVES,
-                            (context, request) -> search(context, request, GeoSearch.Form.SEARCH)),
+                            (context, request) -> search(context, request, GeoSearch.Form.SEARCH),
+                            ReadWork.near(GeoSearch.Form.SEARCH)),
                     GEO.write(
                             "geosearchstore destination source "
                                     + AREA
                                     + " [COUNT count [ANY]] [ASC|DESC] [STOREDIST]",
                             Manner.ADDS,
-                            Keys.TWO,
+                            Keys.TWO.as(KeyAccess.REPLACED, KeyAccess.READ),
                             "Stores the result of GEOSEARCH, replacing any value.",
                             STORES,
                             (writing, request) -> store(writing, request, GeoSearch.Form.STORE)),
@@ -103,7 +109,7 @@ public final class Geo {
                                     + OPTIONS
                                     + " [STORE key | STOREDIST key]",
                             Manner.ADDS,
-                            Keys.ONE_AND_COUNTED,
+                            storing(6).as(KeyAccess.READ, KeyAccess.REPLACED),
                             "The older name of GEOSEARCH with BYRADIUS.",
                             STORES,
                             (writing, request) -> store(writing, request, GeoSearch.Form.RADIUS)),
@@ -112,7 +118,7 @@ public final class Geo {
                                     + OPTIONS
                                     + " [STORE key | STOREDIST key]",
                             Manner.ADDS,
-                            Keys.ONE_AND_COUNTED,
+                            storing(5).as(KeyAccess.READ, KeyAccess.REPLACED),
                             "The same around a member.",
                             STORES,
                             (writing, request) ->
@@ -123,14 +129,16 @@ public final class Geo {
                             Keys.ONE,
                             "GEORADIUS that only reads.",
                             (context, request) ->
-                                    search(context, request, GeoSearch.Form.RADIUS_RO)),
+                                    search(context, request, GeoSearch.Form.RADIUS_RO),
+                            ReadWork.near(GeoSearch.Form.RADIUS_RO)),
                     GEO.read(
                             "georadiusbymember_ro key member radius unit" + OPTIONS,
                             Manner.READS,
                             Keys.ONE,
                             "GEORADIUSBYMEMBER that only reads.",
                             (context, request) ->
-                                    search(context, request, GeoSearch.Form.RADIUS_BY_MEMBER_RO)));
+                                    search(context, request, GeoSearch.Form.RADIUS_BY_MEMBER_RO),
+                            ReadWork.near(GeoSearch.Form.RADIUS_BY_MEMBER_RO)));
 
     private Geo() {}
 
@@ -318,5 +326,21 @@ public final class Geo {
 
     static Answer noUnit() {
         return NO_UNIT;
+    }
+
+    /// The source, and the key after the last STORE or STOREDIST.
+    ///
+    /// @param options the position of the first option
+    private static Keys storing(int options) {
+        return Keys.ONE.and((words, found) -> {
+            var last = Optional.<Bytes>empty();
+            for (var i = options; i + 1 < words.size(); i++) {
+                if (List.of("STORE", "STOREDIST").contains(Request.upper(words.get(i)))) {
+                    last = Optional.of(words.get(++i));
+                }
+            }
+            last.ifPresent(found::add);
+            return true;
+        });
     }
 }

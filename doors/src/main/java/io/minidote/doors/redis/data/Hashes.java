@@ -1,5 +1,7 @@
 package io.minidote.doors.redis.data;
 
+import static io.minidote.doors.redis.command.CommandGroup.HASH;
+
 import io.minidote.base.Bytes;
 import io.minidote.crdt.Decimal;
 import io.minidote.crdt.Field;
@@ -12,10 +14,11 @@ import io.minidote.crdt.StringValue;
 import io.minidote.doors.heap.FreeHeap;
 import io.minidote.doors.heap.HeapMeter;
 import io.minidote.doors.redis.command.Command;
-import io.minidote.doors.redis.command.Command.Keys;
 import io.minidote.doors.redis.command.Command.Manner;
-import io.minidote.doors.redis.command.CommandGroup;
 import io.minidote.doors.redis.command.Errors;
+import io.minidote.doors.redis.command.KeyAccess;
+import io.minidote.doors.redis.command.KeyEvent;
+import io.minidote.doors.redis.command.Keys;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.data.Lifetimes.Life;
@@ -34,8 +37,6 @@ public final class Hashes {
     static final RedisType<RecursiveResetMap, Operation, Effect> KIND =
             new RedisType<>("hash", RecursiveResetMap.TYPE);
 
-    private static final CommandGroup HASH = new CommandGroup("hash");
-
     private static final String SETS =
             "of concurrent assignments of a field the newest wins, increments that it has not seen"
                     + " add to it, and it wins over a concurrent removal";
@@ -45,21 +46,21 @@ public final class Hashes {
                     HASH.write(
                             "hset key field value [field value …]",
                             Manner.ADDS_AT_ONCE,
-                            Keys.ONE,
+                            Keys.ONE.as(KeyAccess.UPDATED),
                             "Sets fields and returns the number of new ones.",
                             SETS,
                             (writing, request) -> set(writing, request, "hset", Answer::number)),
                     HASH.write(
                             "hmset key field value [field value …]",
                             Manner.ADDS_AT_ONCE,
-                            Keys.ONE,
+                            Keys.ONE.as(KeyAccess.UPDATED),
                             "The older name of HSET.",
                             SETS,
                             (writing, request) -> set(writing, request, "hmset", _ -> Answer.OK)),
                     HASH.write(
                             "hsetnx key field value",
                             Manner.ADDS_AT_ONCE,
-                            Keys.ONE,
+                            Keys.ONE.as(KeyAccess.EXTENDED),
                             "Sets a field if it does not exist.",
                             "checks this replica only: two clients may both find no key, and the "
                                     + "newest value wins",
@@ -83,11 +84,12 @@ public final class Hashes {
                             Manner.READS,
                             Keys.ONE,
                             "Returns all fields and values, ordered by the bytes of the fields.",
-                            (context, request) -> KIND.look(context, request, Hashes::pairs)),
+                            (context, request) -> KIND.look(context, request, Hashes::pairs),
+                            ReadWork.WHOLE),
                     HASH.write(
                             "hdel key field …",
                             Manner.TAKES_AT_ONCE,
-                            Keys.ONE,
+                            Keys.ONE.as(KeyAccess.SHORTENED),
                             "Removes fields.",
                             "removes what this replica has seen of them; concurrent updates of a"
                                     + " field survive, unless `redis.delete-wins` names the key",
@@ -105,7 +107,7 @@ public final class Hashes {
                     HASH.read(
                             "hexists key field",
                             Manner.READS_AT_ONCE,
-                            Keys.ONE,
+                            Keys.ONE.as(KeyAccess.LOOKED_AT),
                             "Tells whether a field exists.",
                             (context, request) ->
                                     KIND.look(
@@ -118,7 +120,7 @@ public final class Hashes {
                     HASH.read(
                             "hlen key",
                             Manner.READS_AT_ONCE,
-                            Keys.ONE,
+                            Keys.ONE.as(KeyAccess.LOOKED_AT),
                             "Returns the number of fields.",
                             (context, request) ->
                                     KIND.look(
@@ -128,7 +130,7 @@ public final class Hashes {
                     HASH.read(
                             "hstrlen key field",
                             Manner.READS_AT_ONCE,
-                            Keys.ONE,
+                            Keys.ONE.as(KeyAccess.LOOKED_AT),
                             "Returns the length of a field's value.",
                             (context, request) ->
                                     KIND.look(
@@ -153,33 +155,37 @@ public final class Hashes {
                                                                     hash,
                                                                     (name, _) ->
                                                                             new Answer.Bulk(
-                                                                                    name))))),
+                                                                                    name)))),
+                            ReadWork.WHOLE),
                     HASH.read(
                             "hvals key",
                             Manner.READS,
                             Keys.ONE,
                             "Returns all values.",
-                            (context, request) -> KIND.look(context, request, Hashes::values)),
+                            (context, request) -> KIND.look(context, request, Hashes::values),
+                            ReadWork.WHOLE),
                     HASH.write(
                             "hincrby key field n",
                             Manner.ADDS_AT_ONCE,
-                            Keys.ONE,
+                            Keys.ONE.as(KeyAccess.CHANGED),
                             "Adds n to the integer in a field.",
                             "all increments count; the answer is the sum known here",
                             Hashes::increment),
                     HASH.write(
                             "hincrbyfloat key field number",
                             Manner.ADDS_AT_ONCE,
-                            Keys.ONE,
+                            Keys.ONE.as(KeyAccess.CHANGED),
                             "Adds a decimal number to the value of a field.",
                             "all increments count; the answer is the sum known here",
-                            Hashes::addNumber),
+                            Hashes::addNumber,
+                            KeyEvent.named("hincrbyfloat")),
                     HASH.read(
                             "hrandfield key [count [WITHVALUES]]",
                             Manner.READS,
                             Keys.ONE,
                             "Returns random fields; with a negative count they may repeat.",
-                            Hashes::choose));
+                            Hashes::choose,
+                            ReadWork.SELECTION));
 
     private Hashes() {}
 

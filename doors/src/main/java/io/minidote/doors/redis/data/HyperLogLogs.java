@@ -1,15 +1,18 @@
 package io.minidote.doors.redis.data;
 
+import static io.minidote.doors.redis.command.CommandGroup.HYPERLOGLOG;
+
 import io.minidote.base.Bytes;
 import io.minidote.crdt.HyperLogLog;
 import io.minidote.crdt.HyperLogLog.Operation;
 import io.minidote.crdt.Registers;
 import io.minidote.crdt.StringValue;
 import io.minidote.doors.redis.command.Command;
-import io.minidote.doors.redis.command.Command.Keys;
 import io.minidote.doors.redis.command.Command.Manner;
-import io.minidote.doors.redis.command.CommandGroup;
 import io.minidote.doors.redis.command.Errors;
+import io.minidote.doors.redis.command.Fact;
+import io.minidote.doors.redis.command.KeyAccess;
+import io.minidote.doors.redis.command.Keys;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.protocol.Answer;
@@ -26,14 +29,12 @@ public final class HyperLogLogs {
     static final RedisType<HyperLogLog, Operation, HyperLogLog.Effect> KIND =
             new RedisType<>("hyperloglog", HyperLogLog.TYPE);
 
-    private static final CommandGroup HYPERLOGLOG = new CommandGroup("hyperloglog");
-
     public static final List<Command> COMMANDS =
             List.of(
                     HYPERLOGLOG.write(
                             "pfadd key [element …]",
                             Manner.ADDS_AT_ONCE,
-                            Keys.ONE,
+                            Keys.ONE.as(KeyAccess.EXTENDED),
                             "Adds elements to a HyperLogLog; 1 if the estimate may have changed.",
                             "all of them count, also against a concurrent DEL; the answer is about"
                                     + " what is known here",
@@ -41,14 +42,15 @@ public final class HyperLogLogs {
                     HYPERLOGLOG.read(
                             "pfcount key …",
                             Manner.READS,
-                            Keys.ALL,
+                            Keys.ALL.as(KeyAccess.READ_AND_CACHED),
                             "Estimates the number of different elements in one or several keys; the "
                                     + "standard error is 0.81 %.",
-                            HyperLogLogs::count),
+                            HyperLogLogs::count,
+                            Fact.Work.SHORT),
                     HYPERLOGLOG.write(
                             "pfmerge destination [source …]",
                             Manner.ADDS,
-                            Keys.ALL,
+                            Keys.ALL.as(KeyAccess.READ_AND_EXTENDED, KeyAccess.READ),
                             "Merges several HyperLogLogs into one.",
                             "adds what this replica has seen, as PFADD does",
                             HyperLogLogs::merge));

@@ -1,17 +1,22 @@
 package io.minidote.doors.redis.data;
 
+import static io.minidote.doors.redis.command.CommandGroup.GENERIC;
+
 import io.minidote.base.Bytes;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.Key;
 import io.minidote.doors.redis.command.Command;
-import io.minidote.doors.redis.command.Command.Keys;
 import io.minidote.doors.redis.command.Command.Manner;
-import io.minidote.doors.redis.command.CommandGroup;
+import io.minidote.doors.redis.command.Fact;
+import io.minidote.doors.redis.command.KeyAccess;
+import io.minidote.doors.redis.command.Keys;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
+import io.minidote.doors.redis.command.Trait;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.replica.Writing;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -20,8 +25,6 @@ import java.util.Optional;
 /// The core keeps an object of each type at a key, so concurrent writes of different types do not
 /// conflict. Redis commands see the first existing type, in an order that all replicas share.
 public final class KeySpace {
-
-    private static final CommandGroup GENERIC = new CommandGroup("generic");
 
     private static final String TAKES_AWAY =
             "removes what this replica has seen; concurrent updates survive, unless"
@@ -32,35 +35,43 @@ public final class KeySpace {
                     GENERIC.write(
                             "del key …",
                             Manner.TAKES,
-                            Keys.ALL,
+                            Keys.ALL.as(KeyAccess.REMOVED),
                             "Deletes keys.",
                             TAKES_AWAY,
-                            KeySpace::delete),
+                            KeySpace::delete,
+                            Trait.BRIEF,
+                            Fact.keyByKey(1)),
                     GENERIC.write(
                             "unlink key …",
                             Manner.TAKES_AT_ONCE,
-                            Keys.ALL,
+                            Keys.ALL.as(KeyAccess.REMOVED),
                             "The same as DEL.",
                             TAKES_AWAY,
-                            KeySpace::delete),
+                            KeySpace::delete,
+                            Trait.BRIEF,
+                            Fact.keyByKey(1)),
                     GENERIC.read(
                             "exists key …",
                             Manner.READS_AT_ONCE,
-                            Keys.ALL,
+                            Keys.ALL.as(KeyAccess.LOOKED_AT),
                             "Counts the keys that exist.",
-                            KeySpace::exists),
+                            KeySpace::exists,
+                            Trait.NO_USE,
+                            Trait.BRIEF),
                     GENERIC.read(
                             "touch key …",
                             Manner.READS_AT_ONCE,
-                            Keys.ALL,
+                            Keys.ALL.as(KeyAccess.LOOKED_AT),
                             "The same as EXISTS.",
-                            KeySpace::exists),
+                            KeySpace::exists,
+                            Trait.BRIEF),
                     GENERIC.read(
                             "type key",
                             Manner.READS_AT_ONCE,
-                            Keys.ONE,
+                            Keys.ONE.as(KeyAccess.LOOKED_AT),
                             "Returns the Redis type of a key.",
-                            KeySpace::type));
+                            KeySpace::type,
+                            Trait.NO_USE));
 
     /// The types of Redis, which precede all others, in their order.
     private static final List<RedisType<?, ?, ?>> SHOWN_FIRST =
@@ -73,7 +84,25 @@ public final class KeySpace {
                     HyperLogLogs.KIND,
                     Streams.KIND);
 
+    /// The number of keys that are loaded at a time: more don't fit into the processor's cache.
+    private static final int TOGETHER = 64;
+
     private KeySpace() {}
+
+    /// Loads the next keys together, from time to time. Called before each key of a request whose
+    /// keys reach from word 1 to its end.
+    ///
+    /// @param at the position of the key
+    /// @param step the distance between two keys
+    static void fetch(ReadContext context, Request request, int at, int step) {
+        if (at + step < request.size() && (at - 1) % (TOGETHER * step) == 0) {
+            var keys = new ArrayList<Bytes>();
+            for (var i = at; i < request.size() && keys.size() < TOGETHER; i += step) {
+                keys.add(request.word(i));
+            }
+            context.fetch(request.bucket(), keys);
+        }
+    }
 
     /// The type of the key as clients see it; empty if the key does not exist.
     public static Optional<DataType<?, ?, ?>> shown(List<DataType<?, ?, ?>> types) {
@@ -98,7 +127,7 @@ public final class KeySpace {
         var count = 0;
         for (var i = 1; i < request.size(); i++) {
             var key = request.word(i);
-            RequestKeys.fetch(context, request, i, 1);
+            fetch(context, request, i, 1);
             if (!context.types(request.bucket(), key).isEmpty()) {
                 count++;
             }
@@ -128,7 +157,7 @@ public final class KeySpace {
         var count = 0;
         for (var i = 1; i < request.size(); i++) {
             var key = request.word(i);
-            RequestKeys.fetch(ReadContext.of(writing), request, i, 1);
+            fetch(ReadContext.of(writing), request, i, 1);
             var there = !writing.types(request.bucket(), key).isEmpty();
             if ((there || request.deleting().wins(writing, request.bucket(), key))
                     && request.deleting().delete(writing, request.bucket(), key)

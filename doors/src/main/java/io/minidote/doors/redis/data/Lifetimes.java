@@ -1,15 +1,18 @@
 package io.minidote.doors.redis.data;
 
+import static io.minidote.doors.redis.command.CommandGroup.GENERIC;
+
 import io.minidote.base.Bytes;
 import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Key;
 import io.minidote.doors.redis.command.Command;
-import io.minidote.doors.redis.command.Command.Keys;
 import io.minidote.doors.redis.command.Command.Manner;
-import io.minidote.doors.redis.command.CommandGroup;
 import io.minidote.doors.redis.command.Errors;
+import io.minidote.doors.redis.command.KeyAccess;
+import io.minidote.doors.redis.command.Keys;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
+import io.minidote.doors.redis.command.Trait;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.replica.Writing;
 import java.util.EnumSet;
@@ -21,8 +24,6 @@ import java.util.function.LongBinaryOperator;
 /// Commands on the expiry of keys, and the expiry options of other commands. The expiry is an
 /// object of the type `expiry` at the same key.
 public final class Lifetimes {
-
-    private static final CommandGroup GENERIC = new CommandGroup("generic");
 
     private static final String LONGEST =
             "of concurrent expiries the latest wins, and no expiry wins over all; looks at this"
@@ -47,7 +48,7 @@ public final class Lifetimes {
                     GENERIC.write(
                             "persist key",
                             Manner.TAKES_AT_ONCE,
-                            Keys.ONE,
+                            Keys.ONE.as(KeyAccess.UPDATED),
                             "Removes the expiry of a key.",
                             "wins over every concurrent expiry",
                             Lifetimes::persist),
@@ -214,7 +215,7 @@ public final class Lifetimes {
         return GENERIC.write(
                 usage + " [NX|XX|GT|LT …]",
                 Manner.TAKES_AT_ONCE,
-                Keys.ONE,
+                Keys.ONE.as(KeyAccess.UPDATED),
                 summary,
                 LONGEST,
                 (writing, request) -> expire(writing, request, name, unit, fromNow));
@@ -311,7 +312,8 @@ public final class Lifetimes {
                 Manner.READS_AT_ONCE,
                 Keys.ONE,
                 summary,
-                (context, request) -> tell(context, request, form));
+                (context, request) -> tell(context, request, form),
+                Trait.NO_USE);
     }
 
     private static Answer tell(ReadContext context, Request request, LongBinaryOperator form) {

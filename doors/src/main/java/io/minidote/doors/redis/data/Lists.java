@@ -1,5 +1,7 @@
 package io.minidote.doors.redis.data;
 
+import static io.minidote.doors.redis.command.CommandGroup.LIST;
+
 import io.minidote.base.Bytes;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.Sequence;
@@ -8,12 +10,15 @@ import io.minidote.crdt.Sequence.Operation;
 import io.minidote.doors.heap.FreeHeap;
 import io.minidote.doors.heap.ObjectSize;
 import io.minidote.doors.redis.command.Command;
-import io.minidote.doors.redis.command.Command.Keys;
 import io.minidote.doors.redis.command.Command.Manner;
-import io.minidote.doors.redis.command.CommandGroup;
 import io.minidote.doors.redis.command.Errors;
+import io.minidote.doors.redis.command.Fact;
+import io.minidote.doors.redis.command.KeyAccess;
+import io.minidote.doors.redis.command.KeyEvent;
+import io.minidote.doors.redis.command.Keys;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
+import io.minidote.doors.redis.command.Trait;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.replica.Writing;
 import java.util.ArrayList;
@@ -42,8 +47,6 @@ public final class Lists {
         }
     }
 
-    static final CommandGroup LIST = new CommandGroup("list");
-
     static final String POPS =
             "removes what this replica has seen: two replicas may return the same " + "element";
     static final String MOVES =
@@ -61,70 +64,81 @@ public final class Lists {
                     LIST.write(
                             "lpush key element …",
                             Manner.ADDS_AT_ONCE,
-                            Keys.ONE,
+                            Keys.ONE.as(KeyAccess.EXTENDED),
                             "Inserts elements at the front, one after the other.",
                             PUSHES,
-                            (writing, request) -> push(writing, request, End.LEFT, false)),
+                            (writing, request) -> push(writing, request, End.LEFT, false),
+                            Trait.ONLY_ADDS,
+                            Pops.pushed("lpush")),
                     LIST.write(
                             "rpush key element …",
                             Manner.ADDS_AT_ONCE,
-                            Keys.ONE,
+                            Keys.ONE.as(KeyAccess.EXTENDED),
                             "Appends elements.",
                             PUSHES,
-                            (writing, request) -> push(writing, request, End.RIGHT, false)),
+                            (writing, request) -> push(writing, request, End.RIGHT, false),
+                            Trait.ONLY_ADDS,
+                            Pops.pushed("rpush")),
                     LIST.write(
                             "lpushx key element …",
                             Manner.ADDS_AT_ONCE,
-                            Keys.ONE,
+                            Keys.ONE.as(KeyAccess.EXTENDED),
                             "LPUSH if the list exists.",
                             PUSHES,
-                            (writing, request) -> push(writing, request, End.LEFT, true)),
+                            (writing, request) -> push(writing, request, End.LEFT, true),
+                            Pops.pushed("lpush")),
                     LIST.write(
                             "rpushx key element …",
                             Manner.ADDS_AT_ONCE,
-                            Keys.ONE,
+                            Keys.ONE.as(KeyAccess.EXTENDED),
                             "RPUSH if the list exists.",
                             PUSHES,
-                            (writing, request) -> push(writing, request, End.RIGHT, true)),
+                            (writing, request) -> push(writing, request, End.RIGHT, true),
+                            Pops.pushed("rpush")),
                     LIST.write(
                             "lpop key [count]",
                             Manner.TAKES_AT_ONCE,
-                            Keys.ONE,
+                            Keys.ONE.as(KeyAccess.TAKEN_FROM),
                             "Removes the first elements and returns them.",
                             POPS,
-                            (writing, request) -> Pops.pop(writing, request, End.LEFT)),
+                            (writing, request) -> Pops.pop(writing, request, End.LEFT),
+                            KeyEvent.named("lpop")),
                     LIST.write(
                             "rpop key [count]",
                             Manner.TAKES_AT_ONCE,
-                            Keys.ONE,
+                            Keys.ONE.as(KeyAccess.TAKEN_FROM),
                             "Removes the last elements and returns them.",
                             POPS,
-                            (writing, request) -> Pops.pop(writing, request, End.RIGHT)),
+                            (writing, request) -> Pops.pop(writing, request, End.RIGHT),
+                            KeyEvent.named("rpop")),
                     LIST.write(
                             "lmpop numkeys key … LEFT|RIGHT [COUNT count]",
                             Manner.TAKES,
-                            Keys.COUNTED,
+                            Keys.counted(1).as(KeyAccess.TAKEN_FROM),
                             "Removes elements from the first list that has any, and returns them.",
                             POPS,
-                            Pops::popFirst),
+                            Pops::popFirst,
+                            Pops.event("LEFT", "lpop", "rpop")),
                     LIST.write(
                             "lmove source destination LEFT|RIGHT LEFT|RIGHT",
                             Manner.ADDS,
-                            Keys.TWO,
+                            Keys.TWO.as(KeyAccess.TAKEN_FROM, KeyAccess.EXTENDED),
                             "Moves an element from an end of one list to an end of another.",
                             MOVES,
-                            Pops::move),
+                            Pops::move,
+                            Pops.MOVED),
                     LIST.write(
                             "rpoplpush source destination",
                             Manner.ADDS,
-                            Keys.TWO,
+                            Keys.TWO.as(KeyAccess.TAKEN_FROM, KeyAccess.EXTENDED),
                             "LMOVE from the right to the left.",
                             MOVES,
-                            (writing, request) -> Pops.move(writing, request, End.RIGHT, End.LEFT)),
+                            (writing, request) -> Pops.move(writing, request, End.RIGHT, End.LEFT),
+                            Pops.ROTATED),
                     LIST.read(
                             "llen key",
                             Manner.READS_AT_ONCE,
-                            Keys.ONE,
+                            Keys.ONE.as(KeyAccess.LOOKED_AT),
                             "Returns the number of elements.",
                             (context, request) ->
                                     KIND.look(
@@ -134,23 +148,26 @@ public final class Lists {
                             Manner.READS,
                             Keys.ONE,
                             "Returns the elements from start to end.",
-                            Lists::range),
+                            Lists::range,
+                            Fact.Work.SHORT),
                     LIST.read(
                             "lindex key index",
                             Manner.READS,
                             Keys.ONE,
                             "Returns the element at an index.",
-                            Lists::element),
+                            Lists::element,
+                            Fact.Work.SHORT),
                     LIST.read(
                             "lpos key element [RANK rank] [COUNT matches] [MAXLEN length]",
                             Manner.READS,
                             Keys.ONE,
                             "Returns the index of an element, or all of them.",
-                            ListSearch::answer),
+                            ListSearch::answer,
+                            ReadWork.SEARCH),
                     LIST.write(
                             "lset key index element",
                             Manner.ADDS,
-                            Keys.ONE,
+                            Keys.ONE.as(KeyAccess.UPDATED),
                             "Replaces an element.",
                             "sets the element that this replica sees there, wherever it stands then:"
                                     + " of concurrent ones the newest wins, a removal wins over both",
@@ -158,25 +175,27 @@ public final class Lists {
                     LIST.write(
                             "linsert key BEFORE|AFTER pivot element",
                             Manner.ADDS,
-                            Keys.ONE,
+                            Keys.ONE.as(KeyAccess.EXTENDED),
                             "Inserts an element before or after another.",
                             "stands beside the element that this replica sees",
                             Lists::insert),
                     LIST.write(
                             "lrem key count element",
                             Manner.TAKES,
-                            Keys.ONE,
+                            Keys.ONE.as(KeyAccess.SHORTENED),
                             "Removes elements equal to a value: from the front, from the end if the "
                                     + "count is negative, all if it is 0.",
                             TAKES_AWAY,
-                            Lists::remove),
+                            Lists::remove,
+                            KeyEvent.named("lrem")),
                     LIST.write(
                             "ltrim key start end",
                             Manner.TAKES,
-                            Keys.ONE,
+                            Keys.ONE.as(KeyAccess.SHORTENED),
                             "Removes all elements except those from start to end.",
                             TAKES_AWAY,
-                            Lists::trim));
+                            Lists::trim,
+                            KeyEvent.named("ltrim")));
 
     private Lists() {}
 

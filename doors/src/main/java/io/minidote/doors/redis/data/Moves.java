@@ -1,16 +1,22 @@
 package io.minidote.doors.redis.data;
 
+import static io.minidote.doors.redis.command.CommandGroup.GENERIC;
+import static io.minidote.doors.redis.command.CommandGroup.SERVER;
+
 import io.minidote.base.Bytes;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.Key;
 import io.minidote.doors.redis.command.Command;
-import io.minidote.doors.redis.command.Command.Keys;
 import io.minidote.doors.redis.command.Command.Manner;
-import io.minidote.doors.redis.command.CommandGroup;
 import io.minidote.doors.redis.command.Databases;
 import io.minidote.doors.redis.command.Errors;
+import io.minidote.doors.redis.command.Fact;
+import io.minidote.doors.redis.command.KeyAccess;
+import io.minidote.doors.redis.command.KeyEvent;
+import io.minidote.doors.redis.command.Keys;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
+import io.minidote.doors.redis.command.Trait;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.replica.Writing;
 import java.util.ArrayList;
@@ -26,23 +32,25 @@ public final class Moves {
 
     public static final List<Command> COMMANDS =
             List.of(
-                    new CommandGroup("generic")
-                            .write(
-                                    "move key database",
-                                    Manner.TAKES_AT_ONCE,
-                                    Keys.ONE,
-                                    "Moves a key to another database that has none of this name.",
-                                    MOVES,
-                                    Moves::move),
-                    new CommandGroup("server")
-                            .write(
-                                    "swapdb index1 index2",
-                                    Manner.TAKES_AT_ONCE,
-                                    Keys.NONE,
-                                    "Exchanges the keys of two databases, in one transaction: they"
-                                            + " count as one copy.",
-                                    MOVES,
-                                    Moves::swap));
+                    GENERIC.write(
+                            "move key database",
+                            Manner.TAKES_AT_ONCE,
+                            Keys.ONE.as(KeyAccess.CHANGED),
+                            "Moves a key to another database that has none of this name.",
+                            MOVES,
+                            Moves::move,
+                            Trait.ACROSS_DATABASES,
+                            KeyEvent.storing("move_to").copying("move_from")),
+                    SERVER.write(
+                            "swapdb index1 index2",
+                            Manner.TAKES_AT_ONCE,
+                            Keys.NONE,
+                            "Exchanges the keys of two databases, in one transaction: they"
+                                    + " count as one copy.",
+                            MOVES,
+                            Moves::swap,
+                            Trait.FOR_EVERY_SHARD,
+                            Fact.categories("dangerous", "keyspace")));
 
     /// The content of a key, and its expiry.
     private record Content(Bytes key, List<Payload.Item<?, ?, ?>> items, OptionalLong due) {}

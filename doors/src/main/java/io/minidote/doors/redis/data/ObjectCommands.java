@@ -1,5 +1,7 @@
 package io.minidote.doors.redis.data;
 
+import static io.minidote.doors.redis.command.CommandGroup.GENERIC;
+
 import io.minidote.crdt.AddWinsSet;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.RecursiveResetMap;
@@ -7,10 +9,11 @@ import io.minidote.crdt.ScoredSet;
 import io.minidote.crdt.Sequence;
 import io.minidote.crdt.StringValue;
 import io.minidote.doors.redis.command.Command;
-import io.minidote.doors.redis.command.Command.Keys;
 import io.minidote.doors.redis.command.Command.Manner;
-import io.minidote.doors.redis.command.CommandGroup;
+import io.minidote.doors.redis.command.KeyAccess;
+import io.minidote.doors.redis.command.Keys;
 import io.minidote.doors.redis.command.Request;
+import io.minidote.doors.redis.command.Trait;
 import io.minidote.doors.redis.protocol.Answer;
 import java.util.List;
 import java.util.Map;
@@ -40,8 +43,6 @@ public final class ObjectCommands {
                     "An LFU maxmemory policy is selected, idle time not tracked. Please note that"
                             + " when switching between policies at runtime LRU and LFU data will"
                             + " take some time to adjust.");
-
-    private static final CommandGroup GENERIC = new CommandGroup("generic");
 
     public static final List<Command> COMMANDS =
             List.of(
@@ -76,11 +77,12 @@ public final class ObjectCommands {
         return GENERIC.read(
                 "object|" + name + " key",
                 Manner.READS,
-                Keys.SECOND,
+                Keys.SECOND.as(KeyAccess.LOOKED_AT),
                 summary,
                 (context, request) ->
                         KeySpace.shown(context.types(request.bucket(), request.word(2)))
                                 .map(type -> description.apply(type, request))
-                                .orElse(Answer.NIL));
+                                .orElse(Answer.NIL),
+                Trait.NO_USE);
     }
 }

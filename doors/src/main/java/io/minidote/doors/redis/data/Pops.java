@@ -6,6 +6,7 @@ import io.minidote.crdt.Sequence;
 import io.minidote.crdt.Sequence.Effect;
 import io.minidote.crdt.Sequence.Operation;
 import io.minidote.doors.redis.command.Errors;
+import io.minidote.doors.redis.command.KeyEvent;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.data.Lists.End;
@@ -18,7 +19,35 @@ import java.util.function.BiFunction;
 /// Commands that remove elements of lists and return them.
 final class Pops {
 
+    /// The events of RPOPLPUSH, and of LMOVE with its two ends in words 3 and 4.
+    static final KeyEvent ROTATED = KeyEvent.of((_, effect) -> adds(effect) ? "lpush" : "rpop");
+
+    static final KeyEvent MOVED =
+            KeyEvent.of((request, effect) ->
+                    (request.isKeyword(adds(effect) ? 4 : 3, "LEFT") ? "l" : "r")
+                            + (adds(effect) ? "push" : "pop"));
+
     private Pops() {}
+
+    static KeyEvent pushed(String name) {
+        return KeyEvent.of((_, effect) -> adds(effect) ? name : KeyEvent.NONE);
+    }
+
+    private static boolean adds(String effect) {
+        return !effect.equals("lrem") && !effect.equals(KeyEvent.NONE);
+    }
+
+    /// The event of a pop from several keys, whose last option but COUNT names the end.
+    static KeyEvent event(String end, String atThatEnd, String atTheOther) {
+        return KeyEvent.of((request, _) -> {
+            var last = request.size() - 1;
+            var isThatEnd =
+                    request.isKeyword(last, end)
+                            || request.isKeyword(last - 2, end)
+                                    && request.word(last).integer().isPresent();
+            return isThatEnd ? atThatEnd : atTheOther;
+        });
+    }
 
     /// LPOP and RPOP.
     static Answer pop(Writing writing, Request request, End end) {

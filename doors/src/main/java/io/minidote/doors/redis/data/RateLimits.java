@@ -1,11 +1,14 @@
 package io.minidote.doors.redis.data;
 
+import static io.minidote.doors.redis.command.CommandGroup.MINIDOTE;
+
 import io.minidote.doors.redis.command.Command;
-import io.minidote.doors.redis.command.Command.Keys;
 import io.minidote.doors.redis.command.Command.Manner;
-import io.minidote.doors.redis.command.CommandGroup;
 import io.minidote.doors.redis.command.Errors;
+import io.minidote.doors.redis.command.KeyAccess;
+import io.minidote.doors.redis.command.Keys;
 import io.minidote.doors.redis.command.Request;
+import io.minidote.doors.redis.command.Trait;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.limit.Allowance;
 import io.minidote.limit.Limit;
@@ -19,14 +22,14 @@ public final class RateLimits {
 
     public static final List<Command> COMMANDS =
             List.of(
-                    new CommandGroup("minidote")
-                            .write(
-                                    "minidote.limit key limit milliseconds [cost]",
-                                    Manner.ADDS,
-                                    Keys.ONE,
-                                    "Counts a request against a limit for each window of time. Answers 1 if it is allowed or else 0, the remainder, and the milliseconds until a retry and until the next window.",
-                                    "all replicas together allow at most the limit, also during a partition",
-                                    RateLimits::take));
+                    MINIDOTE.write(
+                            "minidote.limit key limit milliseconds [cost]",
+                            Manner.ADDS,
+                            Keys.ONE.as(KeyAccess.CHANGED),
+                            "Counts a request against a limit for each window of time. Answers 1 if it is allowed or else 0, the remainder, and the milliseconds until a retry and until the next window.",
+                            "all replicas together allow at most the limit, also during a partition",
+                            RateLimits::take,
+                            Trait.NEEDS_NO_ORDER));
 
     private RateLimits() {}
 

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /// The options of a scan, without its cursor.
 ///
@@ -30,9 +31,12 @@ public record ScanOptions(Optional<Glob> match, int count, Optional<String> type
 
     /// Parses the options from a word on. Calls `answer` with them, or returns an error.
     ///
-    /// @param ofKeys whether TYPE is allowed
+    /// @param kind of the collection; null for keys, where TYPE is allowed
     static Answer read(
-            Request request, int from, boolean ofKeys, Function<ScanOptions, Answer> answer) {
+            Request request,
+            int from,
+            @Nullable RedisType<?, ?, ?> kind,
+            Function<ScanOptions, Answer> answer) {
         var match = Optional.<Glob>empty();
         var count = USUAL_COUNT;
         var type = Optional.<String>empty();
@@ -40,14 +44,15 @@ public record ScanOptions(Optional<Glob> match, int count, Optional<String> type
         for (var i = from; i < request.size(); i++) {
             var option = request.keyword(i);
             if (option.equals(NO_VALUES) || option.equals("NOSCORES")) {
-                var command = option.equals(NO_VALUES) ? "HSCAN" : "ZSCAN";
-                if (!request.keyword(0).equals(command)) {
+                var ofHash = option.equals(NO_VALUES);
+                if (!(ofHash ? Hashes.KIND : SortedSets.KIND).equals(kind)) {
+                    var command = ofHash ? "HSCAN" : "ZSCAN";
                     return Answer.error(option + " option can only be used in " + command);
                 }
                 values = false;
                 continue;
             }
-            if (i + 1 == request.size() || option.equals("TYPE") && !ofKeys) {
+            if (i + 1 == request.size() || option.equals("TYPE") && kind != null) {
                 return Errors.SYNTAX;
             }
             var word = request.word(++i);

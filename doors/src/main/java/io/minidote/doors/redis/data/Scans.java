@@ -1,5 +1,10 @@
 package io.minidote.doors.redis.data;
 
+import static io.minidote.doors.redis.command.CommandGroup.GENERIC;
+import static io.minidote.doors.redis.command.CommandGroup.HASH;
+import static io.minidote.doors.redis.command.CommandGroup.SET;
+import static io.minidote.doors.redis.command.CommandGroup.SORTED_SET;
+
 import io.minidote.base.Bytes;
 import io.minidote.crdt.AddWinsSet;
 import io.minidote.crdt.Crdt;
@@ -8,10 +13,10 @@ import io.minidote.crdt.ScoredSet;
 import io.minidote.crdt.StringValue;
 import io.minidote.doors.heap.HeapMeter;
 import io.minidote.doors.redis.command.Command;
-import io.minidote.doors.redis.command.Command.Keys;
 import io.minidote.doors.redis.command.Command.Manner;
-import io.minidote.doors.redis.command.CommandGroup;
 import io.minidote.doors.redis.command.Errors;
+import io.minidote.doors.redis.command.Fact;
+import io.minidote.doors.redis.command.Keys;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.protocol.Answer;
@@ -31,8 +36,6 @@ import java.util.function.ToIntFunction;
 /// at every replica and in every run. So the server keeps no state for a scan, and a client may
 /// continue it at another replica.
 public final class Scans {
-
-    private static final CommandGroup GENERIC = new CommandGroup("generic");
 
     /// A collection up to this size is returned in one reply. Redis does the same for its compact
     /// encodings, and some programs rely on that.
@@ -62,28 +65,28 @@ public final class Scans {
                             Keys.NONE,
                             "Returns a random key.",
                             Scans::anyKey),
-                    new CommandGroup("hash")
-                            .read(
-                                    "hscan key cursor [MATCH pattern] [COUNT count] [NOVALUES]",
-                                    Manner.READS,
-                                    Keys.ONE,
-                                    "Returns fields, with their values or without, in parts, like SCAN;"
-                                            + " up to 128 at once.",
-                                    Scans::fields),
-                    new CommandGroup("set")
-                            .read(
-                                    "sscan key cursor [MATCH pattern] [COUNT count]",
-                                    Manner.READS,
-                                    Keys.ONE,
-                                    "Returns members in parts, like SCAN; up to 128 at once.",
-                                    Scans::members),
-                    new CommandGroup("sorted-set")
-                            .read(
-                                    "zscan key cursor [MATCH pattern] [COUNT count] [NOSCORES]",
-                                    Manner.READS,
-                                    Keys.ONE,
-                                    "Returns members and scores in parts, like SCAN; up to 128 at once.",
-                                    Scans::scores));
+                    HASH.read(
+                            "hscan key cursor [MATCH pattern] [COUNT count] [NOVALUES]",
+                            Manner.READS,
+                            Keys.ONE,
+                            "Returns fields, with their values or without, in parts, like SCAN;"
+                                    + " up to 128 at once.",
+                            Scans::fields,
+                            Fact.Work.SHORT),
+                    SET.read(
+                            "sscan key cursor [MATCH pattern] [COUNT count]",
+                            Manner.READS,
+                            Keys.ONE,
+                            "Returns members in parts, like SCAN; up to 128 at once.",
+                            Scans::members,
+                            Fact.Work.SHORT),
+                    SORTED_SET.read(
+                            "zscan key cursor [MATCH pattern] [COUNT count] [NOSCORES]",
+                            Manner.READS,
+                            Keys.ONE,
+                            "Returns members and scores in parts, like SCAN; up to 128 at once.",
+                            Scans::scores,
+                            Fact.Work.SHORT));
 
     private Scans() {}
 
@@ -134,7 +137,7 @@ public final class Scans {
         return ScanOptions.read(
                 request,
                 2,
-                true,
+                null,
                 options -> {
                     var part = new Part(options);
                     return part.answer(
@@ -231,7 +234,7 @@ public final class Scans {
                                 ? ScanOptions.read(
                                         request,
                                         3,
-                                        false,
+                                        kind,
                                         options -> {
                                             var small = size.applyAsInt(collection) <= SMALL;
                                             var part = new Part(options);

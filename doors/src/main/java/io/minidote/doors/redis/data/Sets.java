@@ -1,13 +1,17 @@
 package io.minidote.doors.redis.data;
 
+import static io.minidote.doors.redis.command.CommandGroup.SET;
+
 import io.minidote.base.Bytes;
 import io.minidote.crdt.AddWinsSet;
 import io.minidote.doors.heap.FreeHeap;
 import io.minidote.doors.redis.command.Command;
-import io.minidote.doors.redis.command.Command.Keys;
 import io.minidote.doors.redis.command.Command.Manner;
-import io.minidote.doors.redis.command.CommandGroup;
 import io.minidote.doors.redis.command.Errors;
+import io.minidote.doors.redis.command.Fact;
+import io.minidote.doors.redis.command.KeyAccess;
+import io.minidote.doors.redis.command.KeyEvent;
+import io.minidote.doors.redis.command.Keys;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.protocol.Answer;
@@ -23,8 +27,6 @@ public final class Sets {
     static final RedisType<AddWinsSet, AddWinsSet.Operation, AddWinsSet.Operation> KIND =
             new RedisType<>("set", AddWinsSet.TYPE);
 
-    private static final CommandGroup SET = new CommandGroup("set");
-
     private static final String STORES =
             "replaces what this replica has seen; concurrent adds survive";
 
@@ -33,14 +35,14 @@ public final class Sets {
                     SET.write(
                             "sadd key member …",
                             Manner.ADDS_AT_ONCE,
-                            Keys.ONE,
+                            Keys.ONE.as(KeyAccess.EXTENDED),
                             "Adds members to a set.",
                             "an add wins over a concurrent remove",
                             Sets::add),
                     SET.write(
                             "srem key member …",
                             Manner.TAKES_AT_ONCE,
-                            Keys.ONE,
+                            Keys.ONE.as(KeyAccess.SHORTENED),
                             "Removes members from a set.",
                             "removes what this replica has seen; concurrent adds survive",
                             Sets::remove),
@@ -49,11 +51,12 @@ public final class Sets {
                             Manner.READS,
                             Keys.ONE,
                             "Returns all members, ordered by their bytes.",
-                            (context, request) -> KIND.look(context, request, Sets::sorted)),
+                            (context, request) -> KIND.look(context, request, Sets::sorted),
+                            ReadWork.WHOLE),
                     SET.read(
                             "sismember key member",
                             Manner.READS_AT_ONCE,
-                            Keys.ONE,
+                            Keys.ONE.as(KeyAccess.LOOKED_AT),
                             "Tells whether a member is in the set.",
                             Sets::contains),
                     SET.read(
@@ -65,83 +68,93 @@ public final class Sets {
                     SET.read(
                             "scard key",
                             Manner.READS_AT_ONCE,
-                            Keys.ONE,
+                            Keys.ONE.as(KeyAccess.LOOKED_AT),
                             "Returns the number of members.",
                             (context, request) ->
                                     KIND.look(context, request, set -> Answer.number(set.size()))),
                     SET.write(
                             "smove key destination member",
                             Manner.TAKES_AT_ONCE,
-                            Keys.TWO,
+                            Keys.TWO.as(KeyAccess.TAKEN_FROM, KeyAccess.EXTENDED),
                             "Moves a member to another set.",
                             "an add and a remove, visible together; two that move the same member"
                                     + " to different sets leave it in both",
-                            Sets::move),
+                            Sets::move,
+                            new Fact.Divided(false, Sets::removalAndAddition)),
                     SET.write(
                             "spop key [count]",
                             Manner.TAKES_AT_ONCE,
-                            Keys.ONE,
+                            Keys.ONE.as(KeyAccess.TAKEN_FROM),
                             "Removes random members and returns them.",
                             "two replicas may return the same member",
-                            Sets::pop),
+                            Sets::pop,
+                            KeyEvent.named("spop")),
                     SET.read(
                             "srandmember key [count]",
                             Manner.READS,
                             Keys.ONE,
                             "Returns random members; with a negative count they may repeat.",
-                            Sets::choose),
+                            Sets::choose,
+                            ReadWork.SELECTION),
                     SET.read(
                             "sinter key …",
                             Manner.READS,
                             Keys.ALL,
                             "Returns the members that all sets share.",
                             (context, request) ->
-                                    SetAlgebra.answer(SetAlgebra.Rule.INTER, context, request)),
+                                    SetAlgebra.answer(SetAlgebra.Rule.INTER, context, request),
+                            ReadWork.INTERSECTION),
                     SET.read(
                             "sunion key …",
                             Manner.READS,
                             Keys.ALL,
                             "Returns the members of all sets.",
                             (context, request) ->
-                                    SetAlgebra.answer(SetAlgebra.Rule.UNION, context, request)),
+                                    SetAlgebra.answer(SetAlgebra.Rule.UNION, context, request),
+                            ReadWork.ALL_KEYS),
                     SET.read(
                             "sdiff key …",
                             Manner.READS,
                             Keys.ALL,
                             "Returns the members of the first set that are in no other.",
                             (context, request) ->
-                                    SetAlgebra.answer(SetAlgebra.Rule.DIFF, context, request)),
+                                    SetAlgebra.answer(SetAlgebra.Rule.DIFF, context, request),
+                            ReadWork.DIFFERENCE),
                     SET.read(
                             "sintercard numkeys key … [LIMIT count]",
                             Manner.READS,
-                            Keys.COUNTED,
+                            Keys.counted(1),
                             "Returns the number of members that all sets share.",
-                            SetAlgebra::count),
+                            SetAlgebra::count,
+                            ReadWork.INTERSECTION),
                     SET.write(
                             "sinterstore destination key …",
                             Manner.ADDS,
-                            Keys.ALL,
+                            Keys.ALL.as(KeyAccess.REPLACED, KeyAccess.READ),
                             "Stores the members that all sets share, replacing any value.",
                             STORES,
                             (writing, request) ->
-                                    SetAlgebra.store(SetAlgebra.Rule.INTER, writing, request)),
+                                    SetAlgebra.store(SetAlgebra.Rule.INTER, writing, request),
+                            KeyEvent.storing("sinterstore")),
                     SET.write(
                             "sunionstore destination key …",
                             Manner.ADDS,
-                            Keys.ALL,
+                            Keys.ALL.as(KeyAccess.REPLACED, KeyAccess.READ),
                             "Stores the members of all sets, replacing any value.",
                             STORES,
                             (writing, request) ->
-                                    SetAlgebra.store(SetAlgebra.Rule.UNION, writing, request)),
+                                    SetAlgebra.store(SetAlgebra.Rule.UNION, writing, request),
+                            KeyEvent.storing("sunionstore")),
                     SET.write(
                             "sdiffstore destination key …",
                             Manner.ADDS,
-                            Keys.ALL,
+                            Keys.ALL.as(KeyAccess.REPLACED, KeyAccess.READ),
                             "Stores the members of the first set that are in no other, replacing any "
                                     + "value.",
                             STORES,
                             (writing, request) ->
-                                    SetAlgebra.store(SetAlgebra.Rule.DIFF, writing, request)));
+                                    SetAlgebra.store(SetAlgebra.Rule.DIFF, writing, request),
+                            KeyEvent.storing("sdiffstore")));
 
     private Sets() {}
 
@@ -282,5 +295,11 @@ public final class Sets {
                             ? new Answer.Many(chosen)
                             : chosen.isEmpty() ? Answer.NIL : chosen.getFirst();
                 });
+    }
+
+    private static List<List<Bytes>> removalAndAddition(List<Bytes> smove) {
+        return List.of(
+                List.of(Bytes.of("SREM"), smove.get(1), smove.get(3)),
+                List.of(Bytes.of("SADD"), smove.get(2), smove.get(3)));
     }
 }

@@ -1,5 +1,7 @@
 package io.minidote.doors.redis.data;
 
+import static io.minidote.doors.redis.command.CommandGroup.SORTED_SET;
+
 import io.minidote.base.Bytes;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.ScoredSet;
@@ -9,10 +11,12 @@ import io.minidote.crdt.ScoredSet.Score;
 import io.minidote.crdt.ScoredSet.Scored;
 import io.minidote.doors.heap.FreeHeap;
 import io.minidote.doors.redis.command.Command;
-import io.minidote.doors.redis.command.Command.Keys;
 import io.minidote.doors.redis.command.Command.Manner;
-import io.minidote.doors.redis.command.CommandGroup;
 import io.minidote.doors.redis.command.Errors;
+import io.minidote.doors.redis.command.Fact;
+import io.minidote.doors.redis.command.KeyAccess;
+import io.minidote.doors.redis.command.KeyEvent;
+import io.minidote.doors.redis.command.Keys;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.data.Bounds.By;
@@ -31,8 +35,6 @@ public final class SortedSets {
     static final RedisType<ScoredSet, Operation, Effect> KIND =
             new RedisType<>("zset", ScoredSet.TYPE);
 
-    static final CommandGroup SORTED_SET = new CommandGroup("sorted-set");
-
     private static final String NEWEST =
             "of concurrent scores of a member the newest wins, increases that it has not seen add to"
                     + " it, and it wins over a concurrent removal";
@@ -47,7 +49,7 @@ public final class SortedSets {
                     SORTED_SET.write(
                             "zadd key [NX|XX] [GT|LT] [CH] [INCR] score member [score member …]",
                             Manner.ADDS_AT_ONCE,
-                            Keys.ONE,
+                            Keys.ONE.as(KeyAccess.UPDATED),
                             "Sets the scores of members and returns the number of new ones.",
                             NEWEST
                                     + ". GT and LT also hold against concurrent scores; one given"
@@ -57,7 +59,7 @@ public final class SortedSets {
                     SORTED_SET.write(
                             "zincrby key number member",
                             Manner.ADDS_AT_ONCE,
-                            Keys.ONE,
+                            Keys.ONE.as(KeyAccess.CHANGED),
                             "Adds to the score of a member; a missing one starts at 0.",
                             "all of them count, and add to a concurrent score; the answer is the sum"
                                     + " known here",
@@ -65,14 +67,14 @@ public final class SortedSets {
                     SORTED_SET.write(
                             "zrem key member …",
                             Manner.TAKES_AT_ONCE,
-                            Keys.ONE,
+                            Keys.ONE.as(KeyAccess.SHORTENED),
                             "Removes members.",
                             TAKES,
                             SortedSets::remove),
                     SORTED_SET.read(
                             "zcard key",
                             Manner.READS_AT_ONCE,
-                            Keys.ONE,
+                            Keys.ONE.as(KeyAccess.LOOKED_AT),
                             "Returns the number of members.",
                             (context, request) ->
                                     KIND.look(context, request, set -> Answer.number(set.size()))),
@@ -123,156 +125,176 @@ public final class SortedSets {
                             Keys.ONE,
                             "Returns members ordered by score: by rank, by score, or by name if all "
                                     + "scores are equal.",
-                            SortedSetRanges::show),
+                            SortedSetRanges::show,
+                            Fact.Work.SHORT),
                     SORTED_SET.read(
                             "zrevrange key start end [WITHSCORES]",
                             Manner.READS,
                             Keys.ONE,
                             "The older name of ZRANGE with REV.",
                             (context, request) ->
-                                    SortedSetRanges.show(By.RANK, true, context, request)),
+                                    SortedSetRanges.show(By.RANK, true, context, request),
+                            Fact.Work.SHORT),
                     SORTED_SET.read(
                             "zrangebyscore key min max [WITHSCORES] [LIMIT offset count]",
                             Manner.READS,
                             Keys.ONE,
                             "The older name of ZRANGE with BYSCORE.",
                             (context, request) ->
-                                    SortedSetRanges.show(By.SCORE, false, context, request)),
+                                    SortedSetRanges.show(By.SCORE, false, context, request),
+                            Fact.Work.SHORT),
                     SORTED_SET.read(
                             "zrevrangebyscore key max min [WITHSCORES] [LIMIT offset count]",
                             Manner.READS,
                             Keys.ONE,
                             "The older name of ZRANGE with BYSCORE and REV.",
                             (context, request) ->
-                                    SortedSetRanges.show(By.SCORE, true, context, request)),
+                                    SortedSetRanges.show(By.SCORE, true, context, request),
+                            Fact.Work.SHORT),
                     SORTED_SET.read(
                             "zrangebylex key from to [LIMIT offset count]",
                             Manner.READS,
                             Keys.ONE,
                             "The older name of ZRANGE with BYLEX.",
                             (context, request) ->
-                                    SortedSetRanges.show(By.MEMBER, false, context, request)),
+                                    SortedSetRanges.show(By.MEMBER, false, context, request),
+                            Fact.Work.SHORT),
                     SORTED_SET.read(
                             "zrevrangebylex key from to [LIMIT offset count]",
                             Manner.READS,
                             Keys.ONE,
                             "The older name of ZRANGE with BYLEX and REV.",
                             (context, request) ->
-                                    SortedSetRanges.show(By.MEMBER, true, context, request)),
+                                    SortedSetRanges.show(By.MEMBER, true, context, request),
+                            Fact.Work.SHORT),
                     SORTED_SET.write(
                             "zrangestore destination key from to [BYSCORE|BYLEX] [REV]"
                                     + " [LIMIT offset count]",
                             Manner.ADDS,
-                            Keys.TWO,
+                            Keys.TWO.as(KeyAccess.REPLACED, KeyAccess.READ),
                             "Stores the result of ZRANGE, replacing any value.",
                             STORES,
-                            SortedSetRanges::store),
+                            SortedSetRanges::store,
+                            KeyEvent.storing("zrangestore")),
                     SORTED_SET.write(
                             "zremrangebyrank key start end",
                             Manner.TAKES,
-                            Keys.ONE,
+                            Keys.ONE.as(KeyAccess.SHORTENED),
                             "Removes the members of a range of ranks.",
                             TAKES,
-                            (writing, request) ->
-                                    SortedSetRanges.remove(By.RANK, writing, request)),
+                            (writing, request) -> SortedSetRanges.remove(By.RANK, writing, request),
+                            KeyEvent.named("zremrangebyrank")),
                     SORTED_SET.write(
                             "zremrangebyscore key min max",
                             Manner.TAKES,
-                            Keys.ONE,
+                            Keys.ONE.as(KeyAccess.SHORTENED),
                             "Removes the members with scores in a range.",
                             TAKES,
                             (writing, request) ->
-                                    SortedSetRanges.remove(By.SCORE, writing, request)),
+                                    SortedSetRanges.remove(By.SCORE, writing, request),
+                            KeyEvent.named("zremrangebyscore")),
                     SORTED_SET.write(
                             "zremrangebylex key from to",
                             Manner.TAKES,
-                            Keys.ONE,
+                            Keys.ONE.as(KeyAccess.SHORTENED),
                             "Removes the members between two others, if all scores are equal.",
                             TAKES,
                             (writing, request) ->
-                                    SortedSetRanges.remove(By.MEMBER, writing, request)),
+                                    SortedSetRanges.remove(By.MEMBER, writing, request),
+                            KeyEvent.named("zremrangebylex")),
                     SORTED_SET.write(
                             "zpopmin key [count]",
                             Manner.TAKES_AT_ONCE,
-                            Keys.ONE,
+                            Keys.ONE.as(KeyAccess.TAKEN_FROM),
                             "Removes the members with the lowest scores and returns them.",
                             POPS,
-                            (writing, request) -> SortedSetPops.pop(End.MIN, writing, request)),
+                            (writing, request) -> SortedSetPops.pop(End.MIN, writing, request),
+                            KeyEvent.named("zpopmin")),
                     SORTED_SET.write(
                             "zpopmax key [count]",
                             Manner.TAKES_AT_ONCE,
-                            Keys.ONE,
+                            Keys.ONE.as(KeyAccess.TAKEN_FROM),
                             "Removes the members with the highest scores and returns them.",
                             POPS,
-                            (writing, request) -> SortedSetPops.pop(End.MAX, writing, request)),
+                            (writing, request) -> SortedSetPops.pop(End.MAX, writing, request),
+                            KeyEvent.named("zpopmax")),
                     SORTED_SET.write(
                             "zmpop numkeys key … MIN|MAX [COUNT count]",
                             Manner.TAKES,
-                            Keys.COUNTED,
+                            Keys.counted(1).as(KeyAccess.TAKEN_FROM),
                             "ZPOPMIN or ZPOPMAX on the first set that has members.",
                             POPS,
-                            SortedSetPops::popFirst),
+                            SortedSetPops::popFirst,
+                            Pops.event("MIN", "zpopmin", "zpopmax")),
                     SORTED_SET.read(
                             "zrandmember key [count [WITHSCORES]]",
                             Manner.READS,
                             Keys.ONE,
                             "Returns random members; with a negative count they may repeat.",
-                            SortedSetPops::choose),
+                            SortedSetPops::choose,
+                            ReadWork.SELECTION),
                     SORTED_SET.read(
                             "zinter numkeys key … [WEIGHTS weight [weight …]]"
                                     + " [AGGREGATE SUM|MIN|MAX|COUNT] [WITHSCORES]",
                             Manner.READS,
-                            Keys.COUNTED,
+                            Keys.counted(1),
                             "Returns the members that all sets share, sorted sets or plain ones.",
                             (context, request) ->
-                                    SortedSetAlgebra.show(Rule.INTER, context, request)),
+                                    SortedSetAlgebra.show(Rule.INTER, context, request),
+                            ReadWork.INTERSECTION),
                     SORTED_SET.read(
                             "zunion numkeys key … [WEIGHTS weight [weight …]]"
                                     + " [AGGREGATE SUM|MIN|MAX|COUNT] [WITHSCORES]",
                             Manner.READS,
-                            Keys.COUNTED,
+                            Keys.counted(1),
                             "Returns the members of all sets, sorted sets or plain ones.",
                             (context, request) ->
-                                    SortedSetAlgebra.show(Rule.UNION, context, request)),
+                                    SortedSetAlgebra.show(Rule.UNION, context, request),
+                            ReadWork.ALL_KEYS),
                     SORTED_SET.read(
                             "zdiff numkeys key … [WITHSCORES]",
                             Manner.READS,
-                            Keys.COUNTED,
+                            Keys.counted(1),
                             "Returns the members of the first set that are in no other.",
                             (context, request) ->
-                                    SortedSetAlgebra.show(Rule.DIFF, context, request)),
+                                    SortedSetAlgebra.show(Rule.DIFF, context, request),
+                            ReadWork.DIFFERENCE),
                     SORTED_SET.read(
                             "zintercard numkeys key … [LIMIT count]",
                             Manner.READS,
-                            Keys.COUNTED,
+                            Keys.counted(1),
                             "Returns the number of members that all sets share.",
-                            SortedSetAlgebra::count),
+                            SortedSetAlgebra::count,
+                            ReadWork.INTERSECTION),
                     SORTED_SET.write(
                             "zinterstore destination numkeys key … [WEIGHTS weight [weight …]]"
                                     + " [AGGREGATE SUM|MIN|MAX|COUNT]",
                             Manner.ADDS,
-                            Keys.ONE_AND_COUNTED,
+                            Keys.ONE.andCounted(2, 1).as(KeyAccess.REPLACED, KeyAccess.READ),
                             "Stores the result of ZINTER, replacing any value.",
                             STORES,
                             (writing, request) ->
-                                    SortedSetAlgebra.store(Rule.INTER, writing, request)),
+                                    SortedSetAlgebra.store(Rule.INTER, writing, request),
+                            KeyEvent.storing("zinterstore")),
                     SORTED_SET.write(
                             "zunionstore destination numkeys key … [WEIGHTS weight [weight …]]"
                                     + " [AGGREGATE SUM|MIN|MAX|COUNT]",
                             Manner.ADDS,
-                            Keys.ONE_AND_COUNTED,
+                            Keys.ONE.andCounted(2, 1).as(KeyAccess.REPLACED, KeyAccess.READ),
                             "Stores the result of ZUNION, replacing any value.",
                             STORES,
                             (writing, request) ->
-                                    SortedSetAlgebra.store(Rule.UNION, writing, request)),
+                                    SortedSetAlgebra.store(Rule.UNION, writing, request),
+                            KeyEvent.storing("zunionstore")),
                     SORTED_SET.write(
                             "zdiffstore destination numkeys key …",
                             Manner.ADDS,
-                            Keys.ONE_AND_COUNTED,
+                            Keys.ONE.andCounted(2, 1).as(KeyAccess.REPLACED, KeyAccess.READ),
                             "Stores the result of ZDIFF, replacing any value.",
                             STORES,
                             (writing, request) ->
-                                    SortedSetAlgebra.store(Rule.DIFF, writing, request)));
+                                    SortedSetAlgebra.store(Rule.DIFF, writing, request),
+                            KeyEvent.storing("zdiffstore")));
 
     private SortedSets() {}
 

@@ -12,15 +12,20 @@ import io.minidote.doors.heap.FreeHeap;
 import io.minidote.doors.heap.HeapMeter;
 import io.minidote.doors.heap.ObjectSize;
 import io.minidote.doors.redis.command.Command;
-import io.minidote.doors.redis.command.Command.Keys;
 import io.minidote.doors.redis.command.Command.Manner;
 import io.minidote.doors.redis.command.CommandGroup;
 import io.minidote.doors.redis.command.Errors;
+import io.minidote.doors.redis.command.Fact;
+import io.minidote.doors.redis.command.KeyAccess;
+import io.minidote.doors.redis.command.Keys;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
+import io.minidote.doors.redis.command.Trait;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.protocol.Doubles;
+import io.minidote.doors.users.Access.KeyUse;
 import io.minidote.replica.Writing;
+import io.minidote.shard.Slots;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -32,32 +37,42 @@ import java.util.stream.Stream;
 /// the order of other keys' values.
 public final class Sorting {
 
-    private static final CommandGroup GENERIC = new CommandGroup("generic");
+    private static final Keys KEYS = Keys.ONE.and(Sorting::destination);
+
+    private static final CommandGroup SORTS =
+            new CommandGroup(
+                    "generic",
+                    Fact.categories("dangerous", "list", "set", "sortedset"),
+                    Trait.READS_OTHER_KEYS,
+                    ReadWork.WHOLE,
+                    new Fact.Slot(Sorting::slot),
+                    new Fact.OtherKeys(Sorting::followed));
 
     private static final String OPTIONS =
             " key [BY pattern] [LIMIT offset count] [GET pattern …] [ASC|DESC] [ALPHA]";
 
     public static final List<Command> COMMANDS =
             List.of(
-                    GENERIC.write(
+                    SORTS.write(
                             "sort" + OPTIONS + " [STORE destination]",
                             Manner.ADDS,
-                            Keys.ONE_AND_COUNTED,
+                            KEYS.as(KeyAccess.READ, KeyAccess.REPLACED),
                             "Returns the sorted elements of a list or set, or the values of keys "
                                     + "named after them.",
                             "STORE replaces what this replica has seen there; concurrent pushes"
                                     + " survive",
                             (writing, request) ->
-                                    read(request, true) instanceof Asked.Wrong(var why)
+                                    read(request.from(0), true) instanceof Asked.Wrong(var why)
                                             ? why
-                                            : sort(writing, request)),
-                    GENERIC.read(
+                                            : sort(writing, request),
+                            new Fact.Reads(Sorting::onlyReads, Sorting::sorted)),
+                    SORTS.read(
                             "sort_ro" + OPTIONS,
                             Manner.READS,
-                            Keys.ONE_AND_COUNTED,
+                            KEYS,
                             "SORT that only reads.",
                             (context, request) ->
-                                    switch (read(request, false)) {
+                                    switch (read(request.from(0), false)) {
                                         case Asked.Wrong(var why) -> why;
                                         case Asked.Order order ->
                                                 answer(sorted(context, request, order));
@@ -65,17 +80,37 @@ public final class Sorting {
 
     private Sorting() {}
 
-    /// Whether a request reads other keys, which depend on the elements.
-    public static boolean followsKeys(Command command, Request request) {
-        return command.name().startsWith("sort")
-                && read(request, true) instanceof Asked.Order order
-                && (order.by().isPresent() && !order.asTheyAre()
-                        || order.get().stream().anyMatch(pattern -> star(pattern) >= 0));
+    /// Finds the key after STORE; if there are several, the last one counts.
+    private static boolean destination(List<Bytes> words, List<Bytes> found) {
+        var last = Optional.<Bytes>empty();
+        for (var i = 2; i + 1 < words.size(); i++) {
+            switch (Request.upper(words.get(i))) {
+                case "STORE" -> last = Optional.of(words.get(++i));
+                case "BY", "GET" -> i += 1;
+                case "LIMIT" -> i += 2;
+                default -> {}
+            }
+        }
+        last.ifPresent(found::add);
+        return true;
+    }
+
+    /// A request with patterns reads keys that depend on the elements, so it needs all keys.
+    private static List<KeyUse> followed(List<Bytes> words) {
+        return prefixes(words).isEmpty()
+                ? List.of()
+                : List.of(new KeyUse(Bytes.EMPTY, true, false, true));
+    }
+
+    private static int slot(List<Bytes> words) {
+        return prefixes(words).stream()
+                .mapToInt(Slots::ofPrefix)
+                .reduce(KEYS.slot(words), Slots::common);
     }
 
     /// The prefixes of the keys that a SORT reads by its patterns.
-    public static List<Bytes> prefixes(Request request) {
-        return read(request, true) instanceof Asked.Order order
+    private static List<Bytes> prefixes(List<Bytes> words) {
+        return read(words, true) instanceof Asked.Order order
                 ? Stream.concat(order.by().stream(), order.get().stream())
                         .filter(pattern -> star(pattern) >= 0)
                         .map(pattern -> pattern.slice(0, star(pattern)))
@@ -84,15 +119,13 @@ public final class Sorting {
     }
 
     /// Whether a request is a SORT without STORE.
-    public static boolean onlyReads(Command command, Request request) {
-        return command.name().equals("sort")
-                && read(request, true) instanceof Asked.Order order
-                && order.target().isEmpty();
+    private static boolean onlyReads(Request request) {
+        return read(request.from(0), true) instanceof Asked.Order order && order.target().isEmpty();
     }
 
     /// The reply to a request that only reads.
-    public static Answer sorted(ReadContext context, Request request) {
-        return switch (read(request, true)) {
+    private static Answer sorted(ReadContext context, Request request) {
+        return switch (read(request.from(0), true)) {
             case Asked.Wrong(var why) -> why;
             case Asked.Order order -> answer(sorted(context, request, order));
         };
@@ -121,7 +154,7 @@ public final class Sorting {
         record Wrong(Answer why) implements Asked {}
     }
 
-    private static Asked read(Request request, boolean mayStore) {
+    private static Asked read(List<Bytes> words, boolean mayStore) {
         var by = Optional.<Bytes>empty();
         var get = new ArrayList<Bytes>();
         var offset = 0L;
@@ -129,9 +162,9 @@ public final class Sorting {
         var descending = false;
         var alphabetic = false;
         var target = Optional.<Bytes>empty();
-        for (var at = 2; at < request.size(); at++) {
-            var left = request.size() - at - 1;
-            var option = request.keyword(at);
+        for (var at = 2; at < words.size(); at++) {
+            var left = words.size() - at - 1;
+            var option = Request.upper(words.get(at));
             if (option.equals("ASC")) {
                 descending = false;
             } else if (option.equals("DESC")) {
@@ -139,8 +172,8 @@ public final class Sorting {
             } else if (option.equals("ALPHA")) {
                 alphabetic = true;
             } else if (option.equals("LIMIT") && left >= 2) {
-                var first = request.word(at + 1).integer();
-                var most = request.word(at + 2).integer();
+                var first = words.get(at + 1).integer();
+                var most = words.get(at + 2).integer();
                 if (first.isEmpty() || most.isEmpty()) {
                     return new Asked.Wrong(Errors.NOT_AN_INTEGER);
                 }
@@ -148,11 +181,11 @@ public final class Sorting {
                 count = most.getAsLong();
                 at += 2;
             } else if (option.equals("STORE") && left >= 1 && mayStore) {
-                target = Optional.of(request.word(++at));
+                target = Optional.of(words.get(++at));
             } else if (option.equals("BY") && left >= 1) {
-                by = Optional.of(request.word(++at));
+                by = Optional.of(words.get(++at));
             } else if (option.equals("GET") && left >= 1) {
-                get.add(request.word(++at));
+                get.add(words.get(++at));
             } else {
                 return new Asked.Wrong(Errors.SYNTAX);
             }
@@ -161,7 +194,7 @@ public final class Sorting {
     }
 
     private static Answer sort(Writing writing, Request request) {
-        var order = (Asked.Order) read(request, true);
+        var order = (Asked.Order) read(request.from(0), true);
         var sorted = sorted(ReadContext.of(writing), request, order);
         if (sorted instanceof Sorted.Not || order.target().isEmpty()) {
             return answer(sorted);

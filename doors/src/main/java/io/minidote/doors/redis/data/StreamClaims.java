@@ -1,14 +1,18 @@
 package io.minidote.doors.redis.data;
 
+import static io.minidote.doors.redis.command.CommandGroup.STREAM;
+
 import io.minidote.crdt.EntryStream;
 import io.minidote.crdt.StreamGroup;
 import io.minidote.crdt.StreamId;
 import io.minidote.crdt.StreamOperation;
 import io.minidote.crdt.StreamOperation.Claimed;
 import io.minidote.doors.redis.command.Command;
-import io.minidote.doors.redis.command.Command.Keys;
 import io.minidote.doors.redis.command.Command.Manner;
 import io.minidote.doors.redis.command.Errors;
+import io.minidote.doors.redis.command.KeyAccess;
+import io.minidote.doors.redis.command.KeyEvent;
+import io.minidote.doors.redis.command.Keys;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.replica.Writing;
@@ -23,20 +27,21 @@ public final class StreamClaims {
 
     public static final List<Command> COMMANDS =
             List.of(
-                    Streams.STREAM.write(
+                    STREAM.write(
                             "xclaim key group consumer min-idle-time id … [IDLE idle-time]"
                                     + " [TIME unix-milliseconds] [RETRYCOUNT count] [FORCE]"
                                     + " [JUSTID] [LASTID last-id]",
                             Manner.TAKES_AT_ONCE,
-                            Keys.ONE,
+                            Keys.ONE.as(KeyAccess.UPDATED),
                             "Makes entries pending for a consumer that have been pending for long.",
                             CONCURRENT,
-                            StreamClaims::claim),
-                    Streams.STREAM.write(
+                            StreamClaims::claim,
+                            KeyEvent.renaming("xgroup-setid", KeyEvent.NONE)),
+                    STREAM.write(
                             "xautoclaim key group consumer min-idle-time start-id [COUNT count]"
                                     + " [JUSTID]",
                             Manner.TAKES_AT_ONCE,
-                            Keys.ONE,
+                            Keys.ONE.as(KeyAccess.SHORTENED),
                             "Finds such entries, and claims them.",
                             CONCURRENT,
                             StreamClaims::claimSome));

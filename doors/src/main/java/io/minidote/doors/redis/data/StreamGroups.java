@@ -1,14 +1,19 @@
 package io.minidote.doors.redis.data;
 
+import static io.minidote.doors.redis.command.CommandGroup.STREAM;
+
 import io.minidote.base.Bytes;
 import io.minidote.crdt.EntryStream;
 import io.minidote.crdt.StreamGroup;
 import io.minidote.crdt.StreamId;
 import io.minidote.crdt.StreamOperation;
 import io.minidote.doors.redis.command.Command;
-import io.minidote.doors.redis.command.Command.Keys;
 import io.minidote.doors.redis.command.Command.Manner;
 import io.minidote.doors.redis.command.Errors;
+import io.minidote.doors.redis.command.Fact;
+import io.minidote.doors.redis.command.KeyAccess;
+import io.minidote.doors.redis.command.KeyEvent;
+import io.minidote.doors.redis.command.Keys;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.protocol.Answer;
@@ -24,57 +29,59 @@ public final class StreamGroups {
 
     public static final List<Command> COMMANDS =
             List.of(
-                    Streams.STREAM.container("xgroup", "Manages consumer groups."),
-                    Streams.STREAM.write(
+                    STREAM.container("xgroup", "Manages consumer groups."),
+                    STREAM.write(
                             "xgroup|create key group id [MKSTREAM] [ENTRIESREAD entries-read]",
                             Manner.ADDS,
-                            Keys.SECOND,
+                            Keys.SECOND.as(KeyAccess.EXTENDED),
                             "Creates a consumer group that begins behind an ID, or at the end with"
                                     + " `$`.",
                             "one group, which begins at the earlier place",
-                            StreamGroups::create),
-                    Streams.STREAM.write(
+                            StreamGroups::create,
+                            KeyEvent.renaming("xsetid", KeyEvent.NONE)),
+                    STREAM.write(
                             "xgroup|setid key group id [ENTRIESREAD entries-read]",
                             Manner.TAKES,
-                            Keys.SECOND,
+                            Keys.SECOND.as(KeyAccess.UPDATED),
                             "Has a group begin again behind an ID.",
                             "what is delivered meanwhile is delivered again",
                             StreamGroups::move),
-                    Streams.STREAM.write(
+                    STREAM.write(
                             "xgroup|destroy key group",
                             Manner.TAKES,
-                            Keys.SECOND,
+                            Keys.SECOND.as(KeyAccess.SHORTENED),
                             "Deletes a group.",
                             "a group that is created meanwhile stays",
                             StreamGroups::destroy),
-                    Streams.STREAM.write(
+                    STREAM.write(
                             "xgroup|createconsumer key group consumer",
                             Manner.ADDS,
-                            Keys.SECOND,
+                            Keys.SECOND.as(KeyAccess.EXTENDED),
                             "Creates a consumer; reading does so, too.",
                             "one consumer",
                             StreamGroups::createConsumer),
-                    Streams.STREAM.write(
+                    STREAM.write(
                             "xgroup|delconsumer key group consumer",
                             Manner.TAKES,
-                            Keys.SECOND,
+                            Keys.SECOND.as(KeyAccess.SHORTENED),
                             "Deletes a consumer, and returns how many entries were pending for it.",
                             "what is delivered to it meanwhile stays pending",
                             StreamGroups::deleteConsumer),
-                    Streams.STREAM.help("xgroup"),
-                    Streams.STREAM.write(
+                    STREAM.help("xgroup"),
+                    STREAM.write(
                             "xack key group id …",
                             Manner.TAKES_AT_ONCE,
-                            Keys.ONE,
+                            Keys.ONE.as(KeyAccess.UPDATED),
                             "Acknowledges entries: they are no longer pending.",
                             "an entry that another replica delivers meanwhile stays pending there",
                             StreamGroups::acknowledge),
-                    Streams.STREAM.read(
+                    STREAM.read(
                             "xpending key group [[IDLE idle-time] start-id end-id count [consumer]]",
                             Manner.READS,
                             Keys.ONE,
                             "Returns what is pending in a group.",
-                            StreamGroups::pending));
+                            StreamGroups::pending,
+                            (Fact.Work) (_, context, request) -> visited(context, request)));
 
     private static final Answer NO_STREAM =
             Answer.error(
@@ -380,5 +387,18 @@ public final class StreamGroups {
             }
         }
         return new Answer.Many(answers);
+    }
+
+    /// XPENDING visits entries only for a range, and stops at its count unless it has IDLE.
+    private static long visited(ReadContext context, Request request) {
+        if (request.size() < 6) {
+            return 0;
+        }
+        int all =
+                context.read(Streams.KIND.key(request, 1))
+                        .group(request.word(2))
+                        .map(group -> group.pending().size())
+                        .orElse(0);
+        return request.size() <= 7 ? Math.min(all, request.word(5).integer().orElse(0)) : all;
     }
 }

@@ -1,5 +1,7 @@
 package io.minidote.doors.redis.data;
 
+import static io.minidote.doors.redis.command.CommandGroup.STREAM;
+
 import io.minidote.base.Bytes;
 import io.minidote.crdt.EntryStream;
 import io.minidote.crdt.StreamEntry;
@@ -7,9 +9,10 @@ import io.minidote.crdt.StreamGroup;
 import io.minidote.crdt.StreamId;
 import io.minidote.crdt.stream.StreamProducers;
 import io.minidote.doors.redis.command.Command;
-import io.minidote.doors.redis.command.Command.Keys;
 import io.minidote.doors.redis.command.Command.Manner;
 import io.minidote.doors.redis.command.Errors;
+import io.minidote.doors.redis.command.Fact;
+import io.minidote.doors.redis.command.Keys;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.protocol.Answer;
@@ -23,14 +26,20 @@ public final class StreamInfos {
 
     public static final List<Command> COMMANDS =
             List.of(
-                    Streams.STREAM.container("xinfo", "Describes streams."),
-                    Streams.STREAM.read(
+                    STREAM.container("xinfo", "Describes streams."),
+                    STREAM.read(
                             "xinfo|stream key [FULL [COUNT count]]",
                             Manner.READS,
                             Keys.SECOND,
                             "Describes a stream.",
-                            StreamInfos::stream),
-                    Streams.STREAM.read(
+                            StreamInfos::stream,
+                            (Fact.Work)
+                                    (_, context, request) ->
+                                            request.size() > 3
+                                                    ? ReadWork.size(
+                                                            context, request, request.word(2))
+                                                    : 0),
+                    STREAM.read(
                             "xinfo|groups key",
                             Manner.READS,
                             Keys.SECOND,
@@ -42,14 +51,16 @@ public final class StreamInfos {
                                             stream ->
                                                     each(
                                                             StreamProducers.otherGroups(stream),
-                                                            name -> group(stream, name)))),
-                    Streams.STREAM.read(
+                                                            name -> group(stream, name))),
+                            Fact.Work.SHORT),
+                    STREAM.read(
                             "xinfo|consumers key group",
                             Manner.READS,
                             Keys.SECOND,
                             "Describes the consumers of a group.",
-                            StreamInfos::consumers),
-                    Streams.STREAM.help("xinfo"));
+                            StreamInfos::consumers,
+                            Fact.Work.SHORT),
+                    STREAM.help("xinfo"));
 
     /// The number of entries in a node of Redis's radix tree.
     private static final int NODE = 100;

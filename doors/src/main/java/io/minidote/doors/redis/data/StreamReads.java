@@ -1,5 +1,7 @@
 package io.minidote.doors.redis.data;
 
+import static io.minidote.doors.redis.command.CommandGroup.STREAM;
+
 import io.minidote.base.Bytes;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.EntryStream;
@@ -7,9 +9,11 @@ import io.minidote.crdt.Key;
 import io.minidote.crdt.StreamId;
 import io.minidote.crdt.StreamOperation.Claimed;
 import io.minidote.doors.redis.command.Command;
-import io.minidote.doors.redis.command.Command.Keys;
 import io.minidote.doors.redis.command.Command.Manner;
 import io.minidote.doors.redis.command.Errors;
+import io.minidote.doors.redis.command.Fact;
+import io.minidote.doors.redis.command.KeyAccess;
+import io.minidote.doors.redis.command.Keys;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.protocol.Answer;
@@ -41,24 +45,27 @@ public final class StreamReads {
 
     public static final List<Command> COMMANDS =
             List.of(
-                    Streams.STREAM.read(
+                    STREAM.read(
                             "xread [COUNT count] [BLOCK milliseconds] STREAMS key … id …",
                             Manner.READS_OR_WAITS,
-                            Keys.STREAMS,
+                            keys(1),
                             "Returns entries that this client has not read, or waits for some; for the"
                                     + " ID `+` the last entry.",
-                            StreamReads::read),
-                    Streams.STREAM.write(
+                            StreamReads::read,
+                            Fact.Work.SHORT,
+                            waiting()),
+                    STREAM.write(
                             "xreadgroup GROUP group consumer [COUNT count] [BLOCK milliseconds]"
                                     + " [CLAIM min-idle-time] [NOACK] STREAMS key … id …",
                             Manner.WAITS,
-                            Keys.STREAMS,
+                            keys(4).as(KeyAccess.READ),
                             "Hands new entries of a group to a consumer, or waits for some; or"
                                     + " returns those that are pending for it. CLAIM first takes"
                                     + " over idle entries.",
                             "each entry is handed out once per replica: two that are asked at the"
                                     + " same moment may both hand it out, or both claim it",
-                            StreamReads::readGroup));
+                            StreamReads::readGroup,
+                            waiting()));
 
     private StreamReads() {}
 
@@ -157,32 +164,41 @@ public final class StreamReads {
                 millis == 0 ? Intent.Outcome.Expects.FOR_EVER : Duration.ofMillis(millis));
     }
 
-    /// The keys of a request, for COMMAND GETKEYS.
-    public static List<Bytes> keys(List<Bytes> words) {
-        var at =
-                IntStream.range(firstOption(words), words.size())
-                        .filter(place -> Request.upper(words.get(place)).equals(STREAMS))
-                        .findFirst()
-                        .orElse(words.size() - 1);
-        return words.subList(at + 1, at + 1 + (words.size() - at - 1) / 2);
+    /// The first half of the words behind STREAMS.
+    ///
+    /// @param options the position of the first option
+    private static Keys keys(int options) {
+        return Keys.NONE.and((words, found) -> {
+            var at =
+                    IntStream.range(options, words.size())
+                            .filter(place -> Request.upper(words.get(place)).equals(STREAMS))
+                            .findFirst()
+                            .orElse(words.size() - 1);
+            return found.addAll(words.subList(at + 1, at + 1 + (words.size() - at - 1) / 2));
+        });
     }
 
-    /// XREADGROUP names its group and its consumer first.
-    private static int firstOption(List<Bytes> words) {
-        return Request.upper(words.getFirst()).equals("XREADGROUP") ? 4 : 1;
+    private static Fact waiting() {
+        return new Fact.Waiting(
+                request -> blockAt(request) > 0,
+                request -> {
+                    var at = blockAt(request);
+                    var last = request.size() - 1;
+                    return at > 0 && at < last && request.keyword(last).equals(">")
+                            ? Blocking.limit(request.word(at + 1), 1)
+                            : Optional.empty();
+                });
     }
 
-    /// Whether a request is one of these commands, with BLOCK.
-    public static boolean waits(Command command, Request request) {
-        if (command.keys() != Keys.STREAMS) {
-            return false;
-        }
-        for (var i = 1; i < request.size() && !request.keyword(i).equals(STREAMS); i++) {
-            if (request.keyword(i).equals(BLOCK)) {
-                return true;
+    /// The position of the option BLOCK, or 0.
+    private static int blockAt(Request request) {
+        for (var i = 1; i < request.size() && !request.isKeyword(i, STREAMS); i++) {
+            if (request.isKeyword(i, BLOCK)) {
+                return i;
             }
+            i += request.isKeyword(i, "GROUP") ? 2 : 0;
         }
-        return false;
+        return 0;
     }
 
     // --- XREAD

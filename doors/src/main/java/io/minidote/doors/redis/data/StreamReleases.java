@@ -1,5 +1,7 @@
 package io.minidote.doors.redis.data;
 
+import static io.minidote.doors.redis.command.CommandGroup.STREAM;
+
 import io.minidote.base.Bytes;
 import io.minidote.crdt.EntryStream;
 import io.minidote.crdt.StreamEntry;
@@ -8,9 +10,10 @@ import io.minidote.crdt.StreamId;
 import io.minidote.crdt.StreamOperation;
 import io.minidote.crdt.StreamOperation.Claimed;
 import io.minidote.doors.redis.command.Command;
-import io.minidote.doors.redis.command.Command.Keys;
 import io.minidote.doors.redis.command.Command.Manner;
 import io.minidote.doors.redis.command.Errors;
+import io.minidote.doors.redis.command.KeyAccess;
+import io.minidote.doors.redis.command.Keys;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.replica.Writing;
@@ -27,10 +30,10 @@ import java.util.TreeSet;
 public final class StreamReleases {
 
     public static final Command COMMAND =
-            Streams.STREAM.write(
+            STREAM.write(
                     "xnack key group SILENT|FAIL|FATAL IDS numids id … [RETRYCOUNT count] [FORCE]",
                     Manner.TAKES_AT_ONCE,
-                    Keys.ONE,
+                    Keys.ONE.as(KeyAccess.UPDATED),
                     "Releases pending entries, so that other consumers can claim them at once.",
                     "counts as a claim: the newest wins, and the entry stays pending despite a"
                             + " concurrent XACK",

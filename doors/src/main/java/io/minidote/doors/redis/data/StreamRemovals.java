@@ -1,13 +1,16 @@
 package io.minidote.doors.redis.data;
 
+import static io.minidote.doors.redis.command.CommandGroup.STREAM;
+
 import io.minidote.base.Bytes;
 import io.minidote.crdt.EntryStream;
 import io.minidote.crdt.StreamId;
 import io.minidote.crdt.StreamOperation;
 import io.minidote.doors.redis.command.Command;
-import io.minidote.doors.redis.command.Command.Keys;
 import io.minidote.doors.redis.command.Command.Manner;
 import io.minidote.doors.redis.command.Errors;
+import io.minidote.doors.redis.command.KeyAccess;
+import io.minidote.doors.redis.command.Keys;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.replica.Writing;
@@ -21,10 +24,10 @@ public final class StreamRemovals {
 
     public static final List<Command> COMMANDS =
             List.of(
-                    Streams.STREAM.write(
+                    STREAM.write(
                             "xdelex key " + StreamReferences.USAGE + " IDS numids id …",
                             Manner.TAKES_AT_ONCE,
-                            Keys.ONE,
+                            Keys.ONE.as(KeyAccess.SHORTENED),
                             "Removes entries; with DELREF also from all groups, with ACKED only if all "
                                     + "groups have acknowledged them.",
                             "a concurrent delivery stays pending, without its entry; ACKED looks at"
@@ -35,10 +38,10 @@ public final class StreamRemovals {
                                             request,
                                             (_, stream) ->
                                                     remove(writing, request, stream, false))),
-                    Streams.STREAM.write(
+                    STREAM.write(
                             "xackdel key group " + StreamReferences.USAGE + " IDS numids id …",
                             Manner.TAKES_AT_ONCE,
-                            Keys.ONE,
+                            Keys.ONE.as(KeyAccess.UPDATED_AND_SHORTENED),
                             "Acknowledges entries, and removes them as XDELEX does.",
                             "as XACK and XDELEX. With ACKED, an entry stays if its last two groups"
                                     + " acknowledge it concurrently; XTRIM with ACKED removes it",

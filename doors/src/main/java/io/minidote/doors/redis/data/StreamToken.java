@@ -1,5 +1,7 @@
 package io.minidote.doors.redis.data;
 
+import static io.minidote.doors.redis.command.CommandGroup.STREAM;
+
 import com.dynatrace.hash4j.hashing.Hashing;
 import io.minidote.base.Bytes;
 import io.minidote.crdt.EntryStream;
@@ -8,9 +10,10 @@ import io.minidote.crdt.StreamId;
 import io.minidote.crdt.stream.StreamProducers;
 import io.minidote.crdt.stream.StreamProducers.Figure;
 import io.minidote.doors.redis.command.Command;
-import io.minidote.doors.redis.command.Command.Keys;
 import io.minidote.doors.redis.command.Command.Manner;
 import io.minidote.doors.redis.command.Errors;
+import io.minidote.doors.redis.command.KeyAccess;
+import io.minidote.doors.redis.command.Keys;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.replica.Writing;
@@ -28,18 +31,18 @@ public record StreamToken(Bytes producer, Bytes token) {
 
     public static final List<Command> COMMANDS =
             List.of(
-                    Streams.STREAM.write(
+                    STREAM.write(
                             "xcfgset key [IDMP-DURATION duration] [IDMP-MAXSIZE count]",
                             Manner.TAKES_AT_ONCE,
-                            Keys.ONE,
+                            Keys.ONE.as(KeyAccess.UPDATED),
                             "Sets for how many seconds the tokens of XADD are kept, and how many for "
                                     + "each producer. A change drops all tokens.",
                             "the newest value wins; concurrent tokens may be dropped, too",
                             StreamToken::configure),
-                    Streams.STREAM.write(
+                    STREAM.write(
                             "xidmprecord key producer token id",
                             Manner.ADDS_AT_ONCE,
-                            Keys.ONE,
+                            Keys.ONE.as(KeyAccess.UPDATED),
                             "Gives an entry a token, as the append-only files of Redis do.",
                             "an entry keeps its newest token",
                             StreamToken::record));

@@ -1,5 +1,7 @@
 package io.minidote.doors.redis.data;
 
+import static io.minidote.doors.redis.command.CommandGroup.STREAM;
+
 import io.minidote.base.Bytes;
 import io.minidote.crdt.EntryStream;
 import io.minidote.crdt.Prepared;
@@ -9,12 +11,15 @@ import io.minidote.crdt.StreamId;
 import io.minidote.crdt.StreamOperation;
 import io.minidote.doors.heap.HeapMeter;
 import io.minidote.doors.redis.command.Command;
-import io.minidote.doors.redis.command.Command.Keys;
 import io.minidote.doors.redis.command.Command.Manner;
-import io.minidote.doors.redis.command.CommandGroup;
 import io.minidote.doors.redis.command.Errors;
+import io.minidote.doors.redis.command.Fact;
+import io.minidote.doors.redis.command.KeyAccess;
+import io.minidote.doors.redis.command.KeyEvent;
+import io.minidote.doors.redis.command.Keys;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
+import io.minidote.doors.redis.command.Trait;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.replica.Writing;
 import java.util.ArrayList;
@@ -29,8 +34,6 @@ public final class Streams {
     static final RedisType<EntryStream, StreamOperation, StreamEffect> KIND =
             new RedisType<>("stream", EntryStream.TYPE);
 
-    static final CommandGroup STREAM = new CommandGroup("stream");
-
     private static final String REMOVES =
             "removes what this replica has seen; concurrent entries stay";
 
@@ -43,16 +46,18 @@ public final class Streams {
                                     + " [MAXLEN|MINID [=|~] threshold [LIMIT count]]"
                                     + " *|new-id field value [field value …]",
                             Manner.ADDS_AT_ONCE,
-                            Keys.ONE,
+                            Keys.ONE.as(KeyAccess.UPDATED),
                             "Adds an entry. `*` generates an ID that no replica has given before.",
                             "all entries exist, in the order of their IDs; readers get those that"
                                     + " arrive late, too. A token prevents a second entry only"
                                     + " at replicas that have the first",
-                            Streams::add),
+                            Streams::add,
+                            Trait.ONLY_ADDS.when((_, request) -> request.keyword(2).equals("*")),
+                            KeyEvent.renaming("xdel", "xtrim")),
                     STREAM.read(
                             "xlen key",
                             Manner.READS_AT_ONCE,
-                            Keys.ONE,
+                            Keys.ONE.as(KeyAccess.LOOKED_AT),
                             "Returns the number of entries.",
                             (context, request) ->
                                     KIND.look(
@@ -64,17 +69,19 @@ public final class Streams {
                             Manner.READS,
                             Keys.ONE,
                             "Returns the entries between two IDs.",
-                            (context, request) -> range(context, request, false)),
+                            (context, request) -> range(context, request, false),
+                            Fact.Work.SHORT),
                     STREAM.read(
                             "xrevrange key end-id start-id [COUNT count]",
                             Manner.READS,
                             Keys.ONE,
                             "Returns the entries between two IDs, the last one first.",
-                            (context, request) -> range(context, request, true)),
+                            (context, request) -> range(context, request, true),
+                            Fact.Work.SHORT),
                     STREAM.write(
                             "xdel key id …",
                             Manner.TAKES_AT_ONCE,
-                            Keys.ONE,
+                            Keys.ONE.as(KeyAccess.SHORTENED),
                             "Removes entries, and returns how many there were.",
                             REMOVES,
                             Streams::delete),
@@ -82,15 +89,16 @@ public final class Streams {
                             "xtrim key MAXLEN|MINID [=|~] threshold [LIMIT count] "
                                     + StreamReferences.USAGE,
                             Manner.TAKES,
-                            Keys.ONE,
+                            Keys.ONE.as(KeyAccess.SHORTENED),
                             "Removes the oldest entries. With `~` it removes hundreds only.",
                             REMOVES,
-                            Streams::trim),
+                            Streams::trim,
+                            KeyEvent.renaming("xdel", "xtrim")),
                     STREAM.write(
                             "xsetid key last-id [ENTRIESADDED entries-added]"
                                     + " [MAXDELETEDID max-deleted-id]",
                             Manner.ADDS_AT_ONCE,
-                            Keys.ONE,
+                            Keys.ONE.as(KeyAccess.UPDATED),
                             "Sets the last ID of a stream, which can't go back.",
                             "the greatest counts",
                             Streams::setLast));

@@ -1,5 +1,7 @@
 package io.minidote.doors.redis.data;
 
+import static io.minidote.doors.redis.command.CommandGroup.STRING;
+
 import io.minidote.base.Bytes;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.Decimal;
@@ -7,12 +9,15 @@ import io.minidote.crdt.Key;
 import io.minidote.crdt.StringValue;
 import io.minidote.crdt.StringValue.Operation;
 import io.minidote.doors.redis.command.Command;
-import io.minidote.doors.redis.command.Command.Keys;
 import io.minidote.doors.redis.command.Command.Manner;
-import io.minidote.doors.redis.command.CommandGroup;
 import io.minidote.doors.redis.command.Errors;
+import io.minidote.doors.redis.command.Fact;
+import io.minidote.doors.redis.command.KeyAccess;
+import io.minidote.doors.redis.command.KeyEvent;
+import io.minidote.doors.redis.command.Keys;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
+import io.minidote.doors.redis.command.Trait;
 import io.minidote.doors.redis.data.Lifetimes.Ending;
 import io.minidote.doors.redis.data.Lifetimes.Life;
 import io.minidote.doors.redis.data.Lifetimes.Time;
@@ -29,8 +34,6 @@ public final class Strings {
 
     static final RedisType<StringValue, Operation, StringValue.Effect> KIND =
             new RedisType<>("string", StringValue.TYPE);
-
-    private static final CommandGroup STRING = new CommandGroup("string");
 
     private static final String NEWEST = "of concurrent assignments the newest wins";
     private static final String ADDS_UP = "all increments count; the answer is the sum known here";
@@ -50,31 +53,34 @@ public final class Strings {
                                     + "] [GET] [EX seconds | PX milliseconds | EXAT"
                                     + " unix-seconds | PXAT unix-milliseconds | KEEPTTL]",
                             Manner.ADDS,
-                            Keys.ONE,
+                            Keys.ONE.as(Strings::accessOfSet),
                             "Sets a string, replacing any value; without an option it does not "
                                     + "expire.",
                             WITH_ITS_LIFE
                                     + "; increments and edits that it has not seen come on top."
                                     + " Conditions and GET look at this replica",
-                            Strings::set),
+                            Strings::set,
+                            Trait.SMALL),
                     STRING.write(
                             "setex key seconds value",
                             Manner.ADDS,
-                            Keys.ONE,
+                            Keys.ONE.as(KeyAccess.REPLACED),
                             "The older name of SET with EX.",
                             WITH_ITS_LIFE,
-                            (writing, request) -> setFor(writing, request, Unit.SECONDS)),
+                            (writing, request) -> setFor(writing, request, Unit.SECONDS),
+                            Trait.SMALL),
                     STRING.write(
                             "psetex key milliseconds value",
                             Manner.ADDS,
-                            Keys.ONE,
+                            Keys.ONE.as(KeyAccess.REPLACED),
                             "The older name of SET with PX.",
                             WITH_ITS_LIFE,
-                            (writing, request) -> setFor(writing, request, Unit.MILLISECONDS)),
+                            (writing, request) -> setFor(writing, request, Unit.MILLISECONDS),
+                            Trait.SMALL),
                     STRING.write(
                             "setnx key value",
                             Manner.ADDS_AT_ONCE,
-                            Keys.ONE,
+                            Keys.ONE.as(KeyAccess.MADE),
                             "Sets a string if the key does not exist.",
                             "checks this replica only: two clients may both find no key, and the "
                                     + "newest value wins",
@@ -82,7 +88,7 @@ public final class Strings {
                     STRING.write(
                             "getset key value",
                             Manner.ADDS_AT_ONCE,
-                            Keys.ONE,
+                            Keys.ONE.as(KeyAccess.CHANGED),
                             "Sets a string and returns the old one.",
                             NEWEST,
                             Strings::getAndSet),
@@ -90,14 +96,14 @@ public final class Strings {
                             "getex key [EX seconds | PX milliseconds | EXAT unix-seconds | PXAT"
                                     + " unix-milliseconds | PERSIST]",
                             Manner.TAKES_AT_ONCE,
-                            Keys.ONE,
+                            Keys.ONE.as(KeyAccess.CHANGED),
                             "Returns a string and changes the expiry of its key.",
                             "of concurrent expiries the latest wins, and no expiry wins over all",
                             Strings::getAndExpire),
                     STRING.write(
                             "getdel key",
                             Manner.TAKES_AT_ONCE,
-                            Keys.ONE,
+                            Keys.ONE.as(KeyAccess.TAKEN_FROM),
                             "Returns a string and deletes it.",
                             "removes what this replica has seen; concurrent updates survive",
                             Strings::getAndDelete),
@@ -110,53 +116,58 @@ public final class Strings {
                     STRING.write(
                             "mset key value [key value …]",
                             Manner.ADDS,
-                            Keys.EVERY_SECOND,
+                            Keys.at(1, -1, 2).as(KeyAccess.REPLACED),
                             "Sets several strings in one transaction.",
                             NEWEST + ", for each key by itself",
-                            Strings::setAll),
+                            Strings::setAll,
+                            Trait.SMALL,
+                            Fact.keyByKey(2)),
                     STRING.write(
                             "msetnx key value [key value …]",
                             Manner.ADDS,
-                            Keys.EVERY_SECOND,
+                            Keys.at(1, -1, 2).as(KeyAccess.MADE),
                             "Sets several strings if none of the keys exists.",
                             "checks this replica only: two clients may both find no key, and the "
                                     + "newest value wins",
-                            Strings::setAllIfNew),
+                            Strings::setAllIfNew,
+                            Trait.SMALL,
+                            Fact.keyByKey(2)),
                     STRING.write(
                             "incr key",
                             Manner.ADDS_AT_ONCE,
-                            Keys.ONE,
+                            Keys.ONE.as(KeyAccess.CHANGED),
                             "Adds 1.",
                             ADDS_UP,
                             (writing, request) -> add(writing, request, 1)),
                     STRING.write(
                             "decr key",
                             Manner.ADDS_AT_ONCE,
-                            Keys.ONE,
+                            Keys.ONE.as(KeyAccess.CHANGED),
                             "Subtracts 1.",
                             ADDS_UP,
                             (writing, request) -> add(writing, request, -1)),
                     STRING.write(
                             "incrby key n",
                             Manner.ADDS_AT_ONCE,
-                            Keys.ONE,
+                            Keys.ONE.as(KeyAccess.CHANGED),
                             "Adds n.",
                             ADDS_UP,
                             Strings::incrementBy),
                     STRING.write(
                             "decrby key n",
                             Manner.ADDS_AT_ONCE,
-                            Keys.ONE,
+                            Keys.ONE.as(KeyAccess.CHANGED),
                             "Subtracts n.",
                             ADDS_UP,
                             Strings::decrementBy),
                     STRING.write(
                             "incrbyfloat key number",
                             Manner.ADDS_AT_ONCE,
-                            Keys.ONE,
+                            Keys.ONE.as(KeyAccess.CHANGED),
                             "Adds a decimal number.",
                             ADDS_UP,
-                            Strings::addNumber));
+                            Strings::addNumber,
+                            KeyEvent.named("incrbyfloat")));
 
     private Strings() {}
 
@@ -174,7 +185,7 @@ public final class Strings {
         var keys = request.from(1);
         var answers = new ArrayList<Answer>(keys.size());
         for (var i = 0; i < keys.size(); i++) {
-            RequestKeys.fetch(context, request, i + 1, 1);
+            KeySpace.fetch(context, request, i + 1, 1);
             var string = context.read(new Key<>(request.bucket(), keys.get(i), StringValue.TYPE));
             answers.add(string.exists() ? new Answer.Value(string) : Answer.NIL);
         }
@@ -329,7 +340,7 @@ public final class Strings {
             return Errors.wrongArity("mset");
         }
         for (var i = 1; i < request.size(); i += 2) {
-            RequestKeys.fetch(ReadContext.of(writing), request, i, 2);
+            KeySpace.fetch(ReadContext.of(writing), request, i, 2);
             if (assign(writing, KIND.key(request, i), request.word(i + 1))
                     instanceof Answer.Failure failure) {
                 return failure;
@@ -429,5 +440,12 @@ public final class Strings {
         return writing.isUpgraded()
                 ? new Operation.IncrementDecimal(more)
                 : new Operation.Assign(Bytes.of(before.plus(more).toString()));
+    }
+
+    private static KeyAccess accessOfSet(List<Bytes> words) {
+        if (words.stream().skip(3).anyMatch(word -> Request.upper(word).equals("GET"))) {
+            return KeyAccess.CHANGED;
+        }
+        return ValueCondition.isAmong(words, 3) ? KeyAccess.UPDATED : KeyAccess.REPLACED;
     }
 }

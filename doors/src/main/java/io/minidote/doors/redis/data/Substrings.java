@@ -1,25 +1,27 @@
 package io.minidote.doors.redis.data;
 
+import static io.minidote.doors.redis.command.CommandGroup.STRING;
+
 import io.minidote.base.Bytes;
 import io.minidote.crdt.Edit;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.StringValue;
 import io.minidote.crdt.StringValue.Operation;
 import io.minidote.doors.redis.command.Command;
-import io.minidote.doors.redis.command.Command.Keys;
 import io.minidote.doors.redis.command.Command.Manner;
-import io.minidote.doors.redis.command.CommandGroup;
 import io.minidote.doors.redis.command.Errors;
+import io.minidote.doors.redis.command.Fact;
+import io.minidote.doors.redis.command.KeyAccess;
+import io.minidote.doors.redis.command.Keys;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
+import io.minidote.doors.redis.command.Trait;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.replica.Writing;
 import java.util.List;
 
 /// Commands on parts of strings.
 public final class Substrings {
-
-    private static final CommandGroup STRING = new CommandGroup("string");
 
     private static final String EDITS =
             "all edits are applied, in one order everywhere, also to a concurrent " + "assignment";
@@ -29,33 +31,36 @@ public final class Substrings {
                     STRING.write(
                             "append key value",
                             Manner.ADDS_AT_ONCE,
-                            Keys.ONE,
+                            Keys.ONE.as(KeyAccess.EXTENDED),
                             "Adds bytes at the end.",
                             EDITS,
                             Substrings::append),
                     STRING.write(
                             "setrange key offset value",
                             Manner.ADDS,
-                            Keys.ONE,
+                            Keys.ONE.as(KeyAccess.UPDATED),
                             "Overwrites bytes from an offset on.",
                             EDITS,
-                            Substrings::setRange),
+                            Substrings::setRange,
+                            Trait.SMALL),
                     STRING.read(
                             "getrange key start end",
                             Manner.READS,
                             Keys.ONE,
                             "Returns the bytes from start to end.",
-                            Substrings::getRange),
+                            Substrings::getRange,
+                            Fact.Work.SHORT),
                     STRING.read(
                             "substr key start end",
                             Manner.READS,
                             Keys.ONE,
                             "The older name of GETRANGE.",
-                            Substrings::getRange),
+                            Substrings::getRange,
+                            Fact.Work.SHORT),
                     STRING.read(
                             "strlen key",
                             Manner.READS_AT_ONCE,
-                            Keys.ONE,
+                            Keys.ONE.as(KeyAccess.LOOKED_AT),
                             "Returns the length of a string in bytes.",
                             (context, request) ->
                                     Strings.KIND.look(
@@ -67,7 +72,8 @@ public final class Substrings {
                             Manner.READS,
                             Keys.TWO,
                             "Returns the longest common subsequence of two strings.",
-                            CommonSubsequence::answer));
+                            CommonSubsequence::answer,
+                            ReadWork.PRODUCT));
 
     private Substrings() {}
 

@@ -3,6 +3,7 @@ package io.minidote.doors.redis.data;
 import com.dynatrace.hash4j.hashing.Hashing;
 import io.minidote.base.Bytes;
 import io.minidote.crdt.StringValue;
+import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.protocol.Answer;
 import java.util.HexFormat;
 import java.util.List;
@@ -40,5 +41,10 @@ public record ValueCondition(String option, Bytes operand) {
                                 : string.length() == operand.length()
                                         && string.value().equals(operand));
         return isEqual == option.endsWith("EQ");
+    }
+
+    /// Whether a word from `from` on is one of the options.
+    static boolean isAmong(List<Bytes> words, int from) {
+        return words.stream().skip(from).map(Request::upper).anyMatch(OPTIONS::contains);
     }
 }

@@ -2,6 +2,7 @@ package io.minidote.doors.redis.export;
 
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Command.Manner;
+import io.minidote.doors.redis.command.CommandGroup;
 import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.connection.Connection;
@@ -20,7 +21,7 @@ public final class Replication {
     private static final int MOST = 4;
 
     private static final ConnectionGroup SERVER = new ConnectionGroup("server");
-    private static final ConnectionGroup MINIDOTE = new ConnectionGroup("minidote");
+    private static final ConnectionGroup MINIDOTE = new ConnectionGroup(CommandGroup.MINIDOTE);
 
     public static final List<Command> COMMANDS =
             List.of(

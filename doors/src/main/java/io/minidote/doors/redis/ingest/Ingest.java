@@ -1,5 +1,7 @@
 package io.minidote.doors.redis.ingest;
 
+import static io.minidote.doors.redis.command.CommandGroup.MINIDOTE;
+
 import io.minidote.base.ByteReader;
 import io.minidote.base.Bytes;
 import io.minidote.base.MalformedBytes;
@@ -11,9 +13,10 @@ import io.minidote.doors.redis.access.Login;
 import io.minidote.doors.redis.backup.Imports;
 import io.minidote.doors.redis.command.Attempt;
 import io.minidote.doors.redis.command.Command;
-import io.minidote.doors.redis.command.CommandGroup;
 import io.minidote.doors.redis.command.Databases;
 import io.minidote.doors.redis.command.Errors;
+import io.minidote.doors.redis.command.Fact;
+import io.minidote.doors.redis.command.Keys;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.data.Lifetimes;
@@ -51,8 +54,6 @@ public final class Ingest {
     /// The number of keys that one CLEAR deletes, approximately.
     private static final int CLEARED_KEYS = 256;
 
-    private static final CommandGroup MINIDOTE = new CommandGroup("minidote");
-
     public static final List<Command> COMMANDS =
             List.of(
                     MINIDOTE.container(
@@ -79,7 +80,7 @@ public final class Ingest {
         return MINIDOTE.write(
                 "minidote.ingest|" + usage,
                 Command.Manner.TAKES,
-                Command.Keys.NONE,
+                Keys.NONE,
                 summary,
                 "an import runs at one replica",
                 (writing, request) ->
@@ -87,7 +88,8 @@ public final class Ingest {
                                         && !login.mayEverything(ReadContext.of(writing))
                                 ? new Answer.Failure(
                                         "NOPERM an import needs a user with all rights")
-                                : changing.answer(writing, request));
+                                : changing.answer(writing, request),
+                Fact.categories("admin"));
     }
 
     private static Key<LastWriterWinsRegister, Operation, Operation> key(String name) {

@@ -6,6 +6,7 @@ import io.minidote.base.Bytes;
 import io.minidote.doors.heap.FreeHeap;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.CommandTable;
+import io.minidote.doors.redis.command.Trait;
 import io.minidote.doors.redis.rdb.Item;
 import io.minidote.doors.redis.rdb.Slice;
 import java.util.List;
@@ -83,7 +84,7 @@ public final class Items {
     /// A source must not reach the users of the cluster, or buckets that are no databases.
     private static boolean isAboutData(Command command) {
         return (command.changing().isPresent() || command.reading().isPresent())
-                && !command.name().startsWith("minidote.")
+                && !command.has(Trait.NAMES_BUCKETS)
                 && !command.manner().flags().contains("admin");
     }
 

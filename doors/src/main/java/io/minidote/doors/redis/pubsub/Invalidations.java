@@ -4,7 +4,7 @@ import io.minidote.base.Bytes;
 import io.minidote.clock.VectorClock;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Request;
-import io.minidote.doors.redis.data.RequestKeys;
+import io.minidote.doors.redis.command.Trait;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.replica.Intent;
 import io.minidote.replica.KeyChange;
@@ -202,16 +202,14 @@ public final class Invalidations {
     /// Enters the keys of a command before it reads them, if its client tracks keys.
     public void reads(Command command, Request request) {
         if (request.reader() != NOBODY && command.manner().flags().contains("readonly")) {
-            RequestKeys.of(command, request.from(0))
-                    .ifPresent(keys -> read(keys, request.reader()));
+            command.keys().in(request.from(0)).ifPresent(keys -> read(keys, request.reader()));
         }
     }
 
     /// Enters the declared keys of a script that another replica will run.
     public void readsElsewhere(Command command, Request request) {
-        if (request.reader() != NOBODY && command.group().equals("scripting")) {
-            RequestKeys.of(command, request.from(0))
-                    .ifPresent(keys -> read(keys, request.reader()));
+        if (request.reader() != NOBODY && command.has(Trait.DECLARES_KEYS)) {
+            command.keys().in(request.from(0)).ifPresent(keys -> read(keys, request.reader()));
         }
     }
 

@@ -4,6 +4,7 @@ import io.minidote.base.Bytes;
 import io.minidote.crdt.Expiry;
 import io.minidote.doors.redis.command.Attempt;
 import io.minidote.doors.redis.command.Command;
+import io.minidote.doors.redis.command.KeyEvent;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.users.Users;
 import io.minidote.replica.Intent;
@@ -147,30 +148,29 @@ public final class KeyEvents {
             add(events, new Event('n', "new"));
         }
         var lifetimes = new ArrayList<Event>(2);
-        var last = Optional.<Command>empty();
+        var last = KeyEvent.OF_EFFECTS;
         for (var effect : changed.effects()) {
             var by = Optional.ofNullable(said.of(changed.first(), effect.offset()));
-            last = by.map(Said::command);
-            if (!wants(EventNames.kind(effect)) && last.filter(EventNames::copies).isEmpty()) {
+            last = by.map(who -> who.command().event()).orElse(KeyEvent.OF_EFFECTS);
+            if (!wants(EventNames.kind(effect)) && !last.copies()) {
                 continue;
             }
             var name = EventNames.of(effect);
-            if (name.equals(EventNames.GONE) && effect.key().type() == Expiry.TYPE) {
+            if (name.equals(KeyEvent.NONE) && effect.key().type() == Expiry.TYPE) {
                 continue; // it would repeat the event of its command
             }
             var exact =
                     by.map(who -> EventNames.of(who.command(), who.request(), name)).orElse(name);
-            if (!exact.equals(EventNames.GONE)) {
+            if (!exact.equals(KeyEvent.NONE)) {
                 var lifetime = name.equals("expire") || name.equals("persist");
                 add(
                         lifetime ? lifetimes : events,
-                        new Event(EventNames.kind(exact, effect), exact));
+                        new Event(last.copies() ? 'g' : EventNames.kind(effect), exact));
             }
         }
         events.addAll(lifetimes);
         if (!changed.after()) {
-            var gone = EventNames.gone(last);
-            add(events, new Event('g', gone));
+            add(events, new Event('g', last.gone()));
         }
         return events;
     }

@@ -1,13 +1,18 @@
 package io.minidote.doors.redis.script;
 
+import static io.minidote.doors.redis.script.Scripts.MANAGING;
+import static io.minidote.doors.redis.script.Scripts.RUNNING;
+
 import io.minidote.base.Bytes;
 import io.minidote.doors.redis.command.Command;
-import io.minidote.doors.redis.command.Command.Keys;
 import io.minidote.doors.redis.command.Command.Manner;
-import io.minidote.doors.redis.command.CommandGroup;
 import io.minidote.doors.redis.command.Errors;
+import io.minidote.doors.redis.command.Fact;
+import io.minidote.doors.redis.command.KeyAccess;
+import io.minidote.doors.redis.command.Keys;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
+import io.minidote.doors.redis.command.Trait;
 import io.minidote.doors.redis.data.Dumps;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.protocol.Glob;
@@ -27,56 +32,59 @@ import java.util.Optional;
 /// next: such a variable would have another value at each replica.
 public final class Functions {
 
-    private static final CommandGroup SCRIPTING = new CommandGroup("scripting");
-
     private static final Answer NOT_FOUND = Answer.error("Library not found");
 
     public static final List<Command> COMMANDS =
             List.of(
-                    SCRIPTING.write(
+                    RUNNING.write(
                             "fcall function numkeys [key …] [argument …]",
                             Manner.RUNS_SCRIPTS,
-                            Keys.COUNTED,
+                            Keys.counted(2).as(KeyAccess.CHANGED),
                             "Calls a function.",
                             Scripts.CONCURRENT,
-                            (writing, request) -> call(writing, request, true)),
-                    SCRIPTING.write(
+                            (writing, request) -> call(writing, request, true),
+                            Trait.ONLY_READS.when(Functions::onlyReads)),
+                    RUNNING.write(
                             "fcall_ro function numkeys [key …] [argument …]",
                             Manner.RUNS_READING_SCRIPTS,
-                            Keys.COUNTED,
+                            Keys.counted(2).as(KeyAccess.READ),
                             "Calls a function that only reads.",
                             Scripts.CONCURRENT,
-                            (writing, request) -> call(writing, request, false)),
-                    SCRIPTING.container("function", "Manages libraries of functions."),
-                    SCRIPTING.help("function"),
-                    SCRIPTING.write(
+                            (writing, request) -> call(writing, request, false),
+                            Trait.ONLY_READS),
+                    MANAGING.container("function", "Manages libraries of functions."),
+                    MANAGING.help("function"),
+                    MANAGING.write(
                             "function|load [REPLACE] code",
                             Manner.LOADS_SCRIPTS,
                             Keys.NONE,
                             "Loads a library at all replicas, and returns its name.",
                             "of two libraries with one name the newer counts",
-                            Functions::load),
-                    SCRIPTING.read(
+                            Functions::load,
+                            Fact.categories("write")),
+                    MANAGING.read(
                             "function|list [LIBRARYNAME pattern] [WITHCODE]",
                             Manner.LOADS_SCRIPTS,
                             Keys.NONE,
                             "Lists libraries and their functions.",
                             Functions::list),
-                    SCRIPTING.write(
+                    MANAGING.write(
                             "function|delete library",
                             Manner.LOADS_SCRIPTS,
                             Keys.NONE,
                             "Deletes a library at all replicas.",
                             "a library that is loaded at the same time stays",
-                            Functions::delete),
-                    SCRIPTING.write(
+                            Functions::delete,
+                            Fact.categories("write")),
+                    MANAGING.write(
                             "function|flush [ASYNC|SYNC]",
                             Manner.LOADS_SCRIPTS,
                             Keys.NONE,
                             "Deletes all libraries at all replicas.",
                             "a library that is loaded at the same time stays",
-                            Functions::flush),
-                    SCRIPTING.read(
+                            Functions::flush,
+                            Fact.categories("write")),
+                    MANAGING.read(
                             "function|dump",
                             Manner.LOADS_SCRIPTS,
                             Keys.NONE,
@@ -87,14 +95,15 @@ public final class Functions {
                                                     List.copyOf(
                                                             FunctionLibraries.all(context)
                                                                     .values())))),
-                    SCRIPTING.write(
+                    MANAGING.write(
                             "function|restore payload [FLUSH|APPEND|REPLACE]",
                             Manner.LOADS_SCRIPTS,
                             Keys.NONE,
                             "Loads the libraries of FUNCTION DUMP, also of Redis's.",
                             "of two libraries with one name the newer counts",
-                            Functions::restore),
-                    SCRIPTING.read(
+                            Functions::restore,
+                            Fact.categories("write")),
+                    MANAGING.read(
                             "function|stats",
                             Manner.LOADS_SCRIPTS,
                             Keys.NONE,

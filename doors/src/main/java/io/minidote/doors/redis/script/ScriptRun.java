@@ -8,8 +8,10 @@ import io.minidote.doors.redis.command.Attempt;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Command.Action;
 import io.minidote.doors.redis.command.Databases;
+import io.minidote.doors.redis.command.Fact;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
+import io.minidote.doors.redis.command.Trait;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.protocol.Doubles;
 import io.minidote.doors.redis.protocol.RespWriter;
@@ -53,7 +55,7 @@ final class ScriptRun {
         this.request = request;
         this.writes = writes;
         bucket = request.bucket();
-        slot = request.door().shards() == null ? Slots.NONE : RequestSlots.ofScript(request);
+        slot = request.door().shards() == null ? Slots.NONE : Scripts.slot(request.from(0));
         writer = new RespWriter(ScriptContext.of(request).options().limits().clientOutput());
     }
 
@@ -137,13 +139,13 @@ final class ScriptRun {
         if (changing.isPresent()) {
             return change(command, changing.get(), asked);
         }
-        return switch (command.name()) {
-            case "ping" -> words.length > 1 ? new Answer.Bulk(words[1]) : Answer.PONG;
-            case "echo" -> new Answer.Bulk(words[1]);
-            case "select" -> select(asked);
-            case "time" -> time();
-            default -> Answer.error("This Redis command is not allowed from script");
-        };
+        if (command.has(Trait.CHOOSES_DATABASE)) {
+            return select(asked);
+        }
+        var inScript = command.fact(Fact.InScript.class);
+        return inScript == null
+                ? Answer.error("This Redis command is not allowed from script")
+                : inScript.reading().answer(context, asked);
     }
 
     private Optional<Answer> refusal(Command command, Request asked) {
@@ -161,7 +163,7 @@ final class ScriptRun {
             slot = common;
         }
         // Minidote's own commands can name the bucket of the users, which no right opens.
-        if (request.mayEverything() && !command.group().equals("minidote")) {
+        if (request.mayEverything() && !command.has(Trait.NAMES_BUCKETS)) {
             return Optional.empty();
         }
         return request.login()
@@ -202,13 +204,5 @@ final class ScriptRun {
         }
         bucket = Databases.bucket(asked.word(1).integer().getAsLong());
         return Answer.OK;
-    }
-
-    /// The time of the transaction, so that what follows from it is the same as what is stored.
-    private Answer time() {
-        var millis = attempt.time().millis();
-        return Answer.bulks(
-                java.util.List.of(
-                        Long.toString(millis / 1_000), Long.toString(millis % 1_000 * 1_000)));
     }
 }

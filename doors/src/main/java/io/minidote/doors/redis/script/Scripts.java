@@ -3,12 +3,15 @@ package io.minidote.doors.redis.script;
 import io.minidote.base.Bytes;
 import io.minidote.doors.heap.HeapFull;
 import io.minidote.doors.redis.command.Command;
-import io.minidote.doors.redis.command.Command.Keys;
 import io.minidote.doors.redis.command.Command.Manner;
 import io.minidote.doors.redis.command.CommandGroup;
 import io.minidote.doors.redis.command.Errors;
+import io.minidote.doors.redis.command.Fact;
+import io.minidote.doors.redis.command.KeyAccess;
+import io.minidote.doors.redis.command.Keys;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
+import io.minidote.doors.redis.command.Trait;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.script.ScriptCache.Script;
 import io.minidote.lua.LuaError;
@@ -17,6 +20,7 @@ import io.minidote.lua.LuaTable;
 import io.minidote.lua.Run;
 import io.minidote.lua.ScriptStopped;
 import io.minidote.replica.Writing;
+import io.minidote.shard.Slots;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -29,7 +33,14 @@ import java.util.function.Supplier;
 /// KILL or a limit, nothing happens.
 public final class Scripts {
 
-    private static final CommandGroup SCRIPTING = new CommandGroup("scripting");
+    private static final CommandGroup SCRIPTING =
+            new CommandGroup("scripting", Fact.categories("scripting"));
+
+    /// The commands that run scripts and functions, and those that manage them.
+    static final CommandGroup RUNNING =
+            new CommandGroup(SCRIPTING, Trait.DECLARES_KEYS, new Fact.Slot(Scripts::slot));
+
+    static final CommandGroup MANAGING = new CommandGroup(SCRIPTING, Trait.FOR_EVERY_SHARD);
 
     /// The scripts of SCRIPT LOAD, by their hashes.
     private static final TextBucket LOADED = new TextBucket(Bytes.of("minidote:scripts"));
@@ -50,51 +61,60 @@ public final class Scripts {
 
     public static final List<Command> COMMANDS =
             List.of(
-                    SCRIPTING.write(
+                    RUNNING.write(
                             "eval script numkeys [key …] [argument …]",
                             Manner.RUNS_SCRIPTS,
-                            Keys.COUNTED,
+                            Keys.counted(2).as(KeyAccess.CHANGED),
                             "Runs a Lua script.",
                             CONCURRENT,
-                            (writing, request) -> eval(writing, request, true)),
-                    SCRIPTING.write(
+                            (writing, request) -> eval(writing, request, true),
+                            Trait.SENDS_SCRIPT,
+                            Trait.ONLY_READS.when((_, request) -> onlyReads(request.word(1)))),
+                    RUNNING.write(
                             "eval_ro script numkeys [key …] [argument …]",
                             Manner.RUNS_READING_SCRIPTS,
-                            Keys.COUNTED,
+                            Keys.counted(2).as(KeyAccess.READ),
                             "Runs a Lua script that only reads.",
                             CONCURRENT,
-                            (writing, request) -> eval(writing, request, false)),
-                    SCRIPTING.write(
+                            (writing, request) -> eval(writing, request, false),
+                            Trait.SENDS_SCRIPT,
+                            Trait.ONLY_READS),
+                    RUNNING.write(
                             "evalsha sha1 numkeys [key …] [argument …]",
                             Manner.RUNS_SCRIPTS,
-                            Keys.COUNTED,
+                            Keys.counted(2).as(KeyAccess.CHANGED),
                             "Runs a script that was loaded, or run at this replica lately.",
                             CONCURRENT,
-                            (writing, request) -> evalKnown(writing, request, true)),
-                    SCRIPTING.write(
+                            (writing, request) -> evalKnown(writing, request, true),
+                            Trait.NAMES_SCRIPT,
+                            Trait.ONLY_READS.when(Scripts::onlyReads)),
+                    RUNNING.write(
                             "evalsha_ro sha1 numkeys [key …] [argument …]",
                             Manner.RUNS_READING_SCRIPTS,
-                            Keys.COUNTED,
+                            Keys.counted(2).as(KeyAccess.READ),
                             "Runs a script that was loaded, or run at this replica lately, and only"
                                     + " reads.",
                             CONCURRENT,
-                            (writing, request) -> evalKnown(writing, request, false)),
-                    SCRIPTING.container("script", "Manages scripts."),
-                    SCRIPTING.help("script"),
-                    SCRIPTING.write(
+                            (writing, request) -> evalKnown(writing, request, false),
+                            Trait.NAMES_SCRIPT,
+                            Trait.ONLY_READS),
+                    MANAGING.container("script", "Manages scripts."),
+                    MANAGING.help("script"),
+                    MANAGING.write(
                             "script|load script",
                             Manner.LOADS_SCRIPTS,
                             Keys.NONE,
                             "Loads a script at all replicas, and returns its SHA1.",
                             "a replica that has not heard of it yet answers NOSCRIPT",
-                            Scripts::load),
-                    SCRIPTING.read(
+                            Scripts::load,
+                            Trait.ONLY_READS),
+                    MANAGING.read(
                             "script|exists sha1 [sha1 …]",
                             Manner.LOADS_SCRIPTS,
                             Keys.NONE,
                             "Tells which scripts can be run by their SHA1.",
                             Scripts::exist),
-                    SCRIPTING.read(
+                    MANAGING.read(
                             "script|show sha1",
                             Manner.LOADS_SCRIPTS,
                             Keys.NONE,
@@ -103,20 +123,21 @@ public final class Scripts {
                                     text(context, request, request.word(2))
                                             .<Answer>map(Answer.Bulk::new)
                                             .orElse(NO_SCRIPT)),
-                    SCRIPTING.write(
+                    MANAGING.write(
                             "script|flush [ASYNC|SYNC]",
                             Manner.LOADS_SCRIPTS,
                             Keys.NONE,
                             "Forgets all scripts at this replica; others keep those that they ran lately.",
                             "a script that is loaded at the same time stays",
-                            Scripts::flush),
+                            Scripts::flush,
+                            Trait.ONLY_READS),
                     kill("script|kill", "Stops the script that runs; nothing of it happens."));
 
     private Scripts() {}
 
     /// A command that stops the script that runs.
     static Command kill(String name, String summary) {
-        return SCRIPTING.row(
+        return MANAGING.row(
                 name,
                 Manner.STOPS_SCRIPTS,
                 Keys.NONE,
@@ -136,17 +157,14 @@ public final class Scripts {
                 : Optional.empty();
     }
 
-    /// Whether a command about scripts changes no keys and no libraries, by its name or by the
-    /// flags of its script.
-    public static boolean onlyReads(Command command, Request request, ReadContext context) {
-        return switch (command.name()) {
-            case "eval_ro", "evalsha_ro", "fcall_ro", "script|load", "script|flush" -> true;
-            case "eval" -> onlyReads(request.word(1));
-            case "evalsha" ->
-                    text(context, request, request.word(1)).filter(Scripts::onlyReads).isPresent();
-            case "fcall" -> Functions.onlyReads(context, request);
-            default -> false;
-        };
+    /// The [common slot][Slots#common] of the keys that a script declares.
+    static int slot(List<Bytes> words) {
+        var count = Math.clamp(words.get(2).integer().orElse(0), 0, words.size() - 3);
+        return Keys.at(3, 2 + count, 1).slot(words);
+    }
+
+    private static boolean onlyReads(ReadContext context, Request request) {
+        return text(context, request, request.word(1)).filter(Scripts::onlyReads).isPresent();
     }
 
     private static boolean onlyReads(Bytes text) {
@@ -184,15 +202,15 @@ public final class Scripts {
     ///
     /// @return false for an EVALSHA whose script has to be [shared][#share] first
     public static boolean prepareForLeader(Request request, ReadContext context) {
-        var name = request.keyword(0);
-        if (name.equals("EVAL") || name.equals("EVAL_RO")) {
+        var command = request.command();
+        if (command.has(Trait.SENDS_SCRIPT)) {
             try {
                 var _ = parse(request, request.word(1), _ -> Answer.OK);
             } catch (HeapFull _) {
                 // The leader has the text, and a later EVALSHA gets NOSCRIPT.
             }
         }
-        return !name.startsWith("EVALSHA")
+        return !command.has(Trait.NAMES_SCRIPT)
                 || LOADED.find(context, lower(request.word(1))).isPresent();
     }
 

@@ -5,7 +5,6 @@ import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.CommandTable;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
-import io.minidote.doors.redis.data.RequestKeys;
 import io.minidote.doors.redis.protocol.Answer;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -123,7 +122,7 @@ public final class CommandStats {
             }
             if (hasFailed || !looksUp || context == null) {
                 tally.count(index, nanos, 0, 0);
-            } else if (command.keys() == Command.Keys.ONE) {
+            } else if (command.keys().isOne()) {
                 var hits = hits(context, request, request.word(1), answer);
                 tally.count(index, nanos, hits, 1 - hits);
             } else {
@@ -138,9 +137,11 @@ public final class CommandStats {
         private void countKeys(
                 Tally tally, Request request, long nanos, Answer answer, ReadContext context) {
             var keys =
-                    command.keys() == Command.Keys.ALL
+                    command.keys().first() == 1
+                                    && command.keys().last() == -1
+                                    && command.keys().step() == 1
                             ? request.from(1)
-                            : RequestKeys.of(command, request.from(0)).orElse(List.of());
+                            : command.keys().in(request.from(0)).orElse(List.of());
             var values =
                     answer instanceof Answer.Many(var all) && all.size() == keys.size()
                             ? all

@@ -2,7 +2,9 @@ package io.minidote.doors.redis.statistics;
 
 import io.minidote.base.Bytes;
 import io.minidote.doors.redis.command.Command;
+import io.minidote.doors.redis.command.Keys;
 import io.minidote.doors.redis.command.Request;
+import io.minidote.doors.redis.command.Trait;
 import io.minidote.eviction.Eviction;
 
 /// Records the uses of keys at this door, for `OBJECT IDLETIME` and for eviction. From any thread.
@@ -28,10 +30,11 @@ public final class KeyUse {
     }
 
     /// @param now by [System#nanoTime]
-    public void note(Command.Keys keys, Request request, long now) {
-        var last = keys.last() < 0 ? request.size() + keys.last() : keys.last();
-        for (var i = keys.first(); i <= last && i < request.size(); i += keys.step()) {
-            note(request.bucket(), request.word(i), now);
+    public void note(Keys keys, Request request, long now) {
+        for (int i = keys.first(), last = keys.lastOf(request.size());
+                i <= last;
+                i += keys.step()) {
+            note(keys.bucket(request, i), request.word(i), now);
         }
     }
 
@@ -42,22 +45,7 @@ public final class KeyUse {
 
     /// Some commands do not count as a use, as in Redis.
     public static boolean isUse(Command command) {
-        return switch (command.name()) {
-            case "exists",
-                    "type",
-                    "ttl",
-                    "pttl",
-                    "expiretime",
-                    "pexpiretime",
-                    "memory|usage",
-                    "object|encoding",
-                    "object|freq",
-                    "object|idletime",
-                    "object|refcount",
-                    "debug|object" ->
-                    false;
-            default -> command.keys().first() > 0;
-        };
+        return command.keys().first() > 0 && !command.has(Trait.NO_USE);
     }
 
     /// The seconds since the last use of a key, or since the door opened.

@@ -3,23 +3,18 @@ package io.minidote.doors.redis.statistics;
 import io.minidote.base.Bytes;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Request;
+import io.minidote.doors.redis.command.Trait;
 import io.minidote.doors.redis.protocol.Answer;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.ObjLongConsumer;
 
 /// The clients in the mode MONITOR. Each receives the commands of all clients of this door, as they
 /// run. From any thread.
 public final class Monitors {
-
-    /// Commands with passwords, which are not shown.
-    private static final Set<String> SECRET = Set.of("auth", "hello");
-
-    private static final Set<String> HIDDEN = Set.of("admin", "skip_monitor");
 
     /// A longer line is cut: a byte may take four letters, and each monitor gets a copy.
     private static final int LONGEST_LINE = 4 << 20;
@@ -45,9 +40,8 @@ public final class Monitors {
 
     /// @param from the source of the command
     private void show(Command command, Request request, String from) {
-        if (SECRET.contains(command.name())
-                || command.manner().flags().stream().anyMatch(HIDDEN::contains)
-                        && !command.group().equals("scripting")) {
+        var flags = command.manner().flags();
+        if (flags.contains("admin") || flags.contains("no_auth") && command.has(Trait.SECRET)) {
             return;
         }
         var now = Instant.now();

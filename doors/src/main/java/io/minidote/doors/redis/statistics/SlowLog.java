@@ -1,6 +1,7 @@
 package io.minidote.doors.redis.statistics;
 
 import io.minidote.doors.redis.command.Request;
+import io.minidote.doors.redis.command.Trait;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -14,9 +15,6 @@ public final class SlowLog {
     private static final int WORDS = 32;
 
     private static final int LETTERS = 128;
-
-    /// Commands whose arguments may contain a password.
-    private static final List<String> SECRET = List.of("AUTH", "HELLO", "ACL", "CONFIG");
 
     /// Maximum value of `slowlog-max-len`.
     public static final int LONGEST = 10_000;
@@ -77,13 +75,14 @@ public final class SlowLog {
 
     /// The part of a request that the log keeps.
     private static List<String> shown(Request request) {
+        var isSecret = request.command().has(Trait.SECRET);
         var shown = new ArrayList<String>();
         for (var i = 0; i < request.size(); i++) {
             if (i == WORDS - 1 && request.size() > WORDS) {
                 shown.add("... (%d more arguments)".formatted(request.size() - i));
                 break;
             }
-            if (i > 0 && SECRET.contains(request.keyword(0))) {
+            if (i > 0 && isSecret) {
                 shown.add("(redacted)");
                 continue;
             }

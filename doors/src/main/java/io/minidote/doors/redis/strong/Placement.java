@@ -4,13 +4,10 @@ import io.minidote.base.Bytes;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
-import io.minidote.doors.redis.data.AnyTypeCommands;
-import io.minidote.doors.redis.data.RequestKeys;
-import io.minidote.doors.redis.script.Scripts;
+import io.minidote.doors.redis.command.Trait;
 import io.minidote.state.StrongKeys;
 import io.minidote.state.View;
 import java.util.List;
-import java.util.Set;
 import java.util.function.BiPredicate;
 
 /// The replica at which a request runs if some keys are strong. A transaction has the last
@@ -28,9 +25,6 @@ public enum Placement {
 
     LEADER;
 
-    /// Commands that use a key of another database.
-    private static final Set<String> ACROSS_DATABASES = Set.of("copy", "move");
-
     /// @param wasDiverted whether a [Probe] has found that the request uses a strong key
     public static Placement of(
             Command command,
@@ -44,10 +38,11 @@ public enum Placement {
         if (!wasDiverted && !namesKey(command, request, strong::covers)) {
             return hidesKeys(command) ? TRIED : LOCAL;
         }
-        if (onlyAdds(command, request)) {
+        if (command.has(Trait.ONLY_ADDS, context, request)) {
             return EITHER;
         }
-        return needsNoOrder(command, request) || Scripts.onlyReads(command, request, context)
+        return command.has(Trait.NEEDS_NO_ORDER, context, request)
+                        || command.has(Trait.ONLY_READS, context, request)
                 ? LOCAL
                 : LEADER;
     }
@@ -74,11 +69,11 @@ public enum Placement {
 
     private static boolean namesKey(
             Command command, Request request, BiPredicate<Bytes, Bytes> wanted) {
-        if (command.keys() == Command.Keys.ONE) {
+        if (command.keys().isOne()) {
             return wanted.test(request.bucket(), request.word(1));
         }
-        var bucket = command.usage().startsWith("bucket") ? request.word(1) : request.bucket();
-        for (var key : RequestKeys.of(command, request.from(0)).orElse(List.of())) {
+        var bucket = command.keys().bucket(request, command.keys().first());
+        for (var key : command.keys().in(request.from(0)).orElse(List.of())) {
             if (wanted.test(bucket, key)) {
                 return true;
             }
@@ -88,26 +83,7 @@ public enum Placement {
 
     private static boolean hidesKeys(Command command) {
         return command.runsScripts()
-                || ACROSS_DATABASES.contains(command.name())
+                || command.has(Trait.ACROSS_DATABASES)
                 || !command.hasKeys() && command.manner() != Command.Manner.PUBLISHES;
-    }
-
-    /// Whether a request adds new elements, so that its reply decides nothing.
-    private static boolean onlyAdds(Command command, Request request) {
-        return switch (command.name()) {
-            case "lpush", "rpush" -> true;
-            case "xadd" -> request.keyword(2).equals("*");
-            default -> false;
-        };
-    }
-
-    /// Whether one of Minidote's own commands has an operation that is [local][StrongKeys#isLocal].
-    private static boolean needsNoOrder(Command command, Request request) {
-        return switch (command.name()) {
-            case "minidote.limit" -> true;
-            case "minidote.update" ->
-                    AnyTypeCommands.operation(request).filter(StrongKeys::isLocal).isPresent();
-            default -> false;
-        };
     }
 }

@@ -1,17 +1,13 @@
 package io.minidote.doors.redis.strong;
 
-import io.minidote.base.Bytes;
 import io.minidote.clock.VectorClock;
-import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Errors;
-import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.replica.Intent;
 import io.minidote.replica.Response;
 import io.minidote.replica.Writing;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Consumer;
 
 /// A blocking command on strong keys, such as BLPOP.
@@ -64,32 +60,6 @@ public final class StrongWait {
         this.limit = limit;
         this.answer = answer;
         clock = asker.seen();
-    }
-
-    /// The maximum wait of a blocking command; empty if the request does not wait, or is invalid.
-    public static Optional<Duration> limit(Command command, Request request) {
-        var last = request.size() - 1;
-        if (command.keys() != Command.Keys.STREAMS) {
-            return duration(request.word(command.usage().startsWith("timeout") ? 1 : last), 1_000);
-        }
-        for (var i = 1; i < last && request.keyword(last).equals(">"); i++) {
-            var limit =
-                    request.keyword(i).equals("BLOCK")
-                            ? duration(request.word(i + 1), 1)
-                            : Optional.<Duration>empty();
-            if (limit.isPresent()) {
-                return limit;
-            }
-        }
-        return Optional.empty();
-    }
-
-    private static Optional<Duration> duration(Bytes word, int unitMillis) {
-        var millis = Math.ceil(word.number().orElse(-1) * unitMillis);
-        if (millis == 0) {
-            return Optional.of(Intent.Outcome.Expects.FOR_EVER);
-        }
-        return millis > 0 ? Optional.of(Duration.ofMillis((long) millis)) : Optional.empty();
     }
 
     /// @return ends the wait; an attempt at the leader is still answered

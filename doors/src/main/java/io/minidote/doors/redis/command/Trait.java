@@ -1,0 +1,99 @@
+package io.minidote.doors.redis.command;
+
+import java.util.function.BiPredicate;
+
+/// The facts of a command that it has or lacks.
+public enum Trait implements Fact {
+    // --- data
+
+    /// It belongs to one data type.
+    OF_TYPE,
+
+    /// That type is a collection: the elements of a long reply are read as they are sent.
+    OF_COLLECTION,
+
+    /// See [Command#isSmall].
+    SMALL,
+
+    /// See [Command#isBrief].
+    BRIEF,
+
+    /// It does not count as a use of its keys, as in Redis.
+    NO_USE,
+
+    /// It reads keys that its request does not name.
+    READS_OTHER_KEYS,
+
+    /// It counts keys, so it has to know which have expired.
+    COUNTS_KEYS,
+
+    /// It is about all databases, not that of the connection.
+    ALL_DATABASES,
+
+    /// Its words may name buckets, including that of the users.
+    NAMES_BUCKETS,
+
+    // --- strong keys and shards
+
+    /// It uses a key of another database.
+    ACROSS_DATABASES,
+
+    /// It adds new elements, so that its reply decides nothing.
+    ONLY_ADDS,
+
+    /// It runs at its own replica even if its key is strong.
+    NEEDS_NO_ORDER,
+
+    /// The writer runs it, but it changes no keys and no libraries.
+    ONLY_READS,
+
+    /// An import sends it to every shard.
+    FOR_EVERY_SHARD,
+
+    // --- scripts
+
+    /// Word 1 is the text of a script.
+    SENDS_SCRIPT,
+
+    /// Word 1 is the hash of a script.
+    NAMES_SCRIPT,
+
+    /// Its keys are those that a script declares.
+    DECLARES_KEYS,
+
+    // --- connections
+
+    /// Its arguments may contain a password.
+    SECRET,
+
+    /// A client with subscriptions may send it in RESP2.
+    FOR_SUBSCRIBERS,
+
+    /// Its effects outlast the start, during which any client may be admitted.
+    FOR_KNOWN_USERS,
+
+    /// CLIENT PAUSE never holds it back.
+    ENDS_PAUSE,
+
+    /// CLIENT CACHING applies to the command after it.
+    KEEPS_CACHING,
+    CHOOSES_TRACKING,
+    CHOOSES_CACHING,
+    CHOOSES_DATABASE,
+    RUNS_TRANSACTION,
+    DISCARDS_TRANSACTION,
+
+    /// Its reply is the number of members with the earlier updates.
+    COUNTS_COPIES,
+
+    /// Its words from word 2 on are a request that reads.
+    WRAPS_READ,
+
+    /// With BEGIN it begins an export, also of an earlier moment.
+    EXPORTS;
+
+    /// The trait for some requests only: see [Command#has(Trait, ReadContext, Request)].
+    public Fact when(BiPredicate<ReadContext, Request> condition) {
+        return new Fact.Conditional(this, condition);
+    }
+}
