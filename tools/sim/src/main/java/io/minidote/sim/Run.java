@@ -27,6 +27,8 @@ final class Run {
     /// Whether the links are slow, and that is the only fault.
     boolean isOnlySlow;
 
+    boolean hasSlowLinks;
+
     Run(List<Checker> checkers, boolean isMixed) {
         this(checkers, isMixed, false, false);
     }

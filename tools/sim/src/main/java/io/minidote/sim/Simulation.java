@@ -111,6 +111,7 @@ public final class Simulation {
                     options.seed() % 2 == 0 ? Groups.Engine.LIBRARY : Groups.Engine.LATE_LOG;
         }
         network = new Network(run, chance.split(), damage.split(), maker);
+        run.hasSlowLinks = isSlow;
         run.isOnlySlow = isOnlySlow;
         if (isSlow) {
             network.slowDown(new Chance(options.seed() + 10).split());

@@ -109,7 +109,7 @@ final class StrongOperator {
                                         : new Input.RemoveRule(id, Decision.RULE),
                         Asker.NOBODY);
             }
-        } else if (++rounds % PATIENCE == 0) {
+        } else if (!hasBacklog() && ++rounds % PATIENCE == 0) {
             node.published()
                     .strong()
                     .group()
@@ -124,6 +124,12 @@ final class StrongOperator {
                     .filter(each -> !answered.contains(each.self()))
                     .forEach(this::readNewest);
         }
+    }
+
+    /// A strong call waits for the updates that it depends on, and those may queue on a slow link.
+    private boolean hasBacklog() {
+        return run.hasSlowLinks
+                && nodes.stream().map(node -> node.published().clock()).distinct().count() > 1;
     }
 
     /// In a chain a group can't begin, and members can't change: both need the reports of all.
