@@ -12,6 +12,7 @@ import io.minidote.crdt.dots.DotFun;
 import io.minidote.crdt.dots.Stamp;
 import io.minidote.crdt.sequence.Hook;
 import io.minidote.crdt.sequence.Hook.Side;
+import io.minidote.crdt.sequence.JoinedChanges;
 import io.minidote.crdt.sequence.Moving;
 import io.minidote.crdt.sequence.Names;
 import io.minidote.crdt.sequence.Position;
@@ -380,12 +381,7 @@ public final class Sequence implements Crdt<Sequence, Sequence.Operation, Sequen
         return switch (effect) {
             case Effect.Insert(var hook, var elements) -> {
                 var brought =
-                        new Run(
-                                Position.of(stamp.dot(), 0),
-                                elements.size() == 1,
-                                isSettled ? Optional.empty() : Optional.of(hook),
-                                Optional.empty(),
-                                Content.Plain.of(elements.view()));
+                        brought(isSettled ? Optional.empty() : Optional.of(hook), elements, stamp);
                 yield SequenceTree.insert(runs, hook, List.of(brought), stamp).compacted();
             }
             case Effect.Delete(var names) -> runs.without(names, isSettled ? null : stamp.dot());
@@ -408,6 +404,32 @@ public final class Sequence implements Crdt<Sequence, Sequence.Operation, Sequen
                 yield left;
             }
         };
+    }
+
+    private static Run brought(Optional<Hook> hook, Elements elements, Stamp stamp) {
+        return new Run(
+                Position.of(stamp.dot(), 0),
+                elements.size() == 1,
+                hook,
+                Optional.empty(),
+                Content.Plain.of(elements.view()));
+    }
+
+    /// Applies effects of one transaction in their order, faster than one by one.
+    public Sequence applyAll(List<Effect> effects, List<Stamp> stamps) {
+        var changes = new JoinedChanges(runs);
+        for (var i = 0; i < effects.size(); i++) {
+            var effect = effects.get(i);
+            var stamp = stamps.get(i);
+            if (effect instanceof Effect.Insert(var hook, var elements)) {
+                changes.insert(hook, brought(Optional.of(hook), elements, stamp), stamp);
+            } else if (effect instanceof Effect.Delete(var names)) {
+                changes.delete(names, stamp.dot());
+            } else {
+                changes = new JoinedChanges(of(changes.result()).apply(effect, stamp).runs);
+            }
+        }
+        return of(changes.result());
     }
 
     private Runs set(Position name, Bytes element, Stamp stamp) {

@@ -65,12 +65,27 @@ public abstract sealed class RunNode extends Rope<RunNode> permits RunBranch, Ru
     /// @param before number of visible elements before this node
     abstract Place place(long sought, boolean isShown, long rank, long before);
 
+    /// The rank of the first run in the leaf that has this rank.
+    final long leafStart(long rank) {
+        var start = 0L;
+        for (var node = this; node.height > 0; ) {
+            var all = node.children();
+            var i = 0;
+            while (start + all[i].size <= rank) {
+                start += all[i++].size;
+            }
+            node = all[i];
+        }
+        return start;
+    }
+
     /// Offers the runs that may have the sought names to a search.
     ///
     /// @return whether the search has ended
     abstract boolean search(NameSearch search, long rank, long before);
 
-    /// The replacement of this node if `added` take the place of `count` runs, 0 or 1, at a rank.
+    /// The replacement of this node if `added` take the place of `count` runs at a rank. Several
+    /// must be visible, and lie in one leaf.
     abstract @Nullable RunNode splice(
             long rank, int count, List<Run> added, ReplicaNumbers numbers);
 

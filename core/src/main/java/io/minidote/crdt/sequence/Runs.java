@@ -359,7 +359,7 @@ public final class Runs implements Weighed {
         };
     }
 
-    private Runs splice(long rank, int count, List<Run> added, ElementRope shown) {
+    Runs splice(long rank, int count, List<Run> added, ElementRope shown) {
         var more = numbers;
         for (var i = 0; i < added.size(); i++) {
             more = RunCodec.numbering(added.get(i), more);

@@ -105,10 +105,15 @@ public final class SequenceTree {
 
     /// Adds the filled runs of an insert or a move at the place that the hook names.
     public static Runs insert(Runs runs, Hook hook, List<Run> brought, Stamp stamp) {
+        return insert(runs, hook, brought.getFirst().first(), brought, stamp);
+    }
+
+    /// @param top the element with that hook, on which the others hang
+    static Runs insert(Runs runs, Hook hook, Position top, List<Run> brought, Stamp stamp) {
         if (runs.has(stamp.dot())) {
             return runs;
         }
-        var branch = Branch.of(hook, brought.getFirst().first());
+        var branch = Branch.of(hook, top);
         var parent = hook.parent().isEmpty() ? null : runs.find(hook.parent().get());
         if (parent == null) { // the beginning, because a parent is always here
             return insert(runs, 0, 0, Side.RIGHT, branch, brought, stamp);

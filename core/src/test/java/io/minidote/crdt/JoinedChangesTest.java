@@ -1,0 +1,124 @@
+package io.minidote.crdt;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.minidote.base.Bytes;
+import io.minidote.clock.Dot;
+import io.minidote.clock.HybridTime;
+import io.minidote.clock.ReplicaId;
+import io.minidote.clock.VectorClock;
+import io.minidote.crdt.Sequence.Effect;
+import io.minidote.crdt.Sequence.Operation;
+import io.minidote.crdt.dots.Stamp;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.Stream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Three replicas push and pop in long transactions. Each applies those of the others together, and
+/// has a twin that applies their effects one by one.
+class JoinedChangesTest {
+
+    private record Sent(List<Effect> effects, List<Stamp> stamps) {}
+
+    private static final class Replica {
+        final ReplicaId id;
+        Sequence state = Sequence.EMPTY;
+        Sequence twin = Sequence.EMPTY;
+        VectorClock clock = VectorClock.EMPTY;
+
+        Replica(String name) {
+            id = new ReplicaId(name, 1);
+        }
+    }
+
+    private final List<Replica> replicas = Stream.of("a", "b", "c").map(Replica::new).toList();
+    private final List<Sent> sent = new ArrayList<>();
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12})
+    void theResultIsThatOfSingleEffects(int seed) {
+        var random = new Random(seed * 0x9E3779B97F4A7C15L);
+        for (var step = 0; step < 60; step++) {
+            var replica = replicas.get(random.nextInt(3));
+            switch (random.nextInt(8)) {
+                case 0, 1, 2 -> deliver(replica, replicas.get(random.nextInt(3)).clock);
+                case 3 -> stabilize(replica);
+                default -> work(replica, random, seed % 3 == 0);
+            }
+        }
+        replicas.forEach(this::stabilize);
+        assertThat(replicas)
+                .allMatch(it -> it.state.value().equals(replicas.getFirst().twin.value()));
+    }
+
+    private void deliver(Replica replica, VectorClock upTo) {
+        for (var one : sent) {
+            var last = one.stamps().getLast().dot();
+            if (upTo.contains(last) && !replica.clock.contains(last)) {
+                replica.state = replica.state.applyAll(one.effects(), one.stamps());
+                for (var i = 0; i < one.effects().size(); i++) {
+                    replica.twin = replica.twin.apply(one.effects().get(i), one.stamps().get(i));
+                }
+                replica.clock = replica.clock.with(last);
+                assertThat(replica.state.equals(replica.twin)).as("equal after %s", last).isTrue();
+            }
+        }
+    }
+
+    private void stabilize(Replica replica) {
+        replicas.forEach(other -> deliver(replica, other.clock));
+        var stable = VectorClock.meet(replicas.stream().map(each -> each.clock).toList());
+        replica.state = replica.state.stabilize(stable);
+        replica.twin = replica.twin.stabilize(stable);
+    }
+
+    private void work(Replica replica, Random random, boolean moves) {
+        var one = new Sent(new ArrayList<>(), new ArrayList<>());
+        var habits = List.of(random.nextInt(4), random.nextInt(4));
+        for (var left = random.nextInt(1 << random.nextInt(9)); left >= 0; left--) {
+            var kind =
+                    random.nextInt(20) == 0
+                            ? random.nextInt(moves ? 8 : 7)
+                            : habits.get(random.nextInt(2));
+            var operation = operation(kind, replica.state.size(), random);
+            if (replica.state.prepare(operation, replica.id, 3)
+                    instanceof Prepared.Effect<Effect>(var effect)) {
+                var dot = new Dot(replica.id, replica.clock.get(replica.id) + 1);
+                var stamp =
+                        new Stamp(
+                                dot,
+                                dot,
+                                replica.clock,
+                                new HybridTime(sent.size() * 1000L + dot.counter()));
+                replica.state = replica.state.apply(effect, stamp);
+                replica.twin = replica.twin.apply(effect, stamp);
+                replica.clock = replica.clock.with(dot);
+                one.effects().add(effect);
+                one.stamps().add(stamp);
+            }
+        }
+        if (!one.effects().isEmpty()) {
+            sent.add(one);
+        }
+    }
+
+    private static Operation operation(int kind, long size, Random random) {
+        var count = random.nextInt(6) == 0 ? 3 : 1;
+        var elements = Collections.nCopies(count, Bytes.of(random.nextInt(1000)));
+        var at = random.nextLong(size + 1);
+        return switch (kind) {
+            case 0 -> Operation.Insert.elements(0, elements);
+            case 1 -> Operation.Insert.elements(-1, elements);
+            case 2 -> new Operation.Delete(0, count);
+            case 3 -> new Operation.Delete(-count, count);
+            case 4 -> Operation.Insert.elements(at, elements);
+            case 5 -> new Operation.Delete(at, 10L * count);
+            case 6 -> new Operation.Set(at, elements.getFirst());
+            default -> new Operation.Move(at, count, random.nextLong(size + 1));
+        };
+    }
+}
