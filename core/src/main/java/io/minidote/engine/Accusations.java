@@ -74,7 +74,7 @@ final class Accusations {
             return witnesses.isEmpty();
         }
         for (var member : context.membership().remaining()) {
-            if (FaultHandler.reads(context, member)) {
+            if (context.knowsFaults(member)) {
                 context.send(member.name(), new PeerMessage.Accused());
             }
         }
@@ -145,7 +145,7 @@ final class Accusations {
     }
 
     private List<ReplicaId> witnesses() {
-        if (context.settings.release().level() < FaultHandler.LEVEL) {
+        if (context.settings.release().level() < Faults.LEVEL) {
             return List.of(); // the earlier releases obey at once
         }
         var witnesses = new ArrayList<>(context.membership().remaining());

@@ -41,7 +41,7 @@ final class ChainReports {
         }
         var report = new PeerMessage.Chains(chains);
         for (var member : context.removalDecision.hears()) {
-            if (isCompared(member) && FaultHandler.reads(context, member)) {
+            if (isCompared(member) && context.knowsFaults(member)) {
                 context.holdSend(member.name(), report);
             }
         }

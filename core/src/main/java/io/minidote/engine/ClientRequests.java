@@ -27,6 +27,7 @@ final class ClientRequests {
     private static final Duration COLLECTED = Duration.ofSeconds(15);
 
     private final ReplicaContext context;
+    private final StrongHandler strong;
     private final Writer writer;
     private final ClockWaiters waitingForDelivered = new ClockWaiters();
     private final ClockWaiters waitingForPublished = new ClockWaiters();
@@ -45,7 +46,8 @@ final class ClientRequests {
     /// Blocked updates know of the keys that expired up to this time, in milliseconds.
     private long expiredUpTo;
 
-    ClientRequests(ReplicaContext context, Writer writer) {
+    ClientRequests(ReplicaContext context, Writer writer, StrongHandler strong) {
+        this.strong = strong;
         this.context = context;
         this.writer = writer;
         nextTransaction = context.settings.freshCluster();
@@ -161,7 +163,7 @@ final class ClientRequests {
         switch (request) {
             case Input.Update update -> writer.update(update);
             case Input.Updates updates -> writer.update(updates);
-            case Input.Strong strong -> writer.inOrder(() -> context.strong().run(strong));
+            case Input.Strong calls -> writer.inOrder(() -> strong.run(calls));
             case Input.Await await ->
                     context.outbox.emit(
                             new Action.Reply(
@@ -209,7 +211,7 @@ final class ClientRequests {
             context.reply(commit.id(), new Response.Loading(context.progress()));
         } else if (transaction != null) {
             writer.commit(commit, transaction.view());
-        } else if (!writer.answerAgain(commit.id(), commit.intent())) {
+        } else if (!writer.ids.answerAgain(commit.id(), commit.intent())) {
             context.reply(commit.id(), new Response.Refused(notOpen(commit.transaction())));
         }
     }
@@ -259,7 +261,7 @@ final class ClientRequests {
     }
 
     void giveUp(CallId id) {
-        context.strong().giveUp(id);
+        strong.giveUp(id);
         context.blockedUpdates.remove(id).ifPresent(writer::giveUp);
         waitingForDelivered.remove(id).ifPresent(request -> late(request, context.delivered()));
     }

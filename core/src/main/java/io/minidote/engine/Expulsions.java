@@ -85,7 +85,7 @@ final class Expulsions {
         var earlier =
                 all.stream()
                         .filter(each -> !each.name().equals(name) && !each.equals(context.self))
-                        .filter(each -> !FaultHandler.reads(context, each))
+                        .filter(each -> !context.knowsFaults(each))
                         .toList();
         if (!earlier.isEmpty()) {
             return Optional.of(

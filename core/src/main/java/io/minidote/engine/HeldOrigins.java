@@ -1,14 +1,10 @@
 package io.minidote.engine;
 
 import io.minidote.base.Bytes;
-import io.minidote.base.Decoded;
 import io.minidote.base.Invariant;
-import io.minidote.broadcast.Frame;
-import io.minidote.broadcast.Head;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.Dot;
 import io.minidote.clock.ReplicaId;
-import io.minidote.codec.FrameCodec;
 import io.minidote.replica.Faults;
 import io.minidote.transaction.Transaction;
 import java.util.List;
@@ -38,15 +34,6 @@ final class HeldOrigins {
 
     HeldOrigins(ReplicaContext context) {
         this.context = context;
-    }
-
-    /// Decodes the frame of a peer. A decoder that throws has changed nothing.
-    static Decoded<Tagged<Transaction>> read(Frame frame, Head before) {
-        try {
-            return FrameCodec.read(frame, before);
-        } catch (RuntimeException | StackOverflowError thrown) {
-            return new Decoded.Malformed<>(0, "a transaction", thrown.toString());
-        }
     }
 
     /// The broadcast has just refused a frame of this origin as malformed.

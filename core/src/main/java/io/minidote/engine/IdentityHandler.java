@@ -19,9 +19,11 @@ import java.util.TreeSet;
 final class IdentityHandler {
 
     private final ReplicaContext context;
+    private final Accusations accusations;
     private final Writer writer;
 
-    IdentityHandler(ReplicaContext context, Writer writer) {
+    IdentityHandler(ReplicaContext context, Writer writer, Accusations accusations) {
+        this.accusations = accusations;
         this.context = context;
         this.writer = writer;
     }
@@ -62,7 +64,7 @@ final class IdentityHandler {
     void compare(ReplicaId member, PeerMessage.RunsKnown theirs) {
         if (!theirs.of().equals(context.self)
                 || context.hasEnded
-                || !context.identityCheck.isUncompared(member) && context.accusations.isEmpty()) {
+                || !context.identityCheck.isUncompared(member) && accusations.isEmpty()) {
             return;
         }
         var own = context.delivered().get(context.self);
@@ -72,7 +74,7 @@ final class IdentityHandler {
                     "%s knows other updates of %s behind the first %d: this data is a copy, or was copied, and both have gone on"
                             .formatted(member, context.self, common);
             context.identityCheck.unreachable(member);
-            if (context.accusations.isUpheld(
+            if (accusations.isUpheld(
                     member,
                     "it knows other updates of this replica",
                     witness -> follows(witness, common))) {

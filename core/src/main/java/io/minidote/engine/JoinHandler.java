@@ -121,7 +121,7 @@ final class JoinHandler {
                 || context.membership().contains(replica)) {
             return;
         }
-        if (context.membership().cutOff(brings).isPresent() || context.strong().isCutOff(brings)) {
+        if (context.membership().cutOff(brings).isPresent() || context.isCutOff(brings)) {
             removalHandler.tellForgotten(replica);
             return;
         }

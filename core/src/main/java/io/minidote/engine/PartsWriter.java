@@ -9,6 +9,7 @@ import io.minidote.execution.Parts;
 import io.minidote.execution.TransactionBuilder;
 import io.minidote.replica.Input;
 import io.minidote.replica.Response;
+import io.minidote.transaction.Effect;
 import io.minidote.transaction.RequestRecord;
 import io.minidote.transaction.Transaction;
 import java.util.Optional;
@@ -50,7 +51,7 @@ final class PartsWriter {
     /// Whether a request that is too long for a frame may be made again for parts: its length is
     /// due to stored data.
     boolean suit(TransactionBuilder request, Optional<RequestRecord> once) {
-        if (!arePossible() || request.isCopy()) {
+        if (!arePossible() || request.parts().isCopy()) {
             return arePossible();
         }
         var added = request.effects().stream().filter(effect -> !effect.removes()).toList();
@@ -104,7 +105,7 @@ final class PartsWriter {
         var _ = Parts.take(context.state, context.self);
         var whole =
                 context.broadcast.tag(
-                        context.self, Writer.dots(changes.effects()), seen, time, changes);
+                        context.self, Effect.dots(changes.effects()), seen, time, changes);
         apply.accept(whole, writer.encode(whole.with(new Transaction.Assembled(count))));
         context.outbox.restoreRoom(room);
         return null;

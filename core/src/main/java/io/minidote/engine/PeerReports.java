@@ -306,7 +306,7 @@ final class PeerReports {
                         abridged.time(),
                         abridged.hears());
         if (context.published().membership().cutOff(report.clock()).isPresent()
-                || context.strong().isCutOff(report.clock())) {
+                || context.isCutOff(report.clock())) {
             removalHandler.tellForgotten(
                     from); // the member that let it in was cut off, unknown to all others
             return;

@@ -7,12 +7,14 @@ import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.crdt.dots.Stamp;
 import io.minidote.execution.ReissuedDots;
+import io.minidote.execution.Surroundings;
 import io.minidote.execution.TransactionBuilder;
 import io.minidote.membership.RemovalDecision;
 import io.minidote.replica.CallId;
 import io.minidote.replica.Input;
 import io.minidote.replica.Response;
 import io.minidote.state.SealedAnswer;
+import io.minidote.transaction.Effect;
 import io.minidote.transaction.Transaction;
 import java.util.Collections;
 import java.util.Optional;
@@ -74,18 +76,18 @@ final class ReissueHandler {
             context.reply(id, new Response.Loading(writer.notYet()));
             return;
         }
-        var first = writer.nextDot();
+        var first = context.nextDot();
         var then = time(update);
         var builder =
                 new TransactionBuilder(
                         context.state,
-                        context.watches::touched,
+                        new Surroundings(context.watches::touched),
                         null,
                         new Stamp(first, first, context.delivered(), then),
                         then,
                         HybridTime.ZERO);
         if (inParts) {
-            builder.beginParts();
+            builder.parts().begin();
         }
         var once = update.payload().once();
         var elsewhere =
@@ -95,7 +97,7 @@ final class ReissueHandler {
                                         .find(each.request(), SealedAnswer.user(each.answer())))
                         .isPresent();
         SortedMap<Integer, String> refused =
-                elsewhere ? Collections.emptySortedMap() : builder.reissue(update, reissuedDots);
+                elsewhere ? Collections.emptySortedMap() : reissuedDots.reissue(update, builder);
         if (!refused.isEmpty()) {
             context.reply(id, new Response.NotReissued(refused));
             return;
@@ -115,7 +117,7 @@ final class ReissueHandler {
         var refusal =
                 inParts
                         ? writer.parts.issue(reissued, builder.start().seen())
-                        : writer.issue(reissued, Writer.dots(effects)).orElse(null);
+                        : writer.issue(reissued, Effect.dots(effects)).orElse(null);
         if (refusal instanceof Response.Refused && !inParts && writer.parts.arePossible()) {
             reissue(id, update, original, true); // it is too long for a frame
         } else if (refusal != null) {

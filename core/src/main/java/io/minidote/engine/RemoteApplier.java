@@ -37,6 +37,9 @@ final class RemoteApplier {
             ReplicaId donor, SavedState theirs, StateMerge merge, boolean drafts, long first) {}
 
     private final ReplicaContext context;
+    private final FaultHandler faults;
+    private final StrongHandler strong;
+    private final Lender lender;
     private final RemovalHandler removalHandler;
     private final PeerReports peerReports;
     private final Evictor evictor;
@@ -61,7 +64,13 @@ final class RemoteApplier {
             ReplicaContext context,
             RemovalHandler removalHandler,
             PeerReports peerReports,
-            Evictor evictor) {
+            Evictor evictor,
+            FaultHandler faults,
+            StrongHandler strong,
+            Lender lender) {
+        this.faults = faults;
+        this.strong = strong;
+        this.lender = lender;
         this.evictor = evictor;
         this.context = context;
         this.removalHandler = removalHandler;
@@ -163,7 +172,7 @@ final class RemoteApplier {
             case DUPLICATE, REFUSED -> {}
             case GAP, NO_ROOM -> dropped++;
             case MALFORMED -> {
-                context.heldOrigins.malformed(frame.first().replica());
+                faults.heldOrigins.malformed(frame.first().replica());
                 if (malformed++ == 0) {
                     context.note(
                             "a frame made no sense and was dropped: "
@@ -230,8 +239,13 @@ final class RemoteApplier {
         }
         context.hybridClock.follow(tagged.time(), context.machineClocks.now());
         context.apply(tagged, evictor::apply);
-        context.heldOrigins.checkPoison(tagged);
-        context.applied(tagged, delivery.frame());
+        faults.heldOrigins.checkPoison(tagged);
+        context.watches.delivered(tagged, context.changedObjects.build());
+        context.directDependencies.delivered(tagged);
+        lender.delivered(tagged);
+        strong.applied(tagged);
+        context.outbox.append(delivery.frame());
+        context.changed = true;
     }
 
     /// A peer's log no longer has the updates that are missing here. Its state has them. The state
@@ -242,7 +256,7 @@ final class RemoteApplier {
         if (lacking
                 && context.phase != Phase.EMPTY
                 && !pruned.origin().equals(context.self)
-                && !context.heldOrigins.contains(peer)
+                && !faults.heldOrigins.contains(peer)
                 && !context.hasEnded) {
             context.stateFetcher.begin(peer, context.steadyTime);
         }
@@ -293,7 +307,7 @@ final class RemoteApplier {
                 || context.leave.isPresent()
                 || context.delivered().covers(view.clock())
                 || !mayTake(view, current.donor)
-                || !context.accusations.admits(view, current.donor)) {
+                || !faults.accusations.admits(view, current.donor)) {
             current.merge.abandon();
             endMerge(!isFirst);
             return;

@@ -35,6 +35,8 @@ final class RemovalHandler {
     private record Admission(SortedSet<ReplicaId> excused, VectorClock donor) {}
 
     private final ReplicaContext context;
+    private final StrongHandler strong;
+    private final Accusations accusations;
     private final RemovalDecision removalDecision;
     private final Writer writer;
     private final RightsHandler rightsHandler;
@@ -53,7 +55,14 @@ final class RemovalHandler {
     /// The time from which on a forgetting could end if there is no such replica.
     private Optional<Instant> readySince = Optional.empty();
 
-    RemovalHandler(ReplicaContext context, Writer writer, RightsHandler rightsHandler) {
+    RemovalHandler(
+            ReplicaContext context,
+            Writer writer,
+            RightsHandler rightsHandler,
+            StrongHandler strong,
+            Accusations accusations) {
+        this.strong = strong;
+        this.accusations = accusations;
         this.context = context;
         this.writer = writer;
         this.rightsHandler = rightsHandler;
@@ -124,7 +133,7 @@ final class RemovalHandler {
         var behind =
                 removalDecision.behind(
                         leave.needed(), context.membership(), context.antiEntropy().peers());
-        if (behind.isEmpty() && !isForgotten && context.strong().mayVote()) {
+        if (behind.isEmpty() && !isForgotten && strong.mayVote()) {
             behind = Optional.of("the group of strong keys has not taken its vote away");
         }
         var late = !leave.deadline().isAfter(context.now);
@@ -262,13 +271,13 @@ final class RemovalHandler {
         if (bothSides && remaining.stream().anyMatch(mine::contains)) {
             // A member of both sides will tell one of them. This replica must not vouch for it
             // meanwhile.
-            context.accusations.note(envelope.from(), FORGOTTEN);
+            accusations.note(envelope.from(), FORGOTTEN);
             return;
         }
         if (!bothSides
                 || isOutnumberedBy(remaining.size())
                 || RemovalDecision.givesWay(mine, remaining)) {
-            if (context.accusations.isUpheld(envelope.from(), FORGOTTEN)) {
+            if (accusations.isUpheld(envelope.from(), FORGOTTEN)) {
                 startOver("%s says that the cluster goes on without it".formatted(envelope.from()));
             }
         } else if (RemovalDecision.givesWay(remaining, mine)) {

@@ -26,7 +26,6 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
-import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
@@ -53,6 +52,7 @@ public final class Replica {
     private static final int TOGETHER = 64;
 
     private final ReplicaContext context;
+    private final Lender lender;
     private final Writer writer;
     private final ClientRequests clientRequests;
     private final RightsHandler rightsHandler;
@@ -90,22 +90,40 @@ public final class Replica {
     /// A replica with the state `saved`. [#replay] applies what the log has beyond it.
     public Replica(ReplicaId self, Settings settings, SavedState saved) {
         context = new ReplicaContext(SharedIds.of(self), settings, saved);
-        writer = new Writer(context);
-        clientRequests = new ClientRequests(context, writer);
+        lender = new Lender(context);
+        writer = new Writer(context, lender::seat, this::strongPath);
+        strongHandler = new StrongHandler(context, writer, this::committed);
+        faultHandler = new FaultHandler(context, writer);
+        clientRequests = new ClientRequests(context, writer, strongHandler);
         rightsHandler = new RightsHandler(context, writer);
         comparisonHandler = new ComparisonHandler(context, this::status);
-        removalHandler = new RemovalHandler(context, writer, rightsHandler);
+        removalHandler =
+                new RemovalHandler(
+                        context, writer, rightsHandler, strongHandler, faultHandler.accusations);
         reissueHandler = new ReissueHandler(context, writer);
-        faultHandler = new FaultHandler(context, writer);
         peerReports = new PeerReports(context, writer, clientRequests, removalHandler);
         upgradeHandler = new UpgradeHandler(context, writer);
         joinHandler = new JoinHandler(context, writer, removalHandler, peerReports, upgradeHandler);
-        identityHandler = new IdentityHandler(context, writer);
-        remoteApplier = new RemoteApplier(context, removalHandler, peerReports, writer.evictor);
+        identityHandler = new IdentityHandler(context, writer, faultHandler.accusations);
+        remoteApplier =
+                new RemoteApplier(
+                        context,
+                        removalHandler,
+                        peerReports,
+                        writer.evictor,
+                        faultHandler,
+                        strongHandler,
+                        lender);
         expiryCollector = new ExpiryCollector(context, writer);
         acknowledgements = new Acknowledgements(context);
-        strongHandler = new StrongHandler(context, writer, remoteApplier);
-        context.strongHandler = Optional.of(strongHandler);
+    }
+
+    private Writer.StrongPath strongPath() {
+        return strongHandler;
+    }
+
+    private void committed(PeerMessage.Updates ofGroup) {
+        remoteApplier.updates(context.self, ofGroup);
     }
 
     /// Applies the next frame of this replica's log, before the first [#step].
@@ -202,7 +220,7 @@ public final class Replica {
         writer.endShared();
         rightsHandler.askForNews();
         faultHandler.expulsions.step();
-        context.lender.step(writer);
+        lender.step(writer);
         removalHandler.step();
         joinHandler.stepIfDue();
         upgradeHandler.announce();
@@ -241,7 +259,7 @@ public final class Replica {
     }
 
     private void expect(Intent intent) {
-        var key = intent.firstKey();
+        var key = intent.facts().firstKey();
         if (key.isPresent()) {
             context.state.expect(key.get().bucket(), key.get().key());
         }
@@ -459,7 +477,7 @@ public final class Replica {
             case PeerMessage.AskForRights question -> rightsHandler.asked(from, question);
             case PeerMessage.RunsKnown known -> identityHandler.compare(from, known);
             case PeerMessage.Chains report -> faultHandler.chains.received(from, report);
-            case PeerMessage.Accused() -> context.accusations.accused(from);
+            case PeerMessage.Accused() -> faultHandler.accusations.accused(from);
             case PeerMessage.TimeOfDay theirs -> {
                 if (context.membership().contains(from)) {
                     context.machineClocks.heard(from, theirs);

@@ -1,5 +1,6 @@
 package io.minidote.engine;
 
+import io.minidote.base.Decoded;
 import io.minidote.base.Durations;
 import io.minidote.base.Invariant;
 import io.minidote.broadcast.AntiEntropy;
@@ -8,24 +9,29 @@ import io.minidote.broadcast.DirectDependencies;
 import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.Frame;
 import io.minidote.broadcast.Handovers;
+import io.minidote.broadcast.Head;
 import io.minidote.broadcast.OwnFrame;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.broadcast.PeerMessage.Phase;
 import io.minidote.broadcast.Stability;
 import io.minidote.broadcast.Tagged;
 import io.minidote.broadcast.Transit;
+import io.minidote.clock.Dot;
 import io.minidote.clock.HybridClock;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
+import io.minidote.codec.FrameCodec;
 import io.minidote.execution.ChangeListener;
 import io.minidote.execution.WorkingState;
 import io.minidote.membership.JoinDecision;
 import io.minidote.membership.Membership;
+import io.minidote.membership.Release;
 import io.minidote.membership.RemovalDecision;
 import io.minidote.membership.Runs;
 import io.minidote.replica.Action;
 import io.minidote.replica.CallId;
+import io.minidote.replica.Faults;
 import io.minidote.replica.Input;
 import io.minidote.replica.Response;
 import io.minidote.replica.Settings;
@@ -68,21 +74,15 @@ final class ReplicaContext {
     final KeyChangeFeed keyChangeFeed;
     final BlockedUpdates blockedUpdates;
     final RightsDemand rightsDemand;
-    final Lender lender = new Lender(this);
     final Transit transit;
     final Donor donor;
     final StateFetcher stateFetcher;
     final IdentityCheck identityCheck = new IdentityCheck();
-    final Accusations accusations = new Accusations(this);
-    final HeldOrigins heldOrigins = new HeldOrigins(this);
 
     /// Both are made after the replay.
     private Optional<AntiEntropy> antiEntropy = Optional.empty();
 
     private Optional<Handovers> handovers = Optional.empty();
-
-    /// It is made after the handlers that it uses, and that call it.
-    Optional<StrongHandler> strongHandler = Optional.empty();
 
     /// The phase in the published view: a founding or join counts once it is on disk.
     Phase phase = Phase.EMPTY;
@@ -133,7 +133,7 @@ final class ReplicaContext {
         this.settings = settings;
         broadcast =
                 new CausalBroadcast<>(
-                        saved.heads(), HeldOrigins::read, settings.limits().waitingBytes());
+                        saved.heads(), ReplicaContext::read, settings.limits().waitingBytes());
         Invariant.check(
                 broadcast.delivered().equals(saved.view().clock()),
                 "the saved view has %s, its heads %s",
@@ -176,6 +176,15 @@ final class ReplicaContext {
                         state::get,
                         saved.view().objects().layout(),
                         new PeerOutput());
+    }
+
+    /// Decodes the frame of a peer. A decoder that throws has changed nothing.
+    private static Decoded<Tagged<Transaction>> read(Frame frame, Head before) {
+        try {
+            return FrameCodec.read(frame, before);
+        } catch (RuntimeException | StackOverflowError thrown) {
+            return new Decoded.Malformed<>(0, "a transaction", thrown.toString());
+        }
     }
 
     boolean hasBegun() {
@@ -232,8 +241,15 @@ final class ReplicaContext {
         return leave.isPresent() && membership().isForgotten(self);
     }
 
-    StrongHandler strong() {
-        return strongHandler.orElseThrow();
+    /// Whether a clock has transactions of an earlier group that no member has, and that are
+    /// concurrent with stable ones.
+    boolean isCutOff(VectorClock clock) {
+        var keys = state.strong();
+        return keys.epoch().filter(epoch -> stability.stable().contains(epoch.by())).isPresent()
+                && keys.origins().stream()
+                        .anyMatch(origin ->
+                                !keys.group().equals(Optional.of(origin))
+                                        && clock.get(origin) > delivered().get(origin));
     }
 
     Handovers handovers() {
@@ -244,6 +260,10 @@ final class ReplicaContext {
 
     VectorClock delivered() {
         return broadcast.delivered();
+    }
+
+    Dot nextDot() {
+        return new Dot(self, delivered().get(self) + 1);
     }
 
     Membership membership() {
@@ -272,7 +292,7 @@ final class ReplicaContext {
                 view(),
                 broadcast.heads(),
                 hybridClock.last(),
-                state.level() >= FaultHandler.LEVEL ? outbox.chains.ends() : new TreeMap<>());
+                state.level() >= Faults.LEVEL ? outbox.chains.ends() : new TreeMap<>());
     }
 
     /// The cluster in the published view, or the one that this replica is joining; 0 if none.
@@ -306,6 +326,15 @@ final class ReplicaContext {
             case ASSUMED -> true;
             case EARLIER -> false;
         };
+    }
+
+    /// Whether `member` is a peer, and both sides have the [Faults#LEVEL].
+    boolean knowsFaults(ReplicaId member) {
+        var release = settings.release();
+        return !member.name().equals(self.name())
+                && release.level() >= Faults.LEVEL
+                && (release == Release.ASSUMED
+                        || state.upgrade().acceptedBy(member) >= Faults.LEVEL);
     }
 
     // --- time
@@ -354,16 +383,6 @@ final class ReplicaContext {
             applier.accept(tagged, changedObjects);
         }
         blockedUpdates.delivered(tagged.payload().effects());
-    }
-
-    /// A transaction of another replica has been applied.
-    void applied(Tagged<Transaction> tagged, Frame frame) {
-        watches.delivered(tagged, changedObjects.build());
-        directDependencies.delivered(tagged);
-        lender.delivered(tagged);
-        strong().applied(tagged);
-        outbox.append(frame);
-        changed = true;
     }
 
     /// A transaction of this replica has been applied.

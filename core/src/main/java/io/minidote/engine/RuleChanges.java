@@ -126,7 +126,7 @@ final class RuleChanges {
             return new Response.Refused(writer.notYet());
         }
         var keys = context.state.strong();
-        var first = writer.nextDot();
+        var first = context.nextDot();
         var facts = new ArrayList<Effect<?, ?, ?>>();
         facts.add(new StrongFact(keys.version() + 1, kind, first, rule).effect(0));
         if (kind == StrongFact.Kind.ADDED && keys.group().isEmpty()) {

@@ -11,10 +11,9 @@ import io.minidote.clock.HybridTime;
 import io.minidote.clock.VectorClock;
 import io.minidote.codec.GrowingFrame;
 import io.minidote.crdt.dots.Stamp;
+import io.minidote.execution.Surroundings;
 import io.minidote.execution.TransactionBuilder;
-import io.minidote.membership.Seat;
 import io.minidote.replica.CallId;
-import io.minidote.replica.ReadMark;
 import io.minidote.replica.Response;
 import io.minidote.state.View;
 import io.minidote.transaction.RequestRecord;
@@ -24,8 +23,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The open transaction of this replica, which the requests of a step share.
@@ -65,8 +62,7 @@ final class SharedTransaction implements TransactionBuilder.Sharing {
 
     private final ReplicaContext context;
     private final Writer writer;
-    private final Predicate<List<ReadMark>> touched;
-    private final Supplier<Seat> seat;
+    private final Surroundings surroundings;
     private @Nullable Open open;
     private final UsedKeys used = new UsedKeys(ENOUGH_KEYS);
 
@@ -76,11 +72,10 @@ final class SharedTransaction implements TransactionBuilder.Sharing {
     /// Whether [#out] has grown too large to be kept.
     private boolean isLarge;
 
-    SharedTransaction(ReplicaContext context, Writer writer) {
+    SharedTransaction(ReplicaContext context, Writer writer, Surroundings surroundings) {
         this.context = context;
         this.writer = writer;
-        touched = context.watches::touched;
-        seat = context.lender::seat;
+        this.surroundings = surroundings;
     }
 
     /// Begins a request.
@@ -92,16 +87,12 @@ final class SharedTransaction implements TransactionBuilder.Sharing {
         var builder =
                 new TransactionBuilder(
                         context.state,
-                        touched,
+                        surroundings,
                         view,
                         at.frame().next(),
                         at.now(),
                         context.hybridClock.latest());
         builder.settle(at.settled());
-        builder.allowLimits(seat);
-        if (writer.parts.arePossible()) {
-            builder.allowParts();
-        }
         if (isShared) {
             builder.share(this, at.frame().dots());
         }
@@ -109,7 +100,7 @@ final class SharedTransaction implements TransactionBuilder.Sharing {
     }
 
     private Open begin(@Nullable View view) {
-        var first = writer.nextDot();
+        var first = context.nextDot();
         var after = context.delivered();
         var start =
                 new Stamp(first, first, view == null ? after : view.clock(), context.nextTime());
@@ -229,6 +220,14 @@ final class SharedTransaction implements TransactionBuilder.Sharing {
         } else {
             used.close();
             open.answers().add(new Answer(id, response));
+        }
+    }
+
+    void updated(CallId id, Object result) {
+        if (id instanceof BatchPart part) {
+            part.done(result);
+        } else {
+            answer(id, clock -> new Response.Updated(clock, result));
         }
     }
 

@@ -18,6 +18,7 @@ import io.minidote.state.View;
 import io.minidote.strong.Participant;
 import io.minidote.strong.Rules;
 import io.minidote.strong.StrongCommit;
+import io.minidote.transaction.Effect;
 import io.minidote.transaction.Transaction;
 import java.time.Duration;
 import java.time.Instant;
@@ -36,14 +37,14 @@ import org.jspecify.annotations.Nullable;
 
 /// Handles the inputs about strong keys: changes their rules, follows the group that runs, and
 /// turns requests into calls of its [Participant].
-final class StrongHandler {
+final class StrongHandler implements Writer.StrongPath {
     /// The time for which a request that only prefers the group waits for its turn.
     private static final Duration PATIENCE = Duration.ofSeconds(2);
 
     private final ReplicaContext context;
     private final Writer writer;
     private final StrongHost host;
-    final RuleChanges rules;
+    private final RuleChanges rules;
 
     /// Null while no group runs, or this replica serves no clients.
     private @Nullable Participant participant;
@@ -64,10 +65,11 @@ final class StrongHandler {
     private long refused;
     private long unknown;
 
-    StrongHandler(ReplicaContext context, Writer writer, RemoteApplier remoteApplier) {
+    /// @param committed delivers transactions of the group
+    StrongHandler(ReplicaContext context, Writer writer, Consumer<PeerMessage.Updates> committed) {
         this.context = context;
         this.writer = writer;
-        host = new StrongHost(context, writer, remoteApplier);
+        host = new StrongHost(context, writer, committed);
         rules = new RuleChanges(context, writer);
     }
 
@@ -193,12 +195,13 @@ final class StrongHandler {
         }
     }
 
-    /// Runs an intent that has turned out to need or to prefer the group.
-    ///
-    /// @param drafted the intent after its run at this replica
-    /// @param view that of an interactive transaction, which requires `unchanged`
-    /// @return the intent that has to run at this replica instead, now
-    Optional<Intent> run(
+    @Override
+    public @Nullable Response refusal(List<Effect<?, ?, ?>> effects) {
+        return rules.refusal(effects);
+    }
+
+    @Override
+    public Optional<Intent> run(
             CallId id,
             Intent intent,
             TransactionBuilder drafted,
@@ -377,19 +380,6 @@ final class StrongHandler {
     /// The origins whose reports decide what is stable.
     Collection<ReplicaId> writers() {
         return Rules.writers(host);
-    }
-
-    /// Whether a clock has transactions of an earlier group that no member has, and that are
-    /// concurrent with stable ones.
-    boolean isCutOff(VectorClock clock) {
-        var keys = context.state.strong();
-        return keys.epoch()
-                        .filter(epoch -> context.stability.stable().contains(epoch.by()))
-                        .isPresent()
-                && keys.origins().stream()
-                        .anyMatch(origin ->
-                                !keys.group().equals(Optional.of(origin))
-                                        && clock.get(origin) > context.delivered().get(origin));
     }
 
     StrongStatus status() {

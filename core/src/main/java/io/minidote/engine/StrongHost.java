@@ -21,6 +21,7 @@ import io.minidote.strong.Host;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -34,16 +35,16 @@ final class StrongHost implements Host {
 
     private final ReplicaContext context;
     private final Writer writer;
-    private final RemoteApplier remoteApplier;
+    private final Consumer<PeerMessage.Updates> committed;
     @Nullable Function<Bytes, Intent> intents;
     Duration timeout = Duration.ofSeconds(5);
     private long version;
     private Instant rulesChanged = Instant.MIN;
 
-    StrongHost(ReplicaContext context, Writer writer, RemoteApplier remoteApplier) {
+    StrongHost(ReplicaContext context, Writer writer, Consumer<PeerMessage.Updates> committed) {
         this.context = context;
         this.writer = writer;
-        this.remoteApplier = remoteApplier;
+        this.committed = committed;
     }
 
     @Override
@@ -153,7 +154,7 @@ final class StrongHost implements Host {
 
     @Override
     public void deliver(List<Frame> frames) {
-        remoteApplier.updates(context.self, updates(frames));
+        committed.accept(updates(frames));
     }
 
     @Override

@@ -1,25 +1,24 @@
 package io.minidote.engine;
 
-import io.minidote.base.Bytes;
 import io.minidote.broadcast.Frame;
 import io.minidote.broadcast.OwnFrame;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.Dot;
 import io.minidote.clock.VectorClock;
 import io.minidote.codec.BriefCodec;
-import io.minidote.codec.ClockText;
 import io.minidote.codec.FrameCodec;
 import io.minidote.crdt.BoundedCounter;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.Key;
 import io.minidote.execution.Expired;
+import io.minidote.execution.Surroundings;
 import io.minidote.execution.TransactionBuilder;
+import io.minidote.membership.Seat;
 import io.minidote.membership.Upgrade;
 import io.minidote.replica.CallId;
 import io.minidote.replica.Change;
 import io.minidote.replica.Input;
 import io.minidote.replica.Intent;
-import io.minidote.replica.NamedRequest;
 import io.minidote.replica.Response;
 import io.minidote.state.Location;
 import io.minidote.state.View;
@@ -34,6 +33,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Makes this replica's own transactions: runs the intents of clients, refuses a transaction that
@@ -41,6 +41,25 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Every request goes from [#execute] to [#install], and into the [SharedTransaction].
 final class Writer {
+
+    /// Takes the requests that concern strong keys.
+    interface StrongPath {
+
+        /// Runs an intent that has turned out to need or to prefer the group.
+        ///
+        /// @param drafted the intent after its run at this replica
+        /// @param view that of an interactive transaction, which requires `unchanged`
+        /// @return the intent that has to run at this replica instead, now
+        Optional<Intent> run(
+                CallId id,
+                Intent intent,
+                TransactionBuilder drafted,
+                @Nullable View view,
+                List<Key<?, ?, ?>> unchanged);
+
+        /// The refusal of a causal write of a key that is about to become strong.
+        @Nullable Response refusal(List<Effect<?, ?, ?>> effects);
+    }
 
     private static final String LEAVING = "this replica is leaving the cluster: use another";
 
@@ -59,6 +78,8 @@ final class Writer {
     private final ReplicaContext context;
     private final Deque<Committing> committing = new ArrayDeque<>();
     private final SharedTransaction shared;
+    private final Supplier<StrongPath> strong;
+    final RequestIds ids;
     final FrameLimit limit;
     final Evictor evictor;
     final PartsWriter parts;
@@ -73,12 +94,23 @@ final class Writer {
     /// The objects that the running commit requires to be unchanged.
     private List<Key<?, ?, ?>> unchanged = List.of();
 
-    public Writer(ReplicaContext context) {
+    /// @param strong gives the path of strong keys, which is made later, because it uses the writer
+    Writer(ReplicaContext context, Supplier<Seat> seat, Supplier<StrongPath> strong) {
         this.context = context;
+        this.strong = strong;
         limit = new FrameLimit(context);
-        shared = new SharedTransaction(context, this);
+        shared =
+                new SharedTransaction(
+                        context,
+                        this,
+                        new Surroundings(context.watches::touched, seat, this::allowsParts));
+        ids = new RequestIds(context, shared);
         evictor = new Evictor(context, this);
         parts = new PartsWriter(context, this, shared);
+    }
+
+    private boolean allowsParts() {
+        return parts.arePossible();
     }
 
     long outOfMemory() {
@@ -87,7 +119,7 @@ final class Writer {
 
     /// Commits an interactive transaction that was made on `view`.
     void commit(Input.Commit commit, View view) {
-        if (answerAgain(commit.id(), commit.intent())) {
+        if (ids.answerAgain(commit.id(), commit.intent())) {
             return;
         }
         var now = context.expiryTime();
@@ -243,22 +275,6 @@ final class Writer {
         replyUpdated(update.id(), update.expects().otherwise());
     }
 
-    /// Answers a repeated request with the first reply, whichever replica gave that. If the first
-    /// one is not on disk yet, the answer waits for it. Refuses another request under a used id.
-    ///
-    /// @return whether the request is answered
-    boolean answerAgain(CallId id, Intent intent) {
-        var known = intent.request().flatMap(request -> request.outcomeIn(context.state.answers()));
-        known.ifPresent(outcome -> {
-            if (outcome instanceof Intent.Outcome.Done(var first)) {
-                replyUpdated(id, first);
-            } else if (outcome instanceof Intent.Outcome.Refused(var why)) {
-                context.reply(id, new Response.Refused(why));
-            }
-        });
-        return known.isPresent();
-    }
-
     /// Answers a request: runs its intent on `view` or the newest state, and commits the changes.
     ///
     /// @return the objects that it waits for, if it is blocked
@@ -269,10 +285,9 @@ final class Writer {
             context.reply(id, new Response.Loading(context.progress()));
             return Optional.empty();
         }
-        if (view != null
-                || intent.request().isPresent()) { // a frame has one view and one request id
+        if (needsOwnFrame(view, intent)) {
             shared.end();
-            if (answerAgain(id, intent)) {
+            if (ids.answerAgain(id, intent)) {
                 return Optional.empty();
             }
         }
@@ -284,40 +299,42 @@ final class Writer {
         return execute(id, view, intent, shared.draft(view));
     }
 
+    /// A frame has one view and one request id.
+    private static boolean needsOwnFrame(@Nullable View view, Intent intent) {
+        return view != null || intent.facts().request().isPresent();
+    }
+
     private TransactionBuilder draftForParts(@Nullable View view) {
         shared.end();
         var builder = shared.draft(view);
-        builder.beginParts();
+        builder.parts().begin();
         return builder;
     }
 
     private Optional<Intent.Outcome.Expects> execute(
             CallId id, @Nullable View view, Intent intent, TransactionBuilder builder) {
-        var request = intent.request();
         var outcome = intent.on(builder);
-        if (view != null
-                && unchanged.stream()
-                        .anyMatch(key -> builder.strong().covers(key.bucket(), key.key()))) {
-            builder.requireStrong();
+        if (view != null) {
+            builder.strongWrites().requireIfStrong(unchanged);
         }
         if (builder.wantsGroup()
                 && !Intent.Outcome.DROPPED.equals(outcome)
                 && !(outcome instanceof Intent.Outcome.Expects)) {
-            return context.strong()
+            return strong.get()
                     .run(id, intent, builder, view, unchanged)
                     .flatMap(local -> execute(id, view, local));
         }
         if (outcome instanceof Intent.Outcome.Done(var result)) {
-            if (!commit(id, builder, request, result)) {
+            if (!commit(id, builder, intent, result)) {
                 return execute(id, view, intent, draftForParts(view));
             }
-            if (!intent.onlyLooks()) {
+            if (!intent.facts().onlyLooks()) {
                 evictor.afterRequest(builder);
             }
         } else if (outcome instanceof Intent.Outcome.Refused(var why)) {
             context.reply(id, new Response.Refused(why));
         }
-        if (view != null || request.isPresent()) {
+        if (needsOwnFrame(view, intent)) {
             shared.end();
         }
         if (outcome instanceof Intent.Outcome.Expects expects) {
@@ -340,14 +357,10 @@ final class Writer {
     /// Adds the drafted changes to the open transaction and answers the request, or refuses it.
     ///
     /// @return false if it is not answered, because it needs parts
-    private boolean commit(
-            CallId id, TransactionBuilder builder, Optional<NamedRequest> request, Object result) {
+    private boolean commit(CallId id, TransactionBuilder builder, Intent intent, Object result) {
         var _ = builder.end();
-        var once =
-                request.isEmpty()
-                        ? Optional.<RequestRecord>empty()
-                        : Optional.of(request.get().record(remembered((Bytes) result, builder)));
-        var early = context.strong().rules.refusal(builder.effects());
+        var once = ids.record(intent, result, builder);
+        var early = strong.get().refusal(builder.effects());
         var refusal = early == null ? install(builder, once) : early;
         if (refusal == NEEDS_PARTS) {
             return false;
@@ -374,11 +387,7 @@ final class Writer {
         if (!mayWrite(effects)) {
             return new Response.Refused(notYet());
         }
-        var reply =
-                once.isEmpty()
-                        ? 0
-                        : context.state.growth(once.get(), nextDot(), context.hybridClock.last());
-        if (!evictor.admits(builder, builder.growth() + reply)) {
+        if (!evictor.admits(builder, builder.growth() + ids.growth(once))) {
             return evictor.refusal();
         }
         if (!context.identityCheck.isPassed()) {
@@ -387,7 +396,7 @@ final class Writer {
         if (builder.hasParts()) {
             return parts.install(builder, once);
         }
-        if (dots(effects) > Frame.MAX_DOTS) {
+        if (Effect.dots(effects) > Frame.MAX_DOTS) {
             return NEEDS_PARTS;
         }
         var removes = builder.removes();
@@ -413,20 +422,6 @@ final class Writer {
             shared.end();
         }
         return null;
-    }
-
-    private Bytes remembered(Bytes answer, TransactionBuilder builder) {
-        if (!answer.equals(NamedRequest.CLOCK_AS_ANSWER)) {
-            return answer;
-        }
-        var after =
-                context.delivered()
-                        .join(
-                                VectorClock.upTo(
-                                        builder.start()
-                                                .first()
-                                                .plus(dots(builder.effects()) - 1L)));
-        return Bytes.of(ClockText.print(context.membership().abridged(after)));
     }
 
     /// Removes expired keys, as far as there is room.
@@ -486,21 +481,8 @@ final class Writer {
         }
     }
 
-    /// How many dots a transaction takes: at least one, also without effects.
-    static int dots(List<Effect<?, ?, ?>> effects) {
-        return effects.isEmpty() ? 1 : effects.getLast().offset() + 1;
-    }
-
-    Dot nextDot() {
-        return new Dot(context.self, context.delivered().get(context.self) + 1);
-    }
-
     void replyUpdated(CallId id, Object result) {
-        if (id instanceof BatchPart part) {
-            part.done(result);
-        } else {
-            shared.answer(id, clock -> new Response.Updated(clock, result));
-        }
+        shared.updated(id, result);
     }
 
     /// The transaction as it is logged, and in the brief form for peers if that is shorter.

@@ -4,7 +4,6 @@ import io.minidote.base.Bytes;
 import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
-import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.DataTypes;
@@ -15,7 +14,6 @@ import io.minidote.crdt.dots.Stamp;
 import io.minidote.membership.Membership;
 import io.minidote.replica.Change;
 import io.minidote.replica.Intent;
-import io.minidote.replica.ReadMark;
 import io.minidote.replica.ValueLimit;
 import io.minidote.replica.Writing;
 import io.minidote.state.Bucket;
@@ -80,11 +78,12 @@ public final class InteractiveTransaction implements Writing {
         builder =
                 new TransactionBuilder(
                         new OfView(view),
-                        _ -> true,
+                        new Surroundings(_ -> true),
                         null,
                         new Stamp(first, first, view.clock(), now),
                         now,
                         HybridTime.ZERO);
+        builder.conditions().holdsExpiry = false;
     }
 
     @Override
@@ -100,8 +99,8 @@ public final class InteractiveTransaction implements Writing {
     }
 
     @Override
-    public VectorClock seen() {
-        return builder.seen();
+    public boolean isOnlyWriter() {
+        return builder.isOnlyWriter();
     }
 
     @Override
@@ -124,35 +123,30 @@ public final class InteractiveTransaction implements Writing {
         builder.announce(announcement);
     }
 
-    /// It can't tell before the commit, so it assumes a change.
-    @Override
-    public boolean touched(List<ReadMark> looks) {
-        return builder.touched(looks);
-    }
-
     @Override
     public int level() {
         return builder.level();
     }
 
     @Override
-    public StrongKeys strong() {
-        return builder.strong();
+    public Conditions conditions() {
+        return builder.conditions();
     }
 
     @Override
-    public void requireStrong() {
-        builder.requireStrong();
+    public long expiredUpTo() {
+        return builder.expiredUpTo();
     }
 
     @Override
-    public void requireStrong(Bytes bucket) {
-        builder.requireStrong(bucket);
-    }
+    public void fetch(Bytes bucket, List<Bytes> keys) {}
 
     @Override
-    public boolean isOnlyWriter() {
-        return builder.isOnlyWriter();
+    public void copies(long weight) {}
+
+    @Override
+    public void changesAll(Bytes bucket) {
+        builder.changesAll(bucket);
     }
 
     @Override
@@ -199,7 +193,7 @@ public final class InteractiveTransaction implements Writing {
         }
         return builder.strongWrites().needsGroup()
                 ? looked().stream()
-                        .filter(key -> builder.strong().covers(key.bucket(), key.key()))
+                        .filter(key -> builder.base.strong().covers(key.bucket(), key.key()))
                         .toList()
                 : List.of();
     }
@@ -212,8 +206,8 @@ public final class InteractiveTransaction implements Writing {
         var buckets = List.copyOf(builder.strongWrites().decidedBuckets());
         return writing -> {
             if (isStrong) {
-                writing.requireStrong();
-                buckets.forEach(writing::requireStrong);
+                writing.conditions().requireStrong();
+                buckets.forEach(writing::changesAll);
             }
             var outcome = doing.on(writing);
             if (!(outcome instanceof Intent.Outcome.Done)) {

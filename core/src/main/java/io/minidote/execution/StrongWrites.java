@@ -2,16 +2,22 @@ package io.minidote.execution;
 
 import io.minidote.base.Bytes;
 import io.minidote.clock.VectorClock;
+import io.minidote.crdt.Crdt;
+import io.minidote.crdt.Deletions;
 import io.minidote.crdt.EntryStream;
 import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Key;
+import io.minidote.crdt.Prepared;
 import io.minidote.crdt.Sequence;
+import io.minidote.crdt.TwoPhaseSet;
+import io.minidote.state.Location;
 import io.minidote.state.Slot;
 import io.minidote.state.StrongKeys;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// The writes of one request on strong keys, and whether they have to run in the group.
 ///
@@ -20,9 +26,9 @@ import java.util.Set;
 /// stream therefore _prefers_ the group. Without the group it keeps the content, and drops the life
 /// that it has seen. The group's concurrent extension or removal then merges with it.
 public final class StrongWrites {
+    private final TransactionBuilder request;
     private final StrongKeys strong;
     private final ExpiryRules rules;
-    private final boolean isInteractive;
 
     private final List<Key<?, ?, ?>> decided = new ArrayList<>();
     private final Set<Bytes> decidedBuckets = new LinkedHashSet<>();
@@ -30,10 +36,10 @@ public final class StrongWrites {
     private boolean prefersGroup;
     private boolean usesRights;
 
-    StrongWrites(StrongKeys strong, ExpiryRules rules, boolean isInteractive) {
-        this.strong = strong;
-        this.rules = rules;
-        this.isInteractive = isInteractive;
+    StrongWrites(TransactionBuilder request) {
+        this.request = request;
+        strong = request.base.strong();
+        rules = request.rules;
     }
 
     /// Whether a key has a list or stream, and no other content that expires. Replicas add to such
@@ -56,14 +62,41 @@ public final class StrongWrites {
         return type != Expiry.TYPE && Slot.expires(type) && slot.state(index).exists();
     }
 
+    /// Notes an operation, and refuses it or carries out others in its place. Resets replace the
+    /// winning deletion of a strong key, which would drop concurrently pushed elements.
+    ///
+    /// @return null if the operation is to be prepared as it is
+    @SuppressWarnings("unchecked") // the type is that of deletions
+    <S extends Crdt<S, O, E>, O, E> @Nullable Prepared<E> replace(Key<S, O, E> key, O operation) {
+        if (StrongKeys.usesRights(operation) && request.conditions().isStrong()) {
+            return Prepared.refused(
+                    "a transaction on strong keys can't change a "
+                            + key.type().name()
+                            + ": use a request of its own");
+        }
+        if (!note(key, operation)
+                || key.type() != Deletions.TYPE
+                || request.keys.open(key.bucket(), key.key()).newest.has(TwoPhaseSet.TYPE)) {
+            return null;
+        }
+        request.types(key.bucket(), key.key())
+                .forEach(type -> reset(Location.of(key).object(type)));
+        return (Prepared<E>) Prepared.as(Deletions.Operation.DELETE);
+    }
+
+    private <S extends Crdt<S, O, E>, O, E> void reset(Key<S, O, E> key) {
+        key.type().reset().ifPresent(reset -> request.update(key, reset));
+    }
+
     /// Notes an operation before it is prepared.
     ///
     /// @return whether it needs the group
-    boolean note(OpenKey open, Key<?, ?, ?> key, Object operation) {
+    boolean note(Key<?, ?, ?> key, Object operation) {
+        var open = request.keys.open(key.bucket(), key.key());
         var isStrong = covers(open);
         if (!StrongKeys.isLocal(operation)) {
             needsGroup |= isStrong;
-            if (isInteractive && (isStrong || key.type() == Sequence.TYPE)) {
+            if (request.view != null && (isStrong || key.type() == Sequence.TYPE)) {
                 decided.add(key);
             }
             return isStrong;
@@ -99,6 +132,11 @@ public final class StrongWrites {
             needsGroup = true;
             decidedBuckets.add(bucket);
         }
+    }
+
+    /// Requires the group if one of these objects is strong.
+    public void requireIfStrong(List<Key<?, ?, ?>> objects) {
+        needsGroup |= objects.stream().anyMatch(key -> strong.covers(key.bucket(), key.key()));
     }
 
     void noteLimit() {

@@ -1,11 +1,10 @@
 package io.minidote.execution;
 
 import io.minidote.base.Bytes;
-import io.minidote.broadcast.Frame;
-import io.minidote.broadcast.Tagged;
 import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.VectorClock;
+import io.minidote.codec.ClockText;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.Deletions;
@@ -14,30 +13,20 @@ import io.minidote.crdt.Key;
 import io.minidote.crdt.Prepared;
 import io.minidote.crdt.RecursiveResetMap;
 import io.minidote.crdt.ScoredSet;
-import io.minidote.crdt.TwoPhaseSet;
 import io.minidote.crdt.dots.Stamp;
-import io.minidote.membership.Seat;
 import io.minidote.membership.Upgrade;
-import io.minidote.replica.ReadMark;
+import io.minidote.replica.NamedRequest;
 import io.minidote.replica.Writing;
 import io.minidote.state.Bucket;
 import io.minidote.state.Location;
-import io.minidote.state.Slot;
-import io.minidote.state.StrongKeys;
 import io.minidote.state.View;
 import io.minidote.transaction.Announcement;
 import io.minidote.transaction.Effect;
-import io.minidote.transaction.Transaction;
-import java.time.Instant;
+import io.minidote.transaction.RequestRecord;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A request while its intent runs: its open keys and their effects. It changes nothing until it is
@@ -66,9 +55,6 @@ public final class TransactionBuilder implements Writing {
     /// A request with more changes gets its own transaction, so that it never repeats many.
     private static final int MOST_SHARED = 12;
 
-    /// A copy of this weight is made for parts at once, so that it need not be made twice.
-    private static final long LARGE_COPY = 16 << 20;
-
     /// An operation so far, and those before it.
     private record Step<S extends Crdt<S, O, E>, O, E>(
             Key<S, O, E> key, O operation, int count, @Nullable Step<?, ?, ?> before) {
@@ -81,19 +67,18 @@ public final class TransactionBuilder implements Writing {
     }
 
     /// The newest state here.
-    private final BaseState base;
+    final BaseState base;
 
-    private final Predicate<List<ReadMark>> touched;
+    final Surroundings surroundings;
 
     /// The view of an interactive transaction; null if the request sees the newest state.
-    private final @Nullable View view;
+    final @Nullable View view;
 
     private final HybridTime time;
-    private final OpenKeys keys;
-    private final ExpiryRules rules;
+    final OpenKeys keys;
+    final ExpiryRules rules;
 
     private @Nullable Sharing sharing;
-    private @Nullable Supplier<Seat> seat;
     private @Nullable Step<?, ?, ?> steps;
 
     /// Whether it deletes a key by a deletion that wins over concurrent updates.
@@ -102,13 +87,10 @@ public final class TransactionBuilder implements Writing {
     /// Whether it has read a whole bucket, or changed the reserved one.
     private boolean isLast;
 
-    /// Made at its first use.
+    // An ordinary write needs none of these, so each is made at its first use.
     private @Nullable StrongWrites strongWrites;
-
-    private boolean forbidsEviction;
-    private boolean copies;
-    private boolean mayHaveParts;
-    private boolean hasParts;
+    private @Nullable PartsRules parts;
+    private @Nullable RequestConditions conditions;
 
     private List<Announcement> announced = List.of();
     private List<Effect<?, ?, ?>> effects = List.of();
@@ -118,13 +100,13 @@ public final class TransactionBuilder implements Writing {
     /// @param told the latest time that other replicas may have received
     public TransactionBuilder(
             BaseState base,
-            Predicate<List<ReadMark>> touched,
+            Surroundings surroundings,
             @Nullable View view,
             Stamp start,
             HybridTime time,
             HybridTime told) {
         this.base = base;
-        this.touched = touched;
+        this.surroundings = surroundings;
         this.view = view;
         this.time = time;
         keys = new OpenKeys(base, view, start);
@@ -159,52 +141,20 @@ public final class TransactionBuilder implements Writing {
         }
     }
 
-    public void allowLimits(Supplier<Seat> seat) {
-        this.seat = seat;
-    }
-
-    @Override
-    public @Nullable Seat seat() {
-        strongWrites().noteLimit();
-        return seat == null || view != null ? null : seat.get();
-    }
-
-    /// Allows it to become a transaction in [Parts].
-    public void allowParts() {
-        mayHaveParts = true;
-    }
-
-    /// Leaves the next dots to the parts, before its first change.
-    public void beginParts() {
-        separate();
-        var start = keys.start();
-        var first = start.first().plus(Parts.DOTS);
-        var seen =
-                view == null
-                        ? start.seen().with(first.replica(), first.counter() - 1)
-                        : start.seen();
-        keys.restart(new Stamp(first, first, seen, start.time()));
-        keys.mostChanges = Frame.MAX_DOTS_IN_PARTS;
-        hasParts = true;
-    }
-
     @Override
     public void copies(long weight) {
-        copies = true;
-        if (mayHaveParts && !hasParts) {
-            keys.mostChanges = Frame.MAX_DOTS_IN_PARTS;
-            if (weight > LARGE_COPY && next().equals(keys.start().dot())) {
-                beginParts();
-            }
+        parts().copies(weight);
+    }
+
+    public PartsRules parts() {
+        if (parts == null) {
+            parts = new PartsRules(this);
         }
+        return parts;
     }
 
     public boolean hasParts() {
-        return hasParts;
-    }
-
-    public boolean isCopy() {
-        return copies;
+        return parts != null && parts.hasBegun;
     }
 
     /// The stamp of its first change.
@@ -245,61 +195,30 @@ public final class TransactionBuilder implements Writing {
     }
 
     @Override
-    public boolean touched(List<ReadMark> looks) {
-        if (looks.isEmpty()) {
-            return false;
-        }
-        separate(); // only committed changes are remembered
-        var isLatest = view == null;
-        for (var look : looks) {
-            isLatest &= look.since().equals(keys.start().seen());
-        }
-        return !isLatest && touched.test(looks)
-                || looks.stream()
-                        .filter(ReadMark::held)
-                        .map(look -> keys.open(look.bucket(), look.key()))
-                        .anyMatch(key -> !key.newest.showsAny(rules.isOver(key), time));
-    }
-
-    @Override
-    public VectorClock seen() {
-        separate();
-        return keys.start().seen();
-    }
-
-    @Override
     public int level() {
         return base.level();
     }
 
     @Override
-    public StrongKeys strong() {
-        return base.strong();
-    }
-
-    @Override
-    public boolean isStrong() {
-        return strong().isOrigin(keys.start().dot().replica());
-    }
-
-    @Override
-    public void requireStrong() {
-        strongWrites().require();
-    }
-
-    @Override
-    public void requireStrong(Bytes bucket) {
+    public void changesAll(Bytes bucket) {
         strongWrites().require(bucket);
     }
 
     @Override
+    public RequestConditions conditions() {
+        if (conditions == null) {
+            conditions = new RequestConditions(this);
+        }
+        return conditions;
+    }
+
     public boolean wantsGroup() {
         return strongWrites != null && strongWrites.wantsGroup();
     }
 
     public StrongWrites strongWrites() {
         if (strongWrites == null) {
-            strongWrites = new StrongWrites(strong(), rules, view != null);
+            strongWrites = new StrongWrites(this);
         }
         return strongWrites;
     }
@@ -311,7 +230,7 @@ public final class TransactionBuilder implements Writing {
 
     @Override
     public boolean isOnlyWriter() {
-        return strong().group().isEmpty()
+        return base.strong().group().isEmpty()
                 && base.membership().isOnlyWriter(keys.start().dot().replica());
     }
 
@@ -331,18 +250,8 @@ public final class TransactionBuilder implements Writing {
         return rules.time.millis();
     }
 
-    @Override
-    public void holdExpiry(long moment) {
-        rules.time = moment < time.millis() ? HybridTime.at(Instant.ofEpochMilli(moment)) : time;
-    }
-
-    @Override
-    public void forbidEviction() {
-        forbidsEviction = true;
-    }
-
     public boolean mayEvict() {
-        return !forbidsEviction;
+        return conditions == null || !conditions.forbidsEviction;
     }
 
     // --- changing
@@ -361,18 +270,9 @@ public final class TransactionBuilder implements Writing {
         if (Upgrade.isAnnouncement(key)) {
             return Prepared.refused("the bucket " + Upgrade.BUCKET + " is not for clients");
         }
-        if (!strong().isEmpty()) {
-            if (StrongKeys.usesRights(operation) && isStrong()) {
-                return Prepared.refused(
-                        "a transaction on strong keys can't change a "
-                                + key.type().name()
-                                + ": use a request of its own");
-            }
-            if (noteStrong(key, operation)
-                    && key.type() == Deletions.TYPE
-                    && !keys.open(key.bucket(), key.key()).newest.has(TwoPhaseSet.TYPE)) {
-                return (Prepared<E>) resetAll(Location.of(key));
-            }
+        var replaced = base.strong().isEmpty() ? null : strongWrites().replace(key, operation);
+        if (replaced != null) {
+            return replaced;
         }
         var open = keys.open(key.bucket(), key.key());
         if (sharing != null) {
@@ -395,25 +295,6 @@ public final class TransactionBuilder implements Writing {
         return key.type() == Deletions.TYPE
                 ? delete(open, key.type(), operation)
                 : rules.update(open, key.type(), operation);
-    }
-
-    /// @return whether the operation needs the group
-    private boolean noteStrong(Key<?, ?, ?> key, Object operation) {
-        return !strong().isEmpty()
-                && strongWrites().note(keys.open(key.bucket(), key.key()), key, operation);
-    }
-
-    /// Replaces the winning deletion of a strong key, which would drop concurrently pushed
-    /// elements.
-    private Prepared<Deletions.Operation> resetAll(Location key) {
-        for (var type : types(key.bucket(), key.key())) {
-            reset(key.object(type));
-        }
-        return Prepared.as(Deletions.Operation.DELETE);
-    }
-
-    private <S extends Crdt<S, O, E>, O, E> void reset(Key<S, O, E> key) {
-        key.type().reset().ifPresent(reset -> update(key, reset));
     }
 
     /// Changes an object of the node itself, in the bucket that is closed to clients.
@@ -479,50 +360,6 @@ public final class TransactionBuilder implements Writing {
         rules.evict(key);
     }
 
-    /// Adds the changes of an update of a forgotten replica.
-    ///
-    /// @return the reasons by the place of each effect that must not be reissued; if there are any,
-    ///   the caller must not commit any part of the update
-    public SortedMap<Integer, String> reissue(Tagged<Transaction> update, ReissuedDots reissued) {
-        strongWrites().forgoGroup();
-        var refused = new TreeMap<Integer, String>();
-        var effects = update.payload().effects();
-        for (var i = 0; i < effects.size(); i++) {
-            var place = i;
-            reissue(effects.get(i), update, reissued).ifPresent(why -> refused.put(place, why));
-        }
-        return refused;
-    }
-
-    private <S extends Crdt<S, O, E>, O, E> Optional<String> reissue(
-            Effect<S, O, E> effect, Tagged<Transaction> update, ReissuedDots reissued) {
-        var then =
-                new Stamp(
-                        update.first().plus(effect.offset()),
-                        update.first(),
-                        update.seen(),
-                        update.time());
-        if (Slot.expires(effect.key().type())
-                && !base.slot(Location.of(effect.key()))
-                        .get(Deletions.TYPE)
-                        .allSeen(reissued.or(keys.start().first(), then::saw))) {
-            return Optional.of("the key was deleted, and the deletion wins");
-        }
-        var again =
-                read(effect.key())
-                        .again(effect.effect(), reissued.or(keys.start().first(), then::saw), time);
-        return switch (again) {
-            case Prepared.Refused<O>(var why) -> Optional.of(why);
-            case Prepared.Nothing<O> _ -> Optional.empty();
-            case Prepared.Effect<O>(var operation) when noteStrong(effect.key(), operation) ->
-                    Optional.of("the key is strong");
-            case Prepared.Effect<O>(var operation) ->
-                    update(effect.key(), operation) instanceof Prepared.Refused<E>(var why)
-                            ? Optional.of(why)
-                            : Optional.empty();
-        };
-    }
-
     // --- the outcome
 
     /// Ends the request.
@@ -546,6 +383,18 @@ public final class TransactionBuilder implements Writing {
 
     public List<Announcement> announced() {
         return announced;
+    }
+
+    /// The record that remembers the answer of the request, which has ended.
+    ///
+    /// @param before the clock of its replica without the transaction
+    public RequestRecord record(NamedRequest request, Bytes answer, VectorClock before) {
+        if (!answer.equals(NamedRequest.CLOCK_AS_ANSWER)) {
+            return request.record(answer);
+        }
+        var last = start().first().plus(Effect.dots(effects) - 1L);
+        var after = base.membership().abridged(before.join(VectorClock.upTo(last)));
+        return request.record(Bytes.of(ClockText.print(after)));
     }
 
     /// The missing rights of each bounded counter from which it tried to spend too much.

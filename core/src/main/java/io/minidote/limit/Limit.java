@@ -46,7 +46,7 @@ public record Limit(Location name, long most, long millis) {
     }
 
     private Intent.Outcome take(Writing writing, long cost) {
-        var seat = writing.seat();
+        var seat = writing.conditions().seat();
         if (seat == null) {
             return new Intent.Outcome.Refused(
                     "a limit can't be used in an interactive transaction or together with strong keys: use it before them");

@@ -7,7 +7,7 @@ public interface Batch {
 
     int size();
 
-    /// Whether all updates are [brief][Intent#isBrief].
+    /// Whether all updates are [brief][Intent.Facts#isBrief].
     default boolean isBrief() {
         return true;
     }

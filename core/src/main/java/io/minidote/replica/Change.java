@@ -29,7 +29,13 @@ public record Change<S extends Crdt<S, O, E>, O, E>(Key<S, O, E> key, O operatio
         return new All(List.copyOf(changes), limit);
     }
 
-    private record All(List<Change<?, ?, ?>> changes, ValueLimit limit) implements Intent {
+    private record All(List<Change<?, ?, ?>> changes, ValueLimit limit)
+            implements Intent, Intent.Facts {
+
+        @Override
+        public Facts facts() {
+            return this;
+        }
 
         @Override
         public Outcome on(Writing writing) {

@@ -16,36 +16,13 @@ public interface Intent {
 
     Outcome on(Writing writing);
 
-    /// How much memory it holds on to until it is answered, in bytes; as far as it says.
-    default long bytes() {
-        return 0;
-    }
-
-    /// The id by which the client may repeat the request without running it again; empty if it has
-    /// none.
-    default Optional<NamedRequest> request() {
-        return Optional.empty();
-    }
-
-    /// The key that it looks at first, where that is known. The processor fetches the keys of many
-    /// requests from memory together, in a fraction of the time that it takes one after the other.
-    default Optional<Location> firstKey() {
-        return Optional.empty();
-    }
-
-    /// Whether it is certain to change nothing.
-    default boolean onlyLooks() {
-        return false;
-    }
-
-    /// Whether it is done in microseconds, so that a thread with other work may do it.
-    default boolean isBrief() {
-        return false;
+    default Facts facts() {
+        return Facts.NONE;
     }
 
     /// The same intent, saying how much memory it holds on to.
     default Intent holding(long bytes) {
-        return new Labelled(this::on, bytes, request(), this);
+        return new Labelled(this::on, bytes, facts().request(), facts());
     }
 
     /// The same intent, done once under an id, whichever user and request come with it.
@@ -71,15 +48,49 @@ public interface Intent {
                                             expects.meanwhile(),
                                             expects.retry());
                         },
-                bytes(),
+                facts().bytes(),
                 Optional.of(request),
-                this);
+                facts());
     }
 
-    /// The same request with another function. It keeps [#bytes], [#request] and [#firstKey];
-    /// [#onlyLooks] and [#isBrief] are false.
+    /// The same request with another function. It keeps [Facts#bytes], [Facts#request] and
+    /// [Facts#firstKey]; [Facts#onlyLooks] and [Facts#isBrief] are false.
     default Intent instead(Function<Writing, Outcome> doing) {
-        return new Labelled(doing, bytes(), request(), this);
+        return new Labelled(doing, facts().bytes(), facts().request(), facts());
+    }
+
+    /// The facts that are needed before an intent runs. A wrapper passes them on as a whole. An
+    /// intent may implement this itself, so that they take no memory.
+    interface Facts {
+        Facts NONE = new Facts() {};
+
+        /// How much memory it holds on to until it is answered, in bytes; as far as it says.
+        default long bytes() {
+            return 0;
+        }
+
+        /// The id by which the client may repeat the request without running it again; empty if it
+        /// has none.
+        default Optional<NamedRequest> request() {
+            return Optional.empty();
+        }
+
+        /// The key that it looks at first, where that is known. The processor fetches the keys of
+        /// many requests from memory together, in a fraction of the time that it takes one after
+        /// the other.
+        default Optional<Location> firstKey() {
+            return Optional.empty();
+        }
+
+        /// Whether it is certain to change nothing.
+        default boolean onlyLooks() {
+            return false;
+        }
+
+        /// Whether it is done in microseconds, so that a thread with other work may do it.
+        default boolean isBrief() {
+            return false;
+        }
     }
 
     /// The result of an intent. Unless it is done, nothing of it has happened.

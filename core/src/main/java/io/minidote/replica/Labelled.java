@@ -6,13 +6,18 @@ import java.util.function.Function;
 
 /// An intent with the facts that are needed before it runs.
 ///
-/// @param like an intent about the same keys
+/// @param like those of an intent about the same keys
 record Labelled(
         Function<Writing, Intent.Outcome> doing,
         long bytes,
         Optional<NamedRequest> request,
-        Intent like)
-        implements Intent {
+        Intent.Facts like)
+        implements Intent, Intent.Facts {
+
+    @Override
+    public Facts facts() {
+        return this;
+    }
 
     @Override
     public Outcome on(Writing writing) {

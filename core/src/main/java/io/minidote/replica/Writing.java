@@ -25,25 +25,14 @@ public interface Writing {
     List<DataType<?, ?, ?>> types(Bytes bucket, Bytes key);
 
     /// Loads the memory of keys that are about to be used, all at once. It changes no result.
-    default void fetch(Bytes bucket, List<Bytes> keys) {}
+    void fetch(Bytes bucket, List<Bytes> keys);
 
     /// When the transaction happens, at every replica: what expires no later is not there for it.
     /// An interactive one goes by its view as well.
     HybridTime time();
 
     /// Content that expires by this time in milliseconds does not exist for the transaction.
-    default long expiredUpTo() {
-        return time().millis();
-    }
-
-    /// Lets the transaction see content that has expired after a moment: see
-    /// [io.minidote.state.ExpiryHold]. It must precede all changes, and has no effect in an
-    /// interactive transaction.
-    default void holdExpiry(long moment) {}
-
-    /// Has the request refused if it fits the memory only after an eviction. It has no effect in an
-    /// interactive transaction.
-    default void forbidEviction() {}
+    long expiredUpTo();
 
     /// The name of its next change, if the transaction happens.
     Dot next();
@@ -53,45 +42,12 @@ public interface Writing {
     /// Whether no other node can be making updates, as a member or after it was forgotten.
     boolean isOnlyWriter();
 
-    /// Null if the transaction does not run on the newest state of its replica, and so can use no
-    /// limit.
-    default @Nullable Seat seat() {
-        return null;
-    }
-
-    /// The rules of strong keys.
-    default StrongKeys strong() {
-        return StrongKeys.NONE;
-    }
-
-    /// Whether this is a strong transaction: the group orders it.
-    default boolean isStrong() {
-        return strong().isOrigin(next().replica());
-    }
-
-    /// Has the request run as a strong transaction even if it changes no strong key, because its
-    /// answer depends on one.
-    default void requireStrong() {}
-
-    /// The same if a bucket may have strong keys, for a request that changes all its keys: this
-    /// replica may not know all of them.
-    default void requireStrong(Bytes bucket) {}
-
-    /// Whether the request has to run in the group after its writes so far, or should try to.
-    default boolean wantsGroup() {
-        return false;
-    }
+    /// Declares that it changes all keys of a bucket. If the bucket may have strong keys, it has to
+    /// run as a strong transaction: this replica may not know all of them.
+    void changesAll(Bytes bucket);
 
     /// Publishes a message to subscribers at every replica, once the transaction is visible there.
     void announce(Announcement announcement);
-
-    /// True if any of these keys may have changed since it was read: it was updated (even to the
-    /// same value, even if not yet published), it expired, or the read is older than the remembered
-    /// history. Changes by this transaction do not count.
-    boolean touched(List<ReadMark> looks);
-
-    /// The clock of all earlier changes that it sees, for a [ReadMark].
-    VectorClock seen();
 
     /// The highest format level that every member accepts. A transaction writes no effect above it.
     int level();
@@ -105,8 +61,49 @@ public interface Writing {
     /// exceed `limit.transaction`.
     ///
     /// @param weight of the data, about
-    default void copies(long weight) {}
+    void copies(long weight);
 
     /// Prepares an operation as the next change. Where it is refused, the transaction is as before.
     <S extends Crdt<S, O, E>, O, E> Prepared<E> update(Key<S, O, E> key, O operation);
+
+    Conditions conditions();
+
+    /// The questions and demands that few requests have. A wrapper passes them on as a whole.
+    interface Conditions {
+
+        /// Lets the transaction see content that has expired after a moment: see
+        /// [io.minidote.state.ExpiryHold]. It must precede all changes, and has no effect in an
+        /// interactive transaction.
+        void holdExpiry(long moment);
+
+        /// Has the request refused if it fits the memory only after an eviction. It has no effect
+        /// in an interactive transaction.
+        void forbidEviction();
+
+        /// Null if the transaction does not run on the newest state of its replica, and so can use
+        /// no limit.
+        @Nullable Seat seat();
+
+        /// The rules of strong keys.
+        StrongKeys strong();
+
+        /// Whether this is a strong transaction: the group orders it.
+        boolean isStrong();
+
+        /// Has the request run as a strong transaction even if it changes no strong key, because
+        /// its answer depends on one.
+        void requireStrong();
+
+        /// Whether the request has to run in the group after its writes so far, or should try to.
+        boolean wantsGroup();
+
+        /// True if any of these keys may have changed since it was read: it was updated (even to
+        /// the same value, even if not yet published), it expired, or the read is older than the
+        /// remembered history. Changes by this transaction do not count. An interactive transaction
+        /// can't tell before its commit, and assumes a change.
+        boolean touched(List<ReadMark> looks);
+
+        /// The clock of all earlier changes that it sees, for a [ReadMark].
+        VectorClock seen();
+    }
 }

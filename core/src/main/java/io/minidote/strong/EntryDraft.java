@@ -9,11 +9,11 @@ import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
-import io.minidote.codec.ClockText;
 import io.minidote.codec.FrameCodec;
 import io.minidote.codec.GrowingFrame;
 import io.minidote.crdt.dots.Stamp;
 import io.minidote.execution.DraftedState;
+import io.minidote.execution.Surroundings;
 import io.minidote.execution.TransactionBuilder;
 import io.minidote.replica.Intent;
 import io.minidote.replica.NamedRequest;
@@ -109,7 +109,7 @@ final class EntryDraft {
     /// @return its result, a [Response], or [Intent.Outcome.Expects]; null if it has to wait for
     ///   the next entry
     @Nullable Object run(Intent intent) {
-        var request = intent.request();
+        var request = intent.facts().request();
         if (isFull || request.isPresent() && !ids.add(request.get().id())) {
             return null;
         }
@@ -120,13 +120,13 @@ final class EntryDraft {
         var builder =
                 new TransactionBuilder(
                         state,
-                        marks -> state.touched(marks) || host.touched(marks),
+                        new Surroundings(marks -> state.touched(marks) || host.touched(marks)),
                         null,
                         stamp(),
                         now,
                         host.toldTime().max(head.time()));
         builder.strongWrites().inGroup(host.stability().stable());
-        builder.holdExpiry(groupTime.millis());
+        builder.conditions().holdExpiry(groupTime.millis());
         var known = request.flatMap(named -> named.outcomeIn(host.state().answers()));
         known.ifPresent(_ -> state.readMoreThanKeys());
         var result =
@@ -165,7 +165,7 @@ final class EntryDraft {
                         : new Response.NoQuorum(rule.notInForce());
             }
         }
-        var once = request.map(named -> named.record(remembered((Bytes) result, builder)));
+        var once = request.map(named -> builder.record(named, (Bytes) result, after));
         var out = new CausalWriter(128);
         out.limit(mostBytes(host));
         var frame = new GrowingFrame(builder.start(), builder.start().seen(), head, false, out);
@@ -193,16 +193,6 @@ final class EntryDraft {
 
     private @Nullable Response exceeds() {
         return bytes > 0 ? null : tooLong(host);
-    }
-
-    private Bytes remembered(Bytes answer, TransactionBuilder builder) {
-        if (!answer.equals(NamedRequest.CLOCK_AS_ANSWER)) {
-            return answer;
-        }
-        var last =
-                builder.start().first().counter()
-                        + (builder.effects().isEmpty() ? 0 : builder.effects().getLast().offset());
-        return Bytes.of(ClockText.print(state.membership().abridged(after.with(group, last))));
     }
 
     /// Records the results of a node's calls, once for each node.

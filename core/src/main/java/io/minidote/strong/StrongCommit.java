@@ -53,7 +53,7 @@ public final class StrongCommit {
                     all.walk(
                             place,
                             Integer.MAX_VALUE,
-                            key -> writing.strong().covers(bucket, key),
+                            key -> writing.conditions().strong().covers(bucket, key),
                             (key, _) -> keys.add(key));
         } while (place != 0);
         for (var key : keys) {

@@ -2,6 +2,7 @@ package io.minidote.transaction;
 
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.Key;
+import java.util.List;
 
 /// The change of one object by a transaction, at every replica.
 ///
@@ -20,5 +21,10 @@ public record Effect<S extends Crdt<S, O, E>, O, E>(int offset, Key<S, O, E> key
     /// Whether it only removes content.
     public boolean removes() {
         return key.type().removes(effect);
+    }
+
+    /// How many dots a transaction takes: at least one, also without effects.
+    public static int dots(List<Effect<?, ?, ?>> effects) {
+        return effects.isEmpty() ? 1 : effects.getLast().offset() + 1;
     }
 }

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -64,7 +65,7 @@ class FingerprintsTest {
         }
     }
 
-    static TreeSet<String> fingerprints() {
+    private static Set<String> fingerprints() {
         var lines = new TreeSet<String>();
         DataTypes.ALL.forEach(entry -> lines.addAll(fingerprints(entry.type())));
         return lines;
@@ -148,7 +149,7 @@ class FingerprintsTest {
         try {
             return record.getConstructor(types.toArray(Class<?>[]::new)).newInstance(components);
         } catch (ReflectiveOperationException failed) {
-            throw new AssertionError("no sample of " + record, failed);
+            throw new LinkageError("no sample of " + record, failed);
         }
     }
 

@@ -149,13 +149,18 @@ class SharedTransactionTest {
                     }
 
                     @Override
-                    public Optional<Location> firstKey() {
-                        return Optional.of(Location.of(string("x")));
-                    }
+                    public Facts facts() {
+                        return new Facts() {
+                            @Override
+                            public Optional<Location> firstKey() {
+                                return Optional.of(Location.of(string("x")));
+                            }
 
-                    @Override
-                    public boolean onlyLooks() {
-                        return true;
+                            @Override
+                            public boolean onlyLooks() {
+                                return true;
+                            }
+                        };
                     }
                 };
         var read =

@@ -31,7 +31,7 @@ class StrongExpiryTest extends StrongScenario {
                         writing.update(
                                 LOCK.string(), new StringValue.Operation.Assign(Bytes.of(holder)));
             } else if (!found.value().text().equals(holder)) {
-                writing.requireStrong();
+                writing.conditions().requireStrong();
                 return new Intent.Outcome.Done(false);
             }
             var until = new Expiry.Operation.ExpireAt(writing.time().millis() + millis);

@@ -43,7 +43,7 @@ class TouchedTest {
         machine.update(
                 VectorClock.EMPTY,
                 writing -> {
-                    touched.add(writing.touched(List.of(looks)));
+                    touched.add(writing.conditions().touched(List.of(looks)));
                     return new Intent.Outcome.Done("looked");
                 });
         return touched.getFirst();
@@ -135,7 +135,7 @@ class TouchedTest {
                 writing -> {
                     var key = new Key<>(SHOP, Bytes.of("x"), AddWinsSet.TYPE);
                     var _ = writing.update(key, new AddWinsSet.Operation.Reset());
-                    assertThat(writing.touched(List.of(before))).isFalse();
+                    assertThat(writing.conditions().touched(List.of(before))).isFalse();
                     return new Intent.Outcome.Done("done");
                 });
     }

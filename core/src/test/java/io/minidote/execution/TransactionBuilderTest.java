@@ -117,7 +117,12 @@ class TransactionBuilderTest {
 
     private TransactionBuilder drafting(HybridTime time) {
         return new TransactionBuilder(
-                state, _ -> false, null, new Stamp(next(), next(), clock, time), time, time);
+                state,
+                new Surroundings(_ -> false),
+                null,
+                new Stamp(next(), next(), clock, time),
+                time,
+                time);
     }
 
     private Dot next() {
@@ -176,7 +181,9 @@ class TransactionBuilderTest {
                             new Dot(SELF, 1),
                             VectorClock.EMPTY,
                             new HybridTime(time.packed() - 1));
-            var change = new TransactionBuilder(state, _ -> false, null, early, time, time);
+            var change =
+                    new TransactionBuilder(
+                            state, new Surroundings(_ -> false), null, early, time, time);
             change.share(
                     new TransactionBuilder.Sharing() {
                         @Override

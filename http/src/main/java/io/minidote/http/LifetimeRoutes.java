@@ -134,8 +134,9 @@ final class LifetimeRoutes {
                         return new Intent.Outcome.Refused(
                                 "the user lacks the right to this update");
                     }
-                    if (writing.strong().covers(bucket, key)) {
-                        writing.requireStrong(); // this replica may not know the key yet
+                    if (writing.conditions().strong().covers(bucket, key)) {
+                        writing.conditions()
+                                .requireStrong(); // this replica may not know the key yet
                     }
                     return update.on(writing, bucket, key) instanceof Answer.Failure(var why)
                             ? new Intent.Outcome.Refused(why.replaceFirst("^ERR ", ""))

@@ -128,7 +128,7 @@ final class LockRequests {
     boolean release() {
         return run(
                         writing -> {
-                            writing.requireStrong();
+                            writing.conditions().requireStrong();
                             return ifHeld(
                                     writing,
                                     List.of(
@@ -159,7 +159,7 @@ final class LockRequests {
     private Intent strong(Intent intent) {
         return writing -> {
             for (var key : List.of(holder, fence)) {
-                if (!writing.strong().covers(key.bucket(), key.key())) {
+                if (!writing.conditions().strong().covers(key.bucket(), key.key())) {
                     return new Outcome.Refused(
                             "a lock needs strong keys, but '%s' is none: call makeStrong(\"%s\", \"%s*\") first"
                                     .formatted(
@@ -168,7 +168,7 @@ final class LockRequests {
                                             holder.key().text()));
                 }
             }
-            writing.requireStrong();
+            writing.conditions().requireStrong();
             return intent.on(writing);
         };
     }

@@ -22,8 +22,8 @@ record SingleStep<S extends Crdt<S, O, E>, O, E, R>(
         var tooLarge = admission.refusal(size, 0);
         Intent intent =
                 writing -> {
-                    if (writing.strong().covers(key.bucket(), key.key())) {
-                        writing.requireStrong();
+                    if (writing.conditions().strong().covers(key.bucket(), key.key())) {
+                        writing.conditions().requireStrong();
                     }
                     try {
                         return new Intent.Outcome.Done(step.apply(open(writing, tooLarge)));

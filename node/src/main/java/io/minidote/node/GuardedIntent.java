@@ -4,12 +4,9 @@ import io.minidote.base.Bytes;
 import io.minidote.base.Invariant.InvariantBroken;
 import io.minidote.execution.TransactionBuilder;
 import io.minidote.replica.Intent;
-import io.minidote.replica.NamedRequest;
 import io.minidote.replica.Writing;
 import io.minidote.shard.ShardMap;
 import io.minidote.shard.Slots;
-import io.minidote.state.Location;
-import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -57,27 +54,7 @@ record GuardedIntent(Intent intent, @Nullable ShardMap shards) implements Intent
     }
 
     @Override
-    public long bytes() {
-        return intent.bytes();
-    }
-
-    @Override
-    public Optional<NamedRequest> request() {
-        return intent.request();
-    }
-
-    @Override
-    public Optional<Location> firstKey() {
-        return intent.firstKey();
-    }
-
-    @Override
-    public boolean onlyLooks() {
-        return intent.onlyLooks();
-    }
-
-    @Override
-    public boolean isBrief() {
-        return intent.isBrief();
+    public Facts facts() {
+        return intent.facts();
     }
 }

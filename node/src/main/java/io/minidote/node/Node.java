@@ -295,7 +295,7 @@ public final class Node implements ReplicaAccess, AutoCloseable {
     @Override
     public void update(
             VectorClock atLeast, Instant deadline, Intent intent, Consumer<Response> answer) {
-        var call = new PendingCall(answer, intent.bytes(), System.nanoTime());
+        var call = new PendingCall(answer, intent.facts().bytes(), System.nanoTime());
         RequestQueue.update(
                 runtime,
                 call,
@@ -310,7 +310,7 @@ public final class Node implements ReplicaAccess, AutoCloseable {
     @Override
     public Runnable expect(
             VectorClock atLeast, Instant deadline, Intent intent, Consumer<Response> answer) {
-        var call = new PendingCall(answer, intent.bytes(), 0, true);
+        var call = new PendingCall(answer, intent.facts().bytes(), 0, true);
         RequestQueue.update(
                 runtime,
                 call,
@@ -406,7 +406,7 @@ public final class Node implements ReplicaAccess, AutoCloseable {
             List<Key<?, ?, ?>> unchanged,
             Intent intent,
             Consumer<Response> answer) {
-        var call = new PendingCall(answer, intent.bytes(), System.nanoTime());
+        var call = new PendingCall(answer, intent.facts().bytes(), System.nanoTime());
         RequestQueue.update(
                 runtime,
                 call,

@@ -150,7 +150,7 @@ public final class Mailbox {
 
     private static boolean isBrief(Input.Request request) {
         return request instanceof Input.Updates updates && updates.batch().isBrief()
-                || request instanceof Input.Update update && update.intent().isBrief();
+                || request instanceof Input.Update update && update.intent().facts().isBrief();
     }
 
     /// The thread that reads from a peer may carry out only these: merging a state takes seconds.

@@ -224,7 +224,7 @@ class StrongOperationsTest extends ClusterScenario {
                         nodes.get(i % 2 == 0 ? "a" : "b"),
                         VectorClock.EMPTY,
                         writing -> {
-                            if (writing.isStrong()) {
+                            if (writing.conditions().isStrong()) {
                                 threads.add(Thread.currentThread().getName());
                             }
                             return Change.all(List.of(Nodes.add("x"))).on(writing);

@@ -237,8 +237,13 @@ class MailboxTest {
                     }
 
                     @Override
-                    public boolean isBrief() {
-                        return isBrief;
+                    public Facts facts() {
+                        return new Facts() {
+                            @Override
+                            public boolean isBrief() {
+                                return isBrief;
+                            }
+                        };
                     }
                 };
         return new Input.Update(new CallId() {}, VectorClock.EMPTY, Instant.MAX, intent);

@@ -52,7 +52,7 @@ final class StrongClient {
             var changes = workload.intent(List.of());
             Intent intent =
                     writing -> {
-                        writing.requireStrong();
+                        writing.conditions().requireStrong();
                         return changes.on(writing);
                     };
             ask(at, (id, deadline) -> new Input.Update(id, seen, deadline, intent), Asker.NOBODY);

@@ -56,8 +56,9 @@ class BrokenStrongTest {
 
     private static Intent removingExpired(Intent intent) {
         return intent.instead(writing -> {
-            intent.firstKey()
-                    .filter(key -> writing.strong().covers(key.bucket(), key.key()))
+            intent.facts()
+                    .firstKey()
+                    .filter(key -> writing.conditions().strong().covers(key.bucket(), key.key()))
                     .ifPresent(((TransactionBuilder) writing)::endLife);
             return intent.on(writing);
         });

@@ -29,7 +29,7 @@ class LimitsTest {
                                                         var atLeast,
                                                         var deadline,
                                                         var intent)
-                                        && intent.request().isEmpty()
+                                        && intent.facts().request().isEmpty()
                                 ? new Input.Update(
                                         id,
                                         atLeast,

@@ -3,7 +3,6 @@ package io.minidote.doors.redis.command;
 import io.minidote.base.Bytes;
 import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
-import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.Key;
@@ -13,12 +12,9 @@ import io.minidote.doors.heap.HeapFull;
 import io.minidote.doors.heap.HeapMeter;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.execution.InteractiveTransaction;
-import io.minidote.membership.Seat;
 import io.minidote.replica.Intent;
-import io.minidote.replica.ReadMark;
 import io.minidote.replica.Writing;
 import io.minidote.state.Bucket;
-import io.minidote.state.StrongKeys;
 import io.minidote.transaction.Announcement;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -143,8 +139,8 @@ public class Attempt implements Writing, ReadContext {
     }
 
     @Override
-    public VectorClock seen() {
-        return writing.seen();
+    public boolean isOnlyWriter() {
+        return writing.isOnlyWriter();
     }
 
     @Override
@@ -163,39 +159,19 @@ public class Attempt implements Writing, ReadContext {
     }
 
     @Override
-    public void forbidEviction() {
-        writing.forbidEviction();
-    }
-
-    @Override
-    public void holdExpiry(long moment) {
-        writing.holdExpiry(moment);
-    }
-
-    @Override
     public void announce(Announcement announcement) {
         writing.announce(announcement);
         changes++;
     }
 
     @Override
-    public boolean touched(List<ReadMark> looks) {
-        return writing.touched(looks);
+    public Conditions conditions() {
+        return writing.conditions();
     }
 
     @Override
-    public StrongKeys strong() {
-        return writing.strong();
-    }
-
-    @Override
-    public void requireStrong() {
-        writing.requireStrong();
-    }
-
-    @Override
-    public void requireStrong(Bytes bucket) {
-        writing.requireStrong(bucket);
+    public void changesAll(Bytes bucket) {
+        writing.changesAll(bucket);
     }
 
     @Override
@@ -210,16 +186,6 @@ public class Attempt implements Writing, ReadContext {
             FreeHeap.require(HEAP_OF_COPIES * copied);
         }
         writing.copies(weight);
-    }
-
-    @Override
-    public boolean isOnlyWriter() {
-        return writing.isOnlyWriter();
-    }
-
-    @Override
-    public @Nullable Seat seat() {
-        return writing.seat();
     }
 
     @Override

@@ -101,7 +101,7 @@ public final class Databases {
             return Errors.SYNTAX;
         }
         for (var bucket : buckets) {
-            writing.requireStrong(bucket);
+            writing.changesAll(bucket);
             var all = keys(writing.bucket(bucket));
             for (var key : all) {
                 if (writing.types(bucket, key).stream().anyMatch(type -> type.reset().isEmpty())) {

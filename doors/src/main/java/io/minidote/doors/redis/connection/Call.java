@@ -12,7 +12,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// A command or a transaction as the [Intent] that the writer runs, in a batch or alone.
-abstract class Call implements Intent, Forwardable {
+abstract class Call implements Intent, Intent.Facts, Forwardable {
 
     private static final Outcome NOT_RUN = new Outcome.Refused("it was given up");
 
@@ -51,6 +51,11 @@ abstract class Call implements Intent, Forwardable {
 
     final void leaveBatch() {
         batch = null;
+    }
+
+    @Override
+    public final Facts facts() {
+        return this;
     }
 
     @Override

@@ -215,7 +215,7 @@ final class DatabaseFlush {
 
     private Intent.Outcome takeAway(Writing writing, Pass from, List<Bytes> keys) {
         if (from.isStrong()) {
-            writing.requireStrong(); // a key may have expired only at this replica
+            writing.conditions().requireStrong(); // a key may have expired only at this replica
         }
         var bucket = from.bucket();
         var gone = 0;

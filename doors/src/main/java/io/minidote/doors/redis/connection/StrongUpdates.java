@@ -29,12 +29,12 @@ final class StrongUpdates implements Asker {
 
         @Override
         public boolean isBrief() {
-            return intent.isBrief();
+            return intent.facts().isBrief();
         }
 
         @Override
         public long bytes() {
-            return intent.bytes();
+            return intent.facts().bytes();
         }
 
         @Override
@@ -77,7 +77,7 @@ final class StrongUpdates implements Asker {
         return pipeline.offer(
                 new Single(intent),
                 calls,
-                sender(client.replyMode().protocol(), intent.request()),
+                sender(client.replyMode().protocol(), intent.facts().request()),
                 response -> {
                     var each = (Response.UpdatedEach) response;
                     var result = each.results().getFirst();
@@ -100,7 +100,7 @@ final class StrongUpdates implements Asker {
         if (limit.isEmpty() && offer(List.of(call), intent, answer)) {
             return () -> {};
         }
-        var sender = sender(client.replyMode().protocol(), intent.request());
+        var sender = sender(client.replyMode().protocol(), intent.facts().request());
         return new StrongWait(this, call, intent, sender, limit.orElse(Duration.ZERO), answer)
                 .begin();
     }

@@ -35,7 +35,7 @@ final class WatchCall extends Call {
     /// Whether a key of these calls may have changed. It may if the writer has refused a call.
     static boolean touched(List<WatchCall> calls, Writing writing) {
         var all = marks(calls);
-        return all == null || writing.touched(all);
+        return all == null || writing.conditions().touched(all);
     }
 
     /// The marks of these calls; null if one of them has not run.
@@ -53,7 +53,7 @@ final class WatchCall extends Call {
 
     @Override
     Outcome run(Writing writing, Optional<User> user) {
-        return new Outcome.Done(mark(writing.seen(), writing::types));
+        return new Outcome.Done(mark(writing.conditions().seen(), writing::types));
     }
 
     /// Marks the keys in the published view.

@@ -120,7 +120,7 @@ public final class Moves {
     }
 
     private static List<Content> contents(Writing writing, Bytes bucket) {
-        writing.requireStrong(bucket);
+        writing.changesAll(bucket);
         return Databases.keys(writing.bucket(bucket)).stream()
                 .map(key -> content(writing, bucket, key))
                 .toList();

@@ -128,7 +128,7 @@ public final class Ingest {
 
     /// Another replica may not have the newest position, and would apply items again.
     private static String obstacle(Writing writing) {
-        if (writing.isStrong()) {
+        if (writing.conditions().isStrong()) {
             return "it has strong keys: add their rule after the import";
         }
         var replica = get(writing, REPLICA).text();
@@ -164,7 +164,7 @@ public final class Ingest {
         if (wrong.isPresent() || cursor < 0 || cursor >= Bucket.PLACES) {
             return wrong.orElse(Errors.NOT_AN_INTEGER);
         }
-        writing.holdExpiry(0);
+        writing.conditions().holdExpiry(0);
         var bucket = request.word(3);
         var keys = new ArrayList<Bytes>();
         var next = writing.bucket(bucket).walk(cursor, CLEARED_KEYS, (key, _) -> keys.add(key));
@@ -190,11 +190,11 @@ public final class Ingest {
                 return Answer.error(
                         "commands can be imported once all members run this release: see minidote status");
             }
-            writing.holdExpiry(hold.getAsLong());
+            writing.conditions().holdExpiry(hold.getAsLong());
             var until = writing.time().millis() + LONGEST_BREAK.toMillis();
             put(writing, ExpiryHold.KEY, new ExpiryHold(hold.getAsLong(), until).bytes());
         }
-        writing.forbidEviction();
+        writing.conditions().forbidEviction();
         put(writing, POSITION, request.word(3));
         put(writing, REPLICA, Bytes.of(writing.next().replica().toString()));
         try {

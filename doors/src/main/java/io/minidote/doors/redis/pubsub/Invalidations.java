@@ -262,7 +262,7 @@ public final class Invalidations {
     public Intent attributed(long id, Intent intent) {
         return asksForAuthors
                 ? intent.instead(writing -> {
-                    if (writing.isStrong()) {
+                    if (writing.conditions().isStrong()) {
                         return intent.on(writing);
                     }
                     var first = writing.next();

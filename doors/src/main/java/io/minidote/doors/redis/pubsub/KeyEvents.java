@@ -114,7 +114,7 @@ public final class KeyEvents {
     /// Attributes the next changes to this command. An interactive or strong transaction has no
     /// final dots yet.
     public void note(Writing writing, Command command, Request request) {
-        if (wantsChanges && !Attempt.isInteractive(writing) && !writing.isStrong()) {
+        if (wantsChanges && !Attempt.isInteractive(writing) && !writing.conditions().isStrong()) {
             said.note(writing.next(), new Said(command, request));
         }
     }

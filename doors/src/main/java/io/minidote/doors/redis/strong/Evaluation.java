@@ -96,7 +96,8 @@ public final class Evaluation implements Function<Bytes, Intent> {
             return attempt.outcome(answer instanceof Answer.Later ? Answer.NO_ARRAY : answer);
         }
         if (forwarded.kind() == Forwarded.Kind.UNWATCHABLE
-                || !forwarded.watched().isEmpty() && writing.touched(forwarded.watched())) {
+                || !forwarded.watched().isEmpty()
+                        && writing.conditions().touched(forwarded.watched())) {
             return new Intent.Outcome.Done(Answer.NO_ARRAY);
         }
         var answers = new ArrayList<Answer>();

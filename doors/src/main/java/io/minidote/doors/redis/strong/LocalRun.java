@@ -65,7 +65,7 @@ final class LocalRun implements Batch {
             var outcome =
                     step.intent.on(
                             step.placement == Placement.TRIED ? Probe.diverting(writing) : writing);
-            if (!writing.wantsGroup()) {
+            if (!writing.conditions().wantsGroup()) {
                 return outcome;
             }
             wantsGroup = true;

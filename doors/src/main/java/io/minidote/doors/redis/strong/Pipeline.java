@@ -156,7 +156,7 @@ public final class Pipeline {
             } else if (step.placement != Placement.EITHER) {
                 break;
             }
-            bytes += step.intent.bytes();
+            bytes += step.intent.facts().bytes();
         }
         return count;
     }

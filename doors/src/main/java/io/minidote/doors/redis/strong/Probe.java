@@ -43,17 +43,18 @@ public final class Probe extends Attempt {
     /// Prepares a write of an interactive transaction. If it would run at the leader by itself, the
     /// commit needs the group, even if the write finds nothing to change.
     public static Attempt interactive(Writing writing, Command command, Request request) {
-        if (writing.strong().isEmpty()) {
+        if (writing.conditions().strong().isEmpty()) {
             return new Attempt(writing);
         }
         var context = ReadContext.of(writing);
-        var placement = Placement.of(command, request, writing.strong(), context, false);
+        var placement =
+                Placement.of(command, request, writing.conditions().strong(), context, false);
         if (placement == Placement.LEADER) {
-            writing.requireStrong();
+            writing.conditions().requireStrong();
         } else if (placement == Placement.TRIED
-                && Placement.of(command, request, writing.strong(), context, true)
+                && Placement.of(command, request, writing.conditions().strong(), context, true)
                         == Placement.LEADER) {
-            return new Probe(writing, writing::requireStrong);
+            return new Probe(writing, writing.conditions()::requireStrong);
         }
         return new Attempt(writing);
     }
@@ -77,15 +78,15 @@ public final class Probe extends Attempt {
     }
 
     @Override
-    public void requireStrong(Bytes bucket) {
-        if (strong().coversAny(bucket)) {
+    public void changesAll(Bytes bucket) {
+        if (conditions().strong().coversAny(bucket)) {
             onStrongKey.run();
         }
-        super.requireStrong(bucket);
+        super.changesAll(bucket);
     }
 
     private void check(Bytes bucket, Bytes key) {
-        if (strong().covers(bucket, key)) {
+        if (conditions().strong().covers(bucket, key)) {
             onStrongKey.run();
         }
     }

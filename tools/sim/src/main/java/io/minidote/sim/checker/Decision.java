@@ -75,9 +75,9 @@ public record Decision(Kind kind, String token) {
     public Intent intent(Function<StrongKeys, String> eras) {
         return writing -> {
             if (kind != Kind.PUSH) {
-                writing.requireStrong();
+                writing.conditions().requireStrong();
             }
-            var era = eras.apply(writing.strong());
+            var era = eras.apply(writing.conditions().strong());
             return new Intent.Outcome.Done(Bytes.of(era + " " + run(writing, era).text()));
         };
     }

@@ -27,7 +27,12 @@ public record MortalQueue(int number) {
     private static final Intent.Outcome NONE = new Intent.Outcome.Done(new Kept(List.of()));
 
     /// An intent that names the key of the queue.
-    private record OfQueue(Location key, Intent intent) implements Intent {
+    private record OfQueue(Location key, Intent intent) implements Intent, Intent.Facts {
+        @Override
+        public Facts facts() {
+            return this;
+        }
+
         @Override
         public Outcome on(Writing writing) {
             return intent.on(writing);
@@ -55,7 +60,7 @@ public record MortalQueue(int number) {
     /// Adds an element, and gives the life, unless that has happened.
     public Intent create(Bytes element, long millis) {
         return writing -> {
-            writing.requireStrong();
+            writing.conditions().requireStrong();
             if (!writing.read(end().string()).exists()) {
                 var until = writing.time().millis() + millis;
                 var _ = addition(writing, element).on(writing);
@@ -71,7 +76,7 @@ public record MortalQueue(int number) {
     /// Removes the life if it has not ended. That keeps all elements.
     public Intent persist() {
         return writing -> {
-            writing.requireStrong();
+            writing.conditions().requireStrong();
             if (!writing.read(key().expiry()).exists()) {
                 return NONE;
             }

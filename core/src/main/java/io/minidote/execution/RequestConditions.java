@@ -1,0 +1,88 @@
+package io.minidote.execution;
+
+import io.minidote.clock.HybridTime;
+import io.minidote.clock.VectorClock;
+import io.minidote.membership.Seat;
+import io.minidote.replica.ReadMark;
+import io.minidote.replica.Writing;
+import io.minidote.state.StrongKeys;
+import java.time.Instant;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The conditions of the request in a [TransactionBuilder].
+public final class RequestConditions implements Writing.Conditions {
+
+    private final TransactionBuilder request;
+    boolean holdsExpiry = true;
+    boolean forbidsEviction;
+
+    RequestConditions(TransactionBuilder request) {
+        this.request = request;
+    }
+
+    @Override
+    public void holdExpiry(long moment) {
+        var now = request.time();
+        request.rules.time =
+                holdsExpiry && moment < now.millis()
+                        ? HybridTime.at(Instant.ofEpochMilli(moment))
+                        : now;
+    }
+
+    @Override
+    public void forbidEviction() {
+        forbidsEviction = true;
+    }
+
+    @Override
+    public @Nullable Seat seat() {
+        request.strongWrites().noteLimit();
+        var seat = request.surroundings.seat();
+        return seat == null || request.view != null ? null : seat.get();
+    }
+
+    @Override
+    public StrongKeys strong() {
+        return request.base.strong();
+    }
+
+    @Override
+    public boolean isStrong() {
+        return strong().isOrigin(request.start().dot().replica());
+    }
+
+    @Override
+    public void requireStrong() {
+        request.strongWrites().require();
+    }
+
+    @Override
+    public boolean wantsGroup() {
+        return request.wantsGroup();
+    }
+
+    @Override
+    public boolean touched(List<ReadMark> looks) {
+        if (looks.isEmpty()) {
+            return false;
+        }
+        var seen = seen(); // only committed changes are remembered
+        var isLatest = request.view == null;
+        for (var look : looks) {
+            isLatest &= look.since().equals(seen);
+        }
+        return !isLatest && request.surroundings.touched().test(looks)
+                || looks.stream()
+                        .filter(ReadMark::held)
+                        .map(look -> request.keys.open(look.bucket(), look.key()))
+                        .anyMatch(key ->
+                                !key.newest.showsAny(request.rules.isOver(key), request.time()));
+    }
+
+    @Override
+    public VectorClock seen() {
+        request.separate();
+        return request.start().seen();
+    }
+}

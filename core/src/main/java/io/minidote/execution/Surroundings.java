@@ -1,0 +1,25 @@
+package io.minidote.execution;
+
+import io.minidote.membership.Seat;
+import io.minidote.replica.ReadMark;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// The facts of a replica beyond its state that a request may ask for.
+///
+/// @param touched whether one of these keys has been changed since it was read
+/// @param seat null if requests can use no limit
+/// @param allowsParts whether a transaction may be logged in [Parts]
+public record Surroundings(
+        Predicate<List<ReadMark>> touched,
+        @Nullable Supplier<Seat> seat,
+        BooleanSupplier allowsParts) {
+
+    /// Without limits and parts.
+    public Surroundings(Predicate<List<ReadMark>> touched) {
+        this(touched, null, () -> false);
+    }
+}
