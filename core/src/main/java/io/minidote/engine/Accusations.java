@@ -4,6 +4,7 @@ import io.minidote.base.Durations;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.ReplicaId;
+import io.minidote.engine.context.ReplicaContext;
 import io.minidote.replica.Faults;
 import io.minidote.state.View;
 import io.minidote.transaction.Transaction;

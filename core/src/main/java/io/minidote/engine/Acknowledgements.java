@@ -1,6 +1,7 @@
 package io.minidote.engine;
 
 import io.minidote.clock.VectorClock;
+import io.minidote.engine.context.ReplicaContext;
 import io.minidote.replica.Action;
 import io.minidote.replica.Input;
 import io.minidote.replica.Response;

@@ -7,6 +7,7 @@ import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.Dot;
 import io.minidote.clock.ReplicaId;
 import io.minidote.codec.BriefCodec;
+import io.minidote.engine.context.ReplicaContext;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;

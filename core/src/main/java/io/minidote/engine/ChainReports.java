@@ -4,6 +4,7 @@ import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.Dot;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
+import io.minidote.engine.context.ReplicaContext;
 import io.minidote.replica.Faults;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,8 @@
 package io.minidote.engine;
 
 import io.minidote.clock.VectorClock;
+import io.minidote.engine.context.ReplicaContext;
+import io.minidote.engine.write.Writer;
 import io.minidote.replica.Action;
 import io.minidote.replica.CallId;
 import io.minidote.replica.Input;

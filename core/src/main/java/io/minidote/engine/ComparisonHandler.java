@@ -15,6 +15,7 @@ import io.minidote.comparison.ComparisonSettings;
 import io.minidote.comparison.ComparisonStatus;
 import io.minidote.comparison.HashJob;
 import io.minidote.comparison.Participant;
+import io.minidote.engine.context.ReplicaContext;
 import io.minidote.execution.Parts;
 import io.minidote.replica.Action;
 import io.minidote.replica.CallId;

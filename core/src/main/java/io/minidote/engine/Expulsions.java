@@ -1,5 +1,7 @@
 package io.minidote.engine;
 
+import io.minidote.engine.context.ReplicaContext;
+import io.minidote.engine.write.Writer;
 import io.minidote.membership.Bans;
 import io.minidote.membership.Upgrade;
 import io.minidote.replica.Input;

@@ -1,5 +1,7 @@
 package io.minidote.engine;
 
+import io.minidote.engine.context.ReplicaContext;
+import io.minidote.engine.write.Writer;
 import io.minidote.replica.Faults;
 import io.minidote.replica.Input;
 import java.time.Instant;

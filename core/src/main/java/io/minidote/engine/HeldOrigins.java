@@ -5,6 +5,7 @@ import io.minidote.base.Invariant;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.Dot;
 import io.minidote.clock.ReplicaId;
+import io.minidote.engine.context.ReplicaContext;
 import io.minidote.replica.Faults;
 import io.minidote.transaction.Transaction;
 import java.util.List;

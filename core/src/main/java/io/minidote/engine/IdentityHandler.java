@@ -5,6 +5,8 @@ import io.minidote.broadcast.PeerMessage.Phase;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.LastWriterWinsRegister;
+import io.minidote.engine.context.ReplicaContext;
+import io.minidote.engine.write.Writer;
 import io.minidote.membership.Runs;
 import io.minidote.replica.Action;
 import io.minidote.transaction.Effect;

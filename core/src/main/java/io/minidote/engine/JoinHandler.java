@@ -5,6 +5,8 @@ import io.minidote.broadcast.PeerMessage;
 import io.minidote.broadcast.PeerMessage.Phase;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
+import io.minidote.engine.context.ReplicaContext;
+import io.minidote.engine.write.Writer;
 import io.minidote.membership.JoinDecision;
 import io.minidote.transaction.Transaction;
 import java.time.Instant;

@@ -2,6 +2,8 @@ package io.minidote.engine;
 
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.VectorClock;
+import io.minidote.engine.context.ReplicaContext;
+import io.minidote.engine.write.Writer;
 import io.minidote.limit.Demand;
 import io.minidote.membership.Seat;
 import io.minidote.transaction.Transaction;

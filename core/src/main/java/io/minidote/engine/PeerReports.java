@@ -5,6 +5,8 @@ import io.minidote.broadcast.Stability;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
+import io.minidote.engine.context.ReplicaContext;
+import io.minidote.engine.write.Writer;
 import io.minidote.membership.Release;
 import io.minidote.membership.Runs;
 import java.time.Duration;

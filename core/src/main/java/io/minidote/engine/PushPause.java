@@ -1,5 +1,6 @@
 package io.minidote.engine;
 
+import io.minidote.engine.context.Outbox;
 import java.time.Duration;
 import java.time.Instant;
 

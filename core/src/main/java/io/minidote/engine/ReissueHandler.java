@@ -6,6 +6,8 @@ import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.crdt.dots.Stamp;
+import io.minidote.engine.context.ReplicaContext;
+import io.minidote.engine.write.Writer;
 import io.minidote.execution.ReissuedDots;
 import io.minidote.execution.Surroundings;
 import io.minidote.execution.TransactionBuilder;

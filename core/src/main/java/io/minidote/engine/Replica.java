@@ -10,6 +10,8 @@ import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.SharedIds;
 import io.minidote.codec.FrameCodec;
+import io.minidote.engine.context.ReplicaContext;
+import io.minidote.engine.write.Writer;
 import io.minidote.execution.Parts;
 import io.minidote.membership.JoinDecision;
 import io.minidote.replica.Action;

@@ -6,6 +6,8 @@ import io.minidote.broadcast.PeerMessage.Phase;
 import io.minidote.clock.ReplicaId;
 import io.minidote.crdt.BoundedCounter;
 import io.minidote.crdt.Key;
+import io.minidote.engine.context.ReplicaContext;
+import io.minidote.engine.write.Writer;
 import io.minidote.replica.Change;
 import io.minidote.state.Location;
 import java.time.Instant;

@@ -1,6 +1,8 @@
 package io.minidote.engine;
 
 import io.minidote.crdt.Key;
+import io.minidote.engine.context.ReplicaContext;
+import io.minidote.engine.write.Writer;
 import io.minidote.replica.Response;
 import io.minidote.replica.StrongStatus;
 import io.minidote.state.StrongFact;

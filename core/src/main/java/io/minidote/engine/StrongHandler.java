@@ -5,6 +5,9 @@ import io.minidote.broadcast.Tagged;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Key;
+import io.minidote.engine.context.BatchItem;
+import io.minidote.engine.context.ReplicaContext;
+import io.minidote.engine.write.Writer;
 import io.minidote.execution.TransactionBuilder;
 import io.minidote.replica.Action;
 import io.minidote.replica.CallId;
@@ -209,7 +212,7 @@ final class StrongHandler implements Writer.StrongPath {
             List<Key<?, ?, ?>> unchanged) {
         var writes = drafted.strongWrites();
         if (!writes.needsGroup()
-                && (id instanceof BatchPart || writes.usesRights() || !takesCalls())) {
+                && (id instanceof BatchItem || writes.usesRights() || !takesCalls())) {
             writer.endShared();
             return Optional.of(withoutGroup(intent));
         }
@@ -227,8 +230,8 @@ final class StrongHandler implements Writer.StrongPath {
     }
 
     private void run(CallId id, Intent intent) {
-        if (id instanceof BatchPart part) { // the later parts would overtake it
-            part.answer(new Response.NoQuorum("a key has just become strong: try again"));
+        if (id instanceof BatchItem item) { // the later items would overtake it
+            item.answer(new Response.NoQuorum("a key has just become strong: try again"));
             return;
         }
         var to = admit(id, refusal -> answer(id, refusal));

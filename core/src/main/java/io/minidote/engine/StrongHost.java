@@ -9,6 +9,8 @@ import io.minidote.broadcast.Stability;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
+import io.minidote.engine.context.ReplicaContext;
+import io.minidote.engine.write.Writer;
 import io.minidote.execution.TransactionBuilder;
 import io.minidote.execution.WorkingState;
 import io.minidote.replica.Action;

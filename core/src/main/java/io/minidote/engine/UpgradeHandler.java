@@ -2,6 +2,8 @@ package io.minidote.engine;
 
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.ReplicaId;
+import io.minidote.engine.context.ReplicaContext;
+import io.minidote.engine.write.Writer;
 import io.minidote.membership.Release;
 import io.minidote.membership.Upgrade;
 import java.util.LinkedHashMap;

@@ -1,7 +1,7 @@
 package io.minidote.execution;
 
 import io.minidote.broadcast.Frame;
-import io.minidote.crdt.Stamp;
+import io.minidote.crdt.dots.Stamp;
 
 /// Decides whether a request becomes a transaction in [Parts], and leaves the dots for them.
 public final class PartsRules {

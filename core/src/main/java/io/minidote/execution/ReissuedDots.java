@@ -6,7 +6,7 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.Deletions;
 import io.minidote.crdt.Prepared;
-import io.minidote.crdt.Stamp;
+import io.minidote.crdt.dots.Stamp;
 import io.minidote.state.Location;
 import io.minidote.state.Slot;
 import io.minidote.transaction.Effect;

@@ -121,7 +121,7 @@ public final class TransactionBuilder implements Writing {
         keys.settled = settled;
     }
 
-    /// Makes it a part of a transaction that has earlier requests.
+    /// Makes it a section of a transaction that has earlier requests.
     ///
     /// @param place that of its first change
     public void share(Sharing earlier, int place) {

@@ -540,7 +540,7 @@ public final class WorkingState implements BaseState {
         newNames.endTransaction();
     }
 
-    /// Drops the part of it that is due at the end of a step: see [Stabilizer].
+    /// Drops the share of it that is due at the end of a step: see [Stabilizer].
     ///
     /// @return whether anything was dropped
     public boolean stabilize(VectorClock stable, VectorClock delivered, Instant now) {

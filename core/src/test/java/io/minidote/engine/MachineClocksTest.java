@@ -9,6 +9,7 @@ import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.LastWriterWinsRegister;
 import io.minidote.engine.Cluster.Machine;
+import io.minidote.engine.context.MachineClocks;
 import io.minidote.replica.Action;
 import io.minidote.replica.Change;
 import io.minidote.replica.ClockComparison;

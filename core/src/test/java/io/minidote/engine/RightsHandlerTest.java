@@ -15,6 +15,7 @@ import io.minidote.crdt.BoundedCounter.Operation;
 import io.minidote.crdt.Key;
 import io.minidote.engine.Cluster.Machine;
 import io.minidote.engine.Cluster.Message;
+import io.minidote.engine.context.RightsDemand;
 import io.minidote.membership.Membership;
 import io.minidote.replica.Change;
 import io.minidote.replica.Input;

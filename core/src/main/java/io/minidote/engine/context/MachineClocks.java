@@ -1,4 +1,4 @@
-package io.minidote.engine;
+package io.minidote.engine.context;
 
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.ReplicaId;
@@ -28,10 +28,10 @@ import java.util.function.Predicate;
 /// Reports may wait for minutes while a node is down, paused or starting. So a clock that looks
 /// late is believed only when further reports confirm it. The first report of a peer counts for the
 /// cluster's time at once, because this machine's clock may be ahead, but it causes no warning.
-final class MachineClocks {
+public final class MachineClocks {
 
     /// The largest difference that the network may explain: such clocks count as equal.
-    static final Duration CLOSE = Duration.ofSeconds(1);
+    public static final Duration CLOSE = Duration.ofSeconds(1);
 
     /// Time for which the message with the latest clock of a peer counts.
     private static final Duration BEST_FOR = Duration.ofSeconds(5);
@@ -122,7 +122,7 @@ final class MachineClocks {
         return Duration.between(steadyTime, clock);
     }
 
-    static boolean isFar(Duration difference) {
+    public static boolean isFar(Duration difference) {
         // Each turn asks this, and Duration.abs computes with BigDecimal.
         return difference.compareTo(CLOSE) > 0 || difference.plus(CLOSE).isNegative();
     }
@@ -167,7 +167,7 @@ final class MachineClocks {
     }
 
     /// Handles a peer's report of its clock.
-    void heard(ReplicaId from, PeerMessage.TimeOfDay theirs) {
+    public void heard(ReplicaId from, PeerMessage.TimeOfDay theirs) {
         var ahead = Duration.between(steadyTime, theirs.clock());
         var agreed = theirs.agreed().map(time -> Duration.between(steadyTime, time));
         earliest = ahead.compareTo(earliest) < 0 ? ahead : earliest;
@@ -214,13 +214,13 @@ final class MachineClocks {
     }
 
     /// The cluster's time of day.
-    Instant now() {
+    public Instant now() {
         return steadyTime.plus(ahead);
     }
 
     /// The time of day at a peer, less the delay of its messages. It is the cluster's time if the
     /// peer's clock is unknown or wrong.
-    Instant at(ReplicaId peer) {
+    public Instant at(ReplicaId peer) {
         var heard = peers.get(peer);
         return heard == null || isFar(heard.ahead().minus(ahead))
                 ? now()
@@ -228,7 +228,7 @@ final class MachineClocks {
     }
 
     /// How far the cluster's time is ahead of this machine's clock.
-    Duration correction() {
+    public Duration correction() {
         return ahead.minus(own());
     }
 
@@ -238,12 +238,12 @@ final class MachineClocks {
     }
 
     /// The report of this machine's clock to peers.
-    PeerMessage.TimeOfDay message() {
+    public PeerMessage.TimeOfDay message() {
         return new PeerMessage.TimeOfDay(clock, agreed.map(steadyTime::plus));
     }
 
     /// Compares the confirmed clocks, for warnings and metrics.
-    ClockComparison compare(ReplicaId self, Duration maxDrift) {
+    public ClockComparison compare(ReplicaId self, Duration maxDrift) {
         var all = new TreeMap<ReplicaId, Duration>();
         peers.forEach((peer, heard) -> {
             if (heard.isConfirmed()) {

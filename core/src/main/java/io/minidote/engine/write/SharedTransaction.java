@@ -1,4 +1,4 @@
-package io.minidote.engine;
+package io.minidote.engine.write;
 
 import static java.util.Objects.requireNonNull;
 
@@ -11,6 +11,8 @@ import io.minidote.clock.HybridTime;
 import io.minidote.clock.VectorClock;
 import io.minidote.codec.GrowingFrame;
 import io.minidote.crdt.dots.Stamp;
+import io.minidote.engine.context.BatchItem;
+import io.minidote.engine.context.ReplicaContext;
 import io.minidote.execution.Surroundings;
 import io.minidote.execution.TransactionBuilder;
 import io.minidote.replica.CallId;
@@ -224,8 +226,8 @@ final class SharedTransaction implements TransactionBuilder.Sharing {
     }
 
     void updated(CallId id, Object result) {
-        if (id instanceof BatchPart part) {
-            part.done(result);
+        if (id instanceof BatchItem item) {
+            item.done(result);
         } else {
             answer(id, clock -> new Response.Updated(clock, result));
         }

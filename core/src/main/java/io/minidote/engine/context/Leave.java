@@ -1,4 +1,4 @@
-package io.minidote.engine;
+package io.minidote.engine.context;
 
 import io.minidote.clock.VectorClock;
 import io.minidote.replica.CallId;
@@ -13,4 +13,4 @@ import java.time.Instant;
 ///
 /// @param needed what the reachable members must have before the next step
 /// @param rebuilds whether the node starts over after it has left
-record Leave(CallId id, Instant deadline, VectorClock needed, boolean rebuilds) {}
+public record Leave(CallId id, Instant deadline, VectorClock needed, boolean rebuilds) {}

@@ -1,4 +1,4 @@
-package io.minidote.engine;
+package io.minidote.engine.context;
 
 import io.minidote.base.Invariant;
 import io.minidote.broadcast.Frame;
@@ -21,10 +21,10 @@ import java.util.List;
 /// A step lists frames for the log. The loop appends them and steps the replica again with the
 /// number of persisted frames. That step releases the new view first, then the replies, and then
 /// the transactions that peers may get.
-final class Outbox {
+public final class Outbox {
 
     /// The maximum that a frame takes in the log beside its bytes.
-    static final int FRAME_OVERHEAD = 192;
+    public static final int FRAME_OVERHEAD = 192;
 
     /// The held actions of one step, which leave together.
     private record Held(long untilPersisted, List<Action> actions) {}
@@ -36,7 +36,7 @@ final class Outbox {
     private List<Action> actions = new ArrayList<>();
 
     /// The hashes of all frames in the log, and of those before it.
-    final HashChains chains = new HashChains();
+    public final HashChains chains = new HashChains();
 
     private final Deque<Held> held = new ArrayDeque<>();
 
@@ -59,7 +59,7 @@ final class Outbox {
     /// The bytes that the log can take for certain.
     private long room;
 
-    /// The part of them that is reserved for removals.
+    /// The share of them that is reserved for removals.
     private long reserve;
 
     /// The bytes of the frames that are listed in [#actions], which the log does not have yet.
@@ -79,31 +79,31 @@ final class Outbox {
         return published;
     }
 
-    long appended() {
+    public long appended() {
         return appended;
     }
 
-    long room() {
+    public long room() {
         return room;
     }
 
-    long reserve() {
+    public long reserve() {
         return reserve;
     }
 
     /// Whether frames are listed that the log does not have yet.
-    boolean hasListed() {
+    public boolean hasListed() {
         return listed > 0;
     }
 
     /// @param bytes the room of the log, without the listed frames
-    void room(long bytes, long reserve) {
+    public void room(long bytes, long reserve) {
         room = bytes - listed;
         this.reserve = reserve;
     }
 
     /// Sets the room to its value before frames for which the log will grow.
-    void restoreRoom(long bytes) {
+    public void restoreRoom(long bytes) {
         room = bytes;
     }
 
@@ -114,17 +114,17 @@ final class Outbox {
     }
 
     /// Counts a replayed frame, which is in the log already.
-    void replayed() {
+    public void replayed() {
         appended++;
         persisted++;
     }
 
     /// True if nothing waits for the disk, or for the end of a [PushPause].
-    boolean isEmpty() {
+    public boolean isEmpty() {
         return held.isEmpty() && holding.isEmpty() && unsent.isEmpty();
     }
 
-    void persisted(long appends) {
+    public void persisted(long appends) {
         Invariant.check(
                 appends >= persisted && appends <= appended,
                 "%s frames are persisted, but it was %s, and %s were appended",
@@ -134,7 +134,7 @@ final class Outbox {
         persisted = appends;
     }
 
-    void append(Frame frame) {
+    public void append(Frame frame) {
         actions.add(new Action.Append(frame));
         chains.add(frame);
         appended++;
@@ -150,7 +150,7 @@ final class Outbox {
     }
 
     /// The length of the transactions that [#takeSendable] would return.
-    long sendableBytes() {
+    public long sendableBytes() {
         var bytes = 0L;
         for (var next : unsent) {
             bytes += next.untilPersisted() <= persisted ? next.own().whole().bytes().length() : 0;
@@ -159,21 +159,21 @@ final class Outbox {
     }
 
     /// Counts a merged state as one append.
-    void countMerge() {
+    public void countMerge() {
         appended++;
     }
 
     /// Adds an action that leaves at once. It must not depend on anything that is not persisted.
-    void emit(Action action) {
+    public void emit(Action action) {
         actions.add(action);
     }
 
     /// Adds an action that waits until everything appended so far is persisted.
-    void hold(Action action) {
+    public void hold(Action action) {
         holding.add(action);
     }
 
-    void endBatch() {
+    public void endBatch() {
         if (!holding.isEmpty()) {
             held.add(new Held(appended, holding));
             holding = new ArrayList<>();
@@ -184,7 +184,7 @@ final class Outbox {
     /// client finds its update in the view when it gets the reply. The others follow with [#flush].
     ///
     /// @return whether there is a newer view
-    boolean release() {
+    public boolean release() {
         var before = published;
         while (!held.isEmpty() && held.peek().untilPersisted() <= persisted) {
             for (var action : held.remove().actions()) {
@@ -206,7 +206,7 @@ final class Outbox {
         return published != before;
     }
 
-    void flush() {
+    public void flush() {
         if (!released.isEmpty()) {
             actions.addAll(released);
             released = new ArrayList<>();
@@ -214,7 +214,7 @@ final class Outbox {
     }
 
     /// The own transactions that have been persisted since the last call.
-    List<OwnFrame> takeSendable() {
+    public List<OwnFrame> takeSendable() {
         var sendable = new ArrayList<OwnFrame>();
         while (!unsent.isEmpty() && unsent.peek().untilPersisted() <= persisted) {
             sendable.add(unsent.remove().own());
@@ -222,7 +222,7 @@ final class Outbox {
         return sendable;
     }
 
-    List<Action> drain() {
+    public List<Action> drain() {
         var drained = actions;
         actions = new ArrayList<>();
         listed = 0;

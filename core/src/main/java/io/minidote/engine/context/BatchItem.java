@@ -1,4 +1,4 @@
-package io.minidote.engine;
+package io.minidote.engine.context;
 
 import io.minidote.replica.CallId;
 import io.minidote.replica.Response;
@@ -8,17 +8,17 @@ import java.util.List;
 ///
 /// @param results those of all of them
 /// @param index its place in the batch
-record BatchPart(List<Object> results, int index) implements CallId {
+public record BatchItem(List<Object> results, int index) implements CallId {
 
-    void done(Object result) {
+    public void done(Object result) {
         results.set(index, result);
     }
 
-    boolean isLast() {
+    public boolean isLast() {
         return index == results.size() - 1;
     }
 
-    void answer(Response response) {
+    public void answer(Response response) {
         done(response instanceof Response.Updated(_, var result) ? result : response);
     }
 }

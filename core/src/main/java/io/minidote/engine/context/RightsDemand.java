@@ -1,4 +1,4 @@
-package io.minidote.engine;
+package io.minidote.engine.context;
 
 import io.minidote.base.Durations;
 import io.minidote.clock.ReplicaId;
@@ -17,10 +17,10 @@ import java.util.SequencedSet;
 /// For a while they are requested from others, and rights that are here are reserved for a retry.
 ///
 /// After a crash they are forgotten, and a client is refused once more.
-final class RightsDemand {
+public final class RightsDemand {
 
     /// Maximum counters with missing rights; no rights are requested for others.
-    static final int MOST = 1_000;
+    public static final int MOST = 1_000;
 
     private static final class Want {
         private long n;
@@ -44,17 +44,17 @@ final class RightsDemand {
     /// Demands since the last [#takeNews].
     private final SequencedSet<Location> news = new LinkedHashSet<>();
 
-    RightsDemand(Duration answered) {
+    public RightsDemand(Duration answered) {
         this.answered = answered;
         kept = Durations.times(answered, 5);
     }
 
-    boolean isEmpty() {
+    public boolean isEmpty() {
         return wants.isEmpty();
     }
 
     /// @param n the number of rights that this replica needs; replaces the earlier demand
-    void add(Location counter, long n, Instant now) {
+    public void add(Location counter, long n, Instant now) {
         if (wants.size() < MOST || wants.containsKey(counter)) {
             var want = wants.computeIfAbsent(counter, _ -> new Want());
             want.n = n;
@@ -64,27 +64,27 @@ final class RightsDemand {
     }
 
     /// A client has got the rights it wanted.
-    void remove(Location counter) {
+    public void remove(Location counter) {
         wants.remove(counter);
         news.remove(counter);
     }
 
-    void pass(Instant now) {
+    public void pass(Instant now) {
         wants.values().removeIf(want -> !want.until.isAfter(now));
         news.retainAll(wants.keySet());
     }
 
     /// The number of rights that this replica needs.
-    long at(Location counter) {
+    public long at(Location counter) {
         return find(counter).map(want -> want.n).orElse(0L);
     }
 
-    List<Location> all() {
+    public List<Location> all() {
         return List.copyOf(wants.keySet());
     }
 
     /// Removes and returns the demands since the last call.
-    List<Location> takeNews() {
+    public List<Location> takeNews() {
         var taken = List.copyOf(news);
         news.clear();
         return taken;
@@ -92,17 +92,17 @@ final class RightsDemand {
 
     // --- replicas that were asked
 
-    int timesAsked(Location counter, ReplicaId holder) {
+    public int timesAsked(Location counter, ReplicaId holder) {
         return asked(counter, holder).times();
     }
 
     /// Whether a replica was asked so recently that an answer may still come.
-    boolean isAsked(Location counter, ReplicaId holder, Instant now) {
+    public boolean isAsked(Location counter, ReplicaId holder, Instant now) {
         var before = asked(counter, holder);
         return before.times() > 0 && now.isBefore(before.last().plus(answered));
     }
 
-    void asked(Location counter, ReplicaId holder, Instant now) {
+    public void asked(Location counter, ReplicaId holder, Instant now) {
         var more = new Asked(timesAsked(counter, holder) + 1, now);
         find(counter).ifPresent(want -> want.asked.put(holder, more));
     }

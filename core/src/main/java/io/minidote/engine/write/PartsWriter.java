@@ -1,10 +1,12 @@
-package io.minidote.engine;
+package io.minidote.engine.write;
 
 import io.minidote.broadcast.OwnFrame;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.VectorClock;
 import io.minidote.codec.FrameCodec;
+import io.minidote.engine.context.Outbox;
+import io.minidote.engine.context.ReplicaContext;
 import io.minidote.execution.Parts;
 import io.minidote.execution.TransactionBuilder;
 import io.minidote.replica.Input;
@@ -21,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// The log has not reserved room for them, but has measured the free space of its disk. If another
 /// program takes that space meanwhile, the node stops as after any failed write. The request then
 /// has no effect.
-final class PartsWriter {
+public final class PartsWriter {
 
     private static final int PART_BYTES = 1 << 20;
 
@@ -40,11 +42,11 @@ final class PartsWriter {
         this.shared = shared;
     }
 
-    void room(long growth) {
+    public void room(long growth) {
         this.growth = growth;
     }
 
-    boolean arePossible() {
+    public boolean arePossible() {
         return growth != Input.Room.FIXED && context.state.level() >= Transaction.Assembled.LEVEL;
     }
 
@@ -74,7 +76,7 @@ final class PartsWriter {
     }
 
     /// The same for a transaction that no client has requested.
-    @Nullable Response issue(Transaction transaction, VectorClock seen) {
+    public @Nullable Response issue(Transaction transaction, VectorClock seen) {
         return write(transaction, seen, context.nextTime(), writer::deliver);
     }
 
@@ -121,7 +123,7 @@ final class PartsWriter {
     }
 
     /// Removes the parts of a transaction that a crash has interrupted.
-    void discardLeftOver() {
+    public void discardLeftOver() {
         if (mayHaveLeftOver
                 && context.serves()
                 && context.leave.isEmpty()

@@ -1,4 +1,4 @@
-package io.minidote.engine;
+package io.minidote.engine.write;
 
 import io.minidote.base.Bytes;
 import io.minidote.base.PersistentMap;

@@ -1,4 +1,4 @@
-package io.minidote.engine;
+package io.minidote.engine.context;
 
 import io.minidote.base.Decoded;
 import io.minidote.base.Durations;
@@ -54,30 +54,30 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 
-/// The context that the parts of one replica share: its identity, data, progress and time.
-final class ReplicaContext {
+/// The context that the handlers of one replica share: its identity, data, progress and time.
+public final class ReplicaContext {
 
     private static final Duration AHEAD = Durations.times(MachineClocks.CLOSE, 2);
 
-    final ReplicaId self;
-    final Settings settings;
-    final WorkingState state;
-    final LostWrites lostWrites;
-    final CausalBroadcast<Transaction> broadcast;
-    final Stability stability;
-    final DirectDependencies directDependencies;
-    final HybridClock hybridClock;
-    final Outbox outbox;
-    final JoinDecision joinDecision;
-    final RemovalDecision removalDecision;
-    final Watches watches;
-    final KeyChangeFeed keyChangeFeed;
-    final BlockedUpdates blockedUpdates;
-    final RightsDemand rightsDemand;
-    final Transit transit;
-    final Donor donor;
-    final StateFetcher stateFetcher;
-    final IdentityCheck identityCheck = new IdentityCheck();
+    public final ReplicaId self;
+    public final Settings settings;
+    public final WorkingState state;
+    public final LostWrites lostWrites;
+    public final CausalBroadcast<Transaction> broadcast;
+    public final Stability stability;
+    public final DirectDependencies directDependencies;
+    public final HybridClock hybridClock;
+    public final Outbox outbox;
+    public final JoinDecision joinDecision;
+    public final RemovalDecision removalDecision;
+    public final Watches watches;
+    public final KeyChangeFeed keyChangeFeed;
+    public final BlockedUpdates blockedUpdates;
+    public final RightsDemand rightsDemand;
+    public final Transit transit;
+    public final Donor donor;
+    public final StateFetcher stateFetcher;
+    public final IdentityCheck identityCheck = new IdentityCheck();
 
     /// Both are made after the replay.
     private Optional<AntiEntropy> antiEntropy = Optional.empty();
@@ -85,50 +85,50 @@ final class ReplicaContext {
     private Optional<Handovers> handovers = Optional.empty();
 
     /// The phase in the published view: a founding or join counts once it is on disk.
-    Phase phase = Phase.EMPTY;
+    public Phase phase = Phase.EMPTY;
 
     /// Whether this replica has ended, because it has left or continues as a new one. Then it
     /// issues no more events.
-    boolean hasEnded;
+    public boolean hasEnded;
 
     /// Whether the members refuse this node as expelled. Its updates would reach none of them.
-    boolean isExpelled;
+    public boolean isExpelled;
 
-    Optional<Leave> leave = Optional.empty();
+    public Optional<Leave> leave = Optional.empty();
 
     /// Whether the working state differs from what was last handed out for publishing.
-    boolean changed;
+    public boolean changed;
 
     /// Whether an interactive transaction is open or about to begin. Its updates will be concurrent
     /// with those that its view lacks.
-    boolean hasOldView;
+    public boolean hasOldView;
 
     /// The own events up to this one are
     /// [settled][io.minidote.execution.TransactionBuilder#settle]: a transaction that lacks one of
     /// them may not begin.
-    long settledUpTo;
+    public long settledUpTo;
 
     /// The dependencies of the latest of them.
-    VectorClock settledAfter = VectorClock.EMPTY;
+    public VectorClock settledAfter = VectorClock.EMPTY;
 
     /// The time that deadlines are compared with, as of the last tick.
-    Instant now = Instant.EPOCH;
+    public Instant now = Instant.EPOCH;
 
     /// The time that waiting is measured by. It never goes back, even if [#now] does.
-    Instant steadyTime = Instant.EPOCH;
+    public Instant steadyTime = Instant.EPOCH;
 
     /// The time of day, which may jump.
-    final MachineClocks machineClocks;
+    public final MachineClocks machineClocks;
 
     /// The members whose clocks are compared.
     private Membership timed = Membership.NONE;
 
     /// The objects that the current transaction has changed.
-    final ChangedObjects.Builder changedObjects = new ChangedObjects.Builder();
+    public final ChangedObjects.Builder changedObjects = new ChangedObjects.Builder();
 
     private String progress = "starting";
 
-    ReplicaContext(ReplicaId self, Settings settings, SavedState saved) {
+    public ReplicaContext(ReplicaId self, Settings settings, SavedState saved) {
         this.self = self;
         this.settings = settings;
         broadcast =
@@ -187,20 +187,20 @@ final class ReplicaContext {
         }
     }
 
-    boolean hasBegun() {
+    public boolean hasBegun() {
         return antiEntropy.isPresent();
     }
 
     /// Makes the settled events stable: their objects already lack the metadata for concurrent
     /// ones.
-    void stabilizeSettled() {
+    public void stabilizeSettled() {
         if (settledUpTo > stability.stable().get(self)) {
             stability.merge(settledAfter.with(self, settledUpTo));
         }
     }
 
     /// @param waits whether transactions of an origin have arrived and wait for those of another
-    void begin(Predicate<ReplicaId> waits) {
+    public void begin(Predicate<ReplicaId> waits) {
         outbox.begin(view());
         watches.published(published(), outbox::emit);
         phase = phaseOf(published().membership());
@@ -217,17 +217,17 @@ final class ReplicaContext {
                                 new PeerOutput()));
     }
 
-    AntiEntropy antiEntropy() {
+    public AntiEntropy antiEntropy() {
         return antiEntropy.orElseThrow();
     }
 
     /// Whether clients are served: it is complete, and may continue under this identity.
-    boolean serves() {
+    public boolean serves() {
         return phase == Phase.COMPLETE && !hasEnded && !isExpelled && identityCheck.isPassed();
     }
 
     /// Whether clients may read. Updates wait while members compare what they have of this replica.
-    boolean isReadable() {
+    public boolean isReadable() {
         return phase == Phase.COMPLETE
                 && !hasEnded
                 && !isExpelled
@@ -237,13 +237,13 @@ final class ReplicaContext {
 
     /// Whether this replica has begun its own forgetting. That event may never reach a member. So
     /// no client may get a clock with it: all members would refuse that clock.
-    boolean hasAnnouncedLeave() {
+    public boolean hasAnnouncedLeave() {
         return leave.isPresent() && membership().isForgotten(self);
     }
 
     /// Whether a clock has transactions of an earlier group that no member has, and that are
     /// concurrent with stable ones.
-    boolean isCutOff(VectorClock clock) {
+    public boolean isCutOff(VectorClock clock) {
         var keys = state.strong();
         return keys.epoch().filter(epoch -> stability.stable().contains(epoch.by())).isPresent()
                 && keys.origins().stream()
@@ -252,30 +252,30 @@ final class ReplicaContext {
                                         && clock.get(origin) > delivered().get(origin));
     }
 
-    Handovers handovers() {
+    public Handovers handovers() {
         return handovers.orElseThrow();
     }
 
     // --- the data
 
-    VectorClock delivered() {
+    public VectorClock delivered() {
         return broadcast.delivered();
     }
 
-    Dot nextDot() {
+    public Dot nextDot() {
         return new Dot(self, delivered().get(self) + 1);
     }
 
-    Membership membership() {
+    public Membership membership() {
         return state.membership();
     }
 
-    View published() {
+    public View published() {
         return outbox.published();
     }
 
     /// The working state as a view. It may contain updates that are not on disk yet.
-    View view() {
+    public View view() {
         hybridClock.reach(machineClocks.now());
         return state.view(
                 delivered(),
@@ -286,7 +286,7 @@ final class ReplicaContext {
     }
 
     /// The whole state, up to the latest append.
-    SavedState saved() {
+    public SavedState saved() {
         return new SavedState(
                 outbox.appended(),
                 view(),
@@ -296,12 +296,12 @@ final class ReplicaContext {
     }
 
     /// The cluster in the published view, or the one that this replica is joining; 0 if none.
-    long cluster() {
+    public long cluster() {
         var founded = published().membership().cluster();
         return founded != 0 ? founded : joinDecision.adopted();
     }
 
-    Phase phaseOf(Membership membership) {
+    public Phase phaseOf(Membership membership) {
         if (membership.cluster() == 0) {
             return Phase.EMPTY;
         }
@@ -310,17 +310,17 @@ final class ReplicaContext {
 
     /// Whether the log has room for one more frame beside all waiting ones, which are appended as
     /// soon as their dependencies are delivered.
-    boolean fits(int bytes) {
+    public boolean fits(int bytes) {
         return outbox.reserve() + bytes <= roomForRemoval();
     }
 
     /// The length of a frame that only removes data, for which the log has room.
-    long roomForRemoval() {
+    public long roomForRemoval() {
         return outbox.room() - broadcast.waitingBytes() - Outbox.FRAME_OVERHEAD;
     }
 
     /// Whether a peer reads the messages of format level 1.
-    boolean accepts(ReplicaId peer) {
+    public boolean accepts(ReplicaId peer) {
         return switch (settings.release()) {
             case ANNOUNCED, LEVEL_TWO, LEVEL_ONE -> state.upgrade().acceptedBy(peer) > 0;
             case ASSUMED -> true;
@@ -329,7 +329,7 @@ final class ReplicaContext {
     }
 
     /// Whether `member` is a peer, and both sides have the [Faults#LEVEL].
-    boolean knowsFaults(ReplicaId member) {
+    public boolean knowsFaults(ReplicaId member) {
         var release = settings.release();
         return !member.name().equals(self.name())
                 && release.level() >= Faults.LEVEL
@@ -339,7 +339,7 @@ final class ReplicaContext {
 
     // --- time
 
-    void pass(Input.Tick tick) {
+    public void pass(Input.Tick tick) {
         steadyTime =
                 tick.now().isAfter(now)
                         ? steadyTime.plus(Duration.between(now, tick.now()))
@@ -356,7 +356,7 @@ final class ReplicaContext {
     /// The time that decides which keys have expired. It is the hybrid time as long as that is
     /// close to the time of day: keys that had expired at the time of a known event have then
     /// expired here, too. A hybrid time further ahead comes from a clock that was wrong.
-    HybridTime expiryTime() {
+    public HybridTime expiryTime() {
         var now = HybridTime.at(machineClocks.now());
         return hybridClock.last().millis() - now.millis() > AHEAD.toMillis()
                 ? now
@@ -364,14 +364,14 @@ final class ReplicaContext {
     }
 
     /// The time of the next transaction.
-    HybridTime nextTime() {
+    public HybridTime nextTime() {
         return hybridClock.next(machineClocks.now());
     }
 
     // --- applied transactions
 
     /// Applies a transaction. Listeners get the changes of each section, as at its origin.
-    void apply(
+    public void apply(
             Tagged<Transaction> tagged, BiConsumer<Tagged<Transaction>, ChangeListener> applier) {
         if (keyChangeFeed.isWanted()) {
             for (var section : Sections.split(tagged)) {
@@ -386,7 +386,7 @@ final class ReplicaContext {
     }
 
     /// A transaction of this replica has been applied.
-    void applied(Tagged<Transaction> tagged, OwnFrame own) {
+    public void applied(Tagged<Transaction> tagged, OwnFrame own) {
         watches.delivered(tagged, changedObjects.build());
         directDependencies.issued();
         outbox.append(own);
@@ -394,7 +394,7 @@ final class ReplicaContext {
     }
 
     /// Ends this replica. `action` makes the node continue as a new one.
-    void end(String words, Action action) {
+    public void end(String words, Action action) {
         if (!hasEnded) {
             hasEnded = true;
             progress = words;
@@ -404,18 +404,18 @@ final class ReplicaContext {
 
     /// Whether a peer has yet to report which runs of this replica it knows. Until then nothing is
     /// sent to it, because this replica may be a copy.
-    boolean compares(ReplicaId peer) {
+    public boolean compares(ReplicaId peer) {
         return identityCheck.isUncompared(peer) && accepts(peer) && !runs().isEmpty();
     }
 
     /// This replica's own runs.
-    Runs runs() {
+    public Runs runs() {
         return Runs.read(state.get(Runs.key(self)).value());
     }
 
     /// Ends this replica if a peer knows events of it that are missing here: the disk was restored
     /// or replaced. Its next event would have a dot that names another one already.
-    void meet(ReplicaId peer, VectorClock clock) {
+    public void meet(ReplicaId peer, VectorClock clock) {
         var known = clock.get(self);
         if (known > delivered().get(self) && !compares(peer)) {
             end(
@@ -428,7 +428,7 @@ final class ReplicaContext {
 
     // --- progress and messages
 
-    String progress() {
+    public String progress() {
         if (isExpelled) {
             return "the cluster has expelled this node";
         }
@@ -452,32 +452,32 @@ final class ReplicaContext {
                 : progress;
     }
 
-    void progress(String words) {
+    public void progress(String words) {
         if (!words.equals(progress)) {
             progress = words;
             note(words);
         }
     }
 
-    void note(String text) {
+    public void note(String text) {
         outbox.emit(new Action.Note(text));
     }
 
-    void reply(CallId to, Response response) {
-        if (to instanceof BatchPart part) {
-            part.answer(response);
+    public void reply(CallId to, Response response) {
+        if (to instanceof BatchItem item) {
+            item.answer(response);
         } else {
             outbox.hold(new Action.Reply(to, response));
         }
     }
 
     /// Sends a message that is derived from the published view, or from no data.
-    void send(String peer, PeerMessage message) {
+    public void send(String peer, PeerMessage message) {
         outbox.emit(new Action.Send(peer, new Envelope(self, cluster(), message)));
     }
 
     /// Sends a message that is derived from the working state, once that is on disk.
-    void holdSend(String peer, PeerMessage message) {
+    public void holdSend(String peer, PeerMessage message) {
         outbox.hold(new Action.Send(peer, new Envelope(self, cluster(), message)));
     }
 

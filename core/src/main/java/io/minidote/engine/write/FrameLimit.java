@@ -1,13 +1,14 @@
-package io.minidote.engine;
+package io.minidote.engine.write;
 
 import io.minidote.broadcast.Frame;
+import io.minidote.engine.context.ReplicaContext;
 import io.minidote.membership.Upgrade;
 import io.minidote.replica.RefusalCode;
 import io.minidote.replica.Response;
 import java.util.Optional;
 
 /// The maximum length of this replica's frames, and the refusals of longer ones.
-final class FrameLimit {
+public final class FrameLimit {
 
     /// Every replica accepts transactions of this size.
     private static final int SMALL = 1024;
@@ -49,7 +50,7 @@ final class FrameLimit {
     }
 
     /// The maximum length of a transaction that every member accepts.
-    int mostBytes() {
+    public int mostBytes() {
         var limits = context.settings.limits();
         if (!context.settings.release().announces()) {
             return limits.transactionBytes();

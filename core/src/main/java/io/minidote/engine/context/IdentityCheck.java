@@ -1,4 +1,4 @@
-package io.minidote.engine;
+package io.minidote.engine.context;
 
 import io.minidote.clock.ReplicaId;
 import java.time.Duration;
@@ -24,7 +24,7 @@ import java.util.TreeSet;
 /// Example: b's volume is restored from yesterday. b would give today's next update a dot that a
 /// and c know since yesterday, and they would take it for the old one. a's greeting says how much
 /// of b it has, and b continues as a new replica.
-final class IdentityCheck {
+public final class IdentityCheck {
 
     /// Time to wait for the other members once one of them has compared.
     private static final Duration AFTER_FIRST = Duration.ofSeconds(1);
@@ -48,38 +48,38 @@ final class IdentityCheck {
 
     /// @param others the other members
     /// @param atMost time to wait for them if none is reachable
-    void begin(Collection<ReplicaId> others, Duration atMost, Instant now) {
+    public void begin(Collection<ReplicaId> others, Duration atMost, Instant now) {
         awaited.addAll(others);
         others.forEach(this::unreachable);
         until = now.plus(atMost);
         isRunUnannounced = !others.isEmpty();
     }
 
-    boolean isRunUnannounced() {
+    public boolean isRunUnannounced() {
         return isRunUnannounced;
     }
 
-    void runAnnounced() {
+    public void runAnnounced() {
         isRunUnannounced = false;
     }
 
-    boolean isUncompared(ReplicaId member) {
+    public boolean isUncompared(ReplicaId member) {
         return uncompared.containsKey(member);
     }
 
     /// A member is unreachable. Meanwhile it may receive other updates from a copy of this replica.
-    void unreachable(ReplicaId member) {
+    public void unreachable(ReplicaId member) {
         uncompared.put(member, Instant.MAX);
     }
 
     /// A member is reachable, and has to compare.
-    void heard(ReplicaId member, Instant now) {
+    public void heard(ReplicaId member, Instant now) {
         uncompared.computeIfPresent(
                 member, (_, end) -> end.equals(Instant.MAX) ? now.plus(COMPARING) : end);
     }
 
     /// A member has compared: everything that it has of this replica is here.
-    void passed(ReplicaId member, Instant now) {
+    public void passed(ReplicaId member, Instant now) {
         uncompared.remove(member);
         if (awaited.remove(member)) {
             var soon = now.plus(AFTER_FIRST);
@@ -87,7 +87,7 @@ final class IdentityCheck {
         }
     }
 
-    void nameInUse(boolean isInUse) {
+    public void nameInUse(boolean isInUse) {
         isNameInUse = isInUse;
     }
 
@@ -95,14 +95,14 @@ final class IdentityCheck {
         return isNameInUse;
     }
 
-    void tick(Instant now) {
+    public void tick(Instant now) {
         uncompared.values().removeIf(end -> !now.isBefore(end));
         if (!isNameInUse && !now.isBefore(until)) {
             awaited.clear();
         }
     }
 
-    boolean isPassed() {
+    public boolean isPassed() {
         return awaited.isEmpty();
     }
 

@@ -1,4 +1,4 @@
-package io.minidote.engine;
+package io.minidote.engine.write;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,6 +1,7 @@
-package io.minidote.engine;
+package io.minidote.engine.write;
 
 import io.minidote.base.Bytes;
+import io.minidote.engine.context.ReplicaContext;
 import io.minidote.execution.TransactionBuilder;
 import io.minidote.replica.CallId;
 import io.minidote.replica.Intent;
@@ -10,7 +11,7 @@ import java.util.Optional;
 
 /// Recognizes the repetition of a request with an id, and makes the record that remembers its
 /// reply.
-final class RequestIds {
+public final class RequestIds {
 
     private final ReplicaContext context;
     private final SharedTransaction shared;
@@ -24,7 +25,7 @@ final class RequestIds {
     /// one is not on disk yet, the answer waits for it. Refuses another request under a used id.
     ///
     /// @return whether the request is answered
-    boolean answerAgain(CallId id, Intent intent) {
+    public boolean answerAgain(CallId id, Intent intent) {
         var known =
                 intent.facts()
                         .request()

@@ -1,4 +1,4 @@
-package io.minidote.engine;
+package io.minidote.engine.write;
 
 import io.minidote.broadcast.Frame;
 import io.minidote.broadcast.OwnFrame;
@@ -10,6 +10,8 @@ import io.minidote.codec.FrameCodec;
 import io.minidote.crdt.BoundedCounter;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.Key;
+import io.minidote.engine.context.BatchItem;
+import io.minidote.engine.context.ReplicaContext;
 import io.minidote.execution.Expired;
 import io.minidote.execution.Surroundings;
 import io.minidote.execution.TransactionBuilder;
@@ -40,10 +42,10 @@ import org.jspecify.annotations.Nullable;
 /// exceeds a limit, and applies and logs the others.
 ///
 /// Every request goes from [#execute] to [#install], and into the [SharedTransaction].
-final class Writer {
+public final class Writer {
 
     /// Takes the requests that concern strong keys.
-    interface StrongPath {
+    public interface StrongPath {
 
         /// Runs an intent that has turned out to need or to prefer the group.
         ///
@@ -79,10 +81,10 @@ final class Writer {
     private final Deque<Committing> committing = new ArrayDeque<>();
     private final SharedTransaction shared;
     private final Supplier<StrongPath> strong;
-    final RequestIds ids;
-    final FrameLimit limit;
-    final Evictor evictor;
-    final PartsWriter parts;
+    public final RequestIds ids;
+    public final FrameLimit limit;
+    public final Evictor evictor;
+    public final PartsWriter parts;
 
     /// The rest of a batch for which the log may have no room in this step, and the updates behind
     /// it. Each returns whether it is done.
@@ -95,7 +97,7 @@ final class Writer {
     private List<Key<?, ?, ?>> unchanged = List.of();
 
     /// @param strong gives the path of strong keys, which is made later, because it uses the writer
-    Writer(ReplicaContext context, Supplier<Seat> seat, Supplier<StrongPath> strong) {
+    public Writer(ReplicaContext context, Supplier<Seat> seat, Supplier<StrongPath> strong) {
         this.context = context;
         this.strong = strong;
         limit = new FrameLimit(context);
@@ -113,12 +115,12 @@ final class Writer {
         return parts.arePossible();
     }
 
-    long outOfMemory() {
+    public long outOfMemory() {
         return outOfMemory;
     }
 
     /// Commits an interactive transaction that was made on `view`.
-    void commit(Input.Commit commit, View view) {
+    public void commit(Input.Commit commit, View view) {
         if (ids.answerAgain(commit.id(), commit.intent())) {
             return;
         }
@@ -142,7 +144,7 @@ final class Writer {
     }
 
     /// The events that `clock` has in common with the views of all transactions in [#committing].
-    VectorClock floor(VectorClock clock) {
+    public VectorClock floor(VectorClock clock) {
         var floor = clock;
         for (var commit : committing) {
             floor = floor.meet(commit.seen());
@@ -151,14 +153,14 @@ final class Writer {
     }
 
     /// Drops the entries of [#committing] that a view shows.
-    void afterPublish(View view) {
+    public void afterPublish(View view) {
         while (!committing.isEmpty()
                 && committing.peek().counter() <= view.clock().get(context.self)) {
             committing.remove();
         }
     }
 
-    void update(Input.Update update) {
+    public void update(Input.Update update) {
         if (interrupted.isEmpty()) {
             var _ = run(update);
         } else {
@@ -167,7 +169,7 @@ final class Writer {
     }
 
     /// Runs a request behind the interrupted updates.
-    void inOrder(Runnable request) {
+    public void inOrder(Runnable request) {
         if (interrupted.isEmpty()) {
             request.run();
         } else {
@@ -184,14 +186,14 @@ final class Writer {
         return true;
     }
 
-    void update(Input.Updates updates) {
+    public void update(Input.Updates updates) {
         var results = new Object[updates.batch().size()];
         if (!interrupted.isEmpty() || !run(updates, results)) {
             interrupted.add(() -> run(updates, results));
         }
     }
 
-    /// Runs the parts of a batch that have no result, and returns whether it is answered.
+    /// Runs the items of a batch that have no result, and returns whether it is answered.
     private boolean run(Input.Updates updates, Object[] results) {
         var batch = updates.batch();
         var list = Arrays.asList(results);
@@ -200,8 +202,8 @@ final class Writer {
                 batch.pause();
                 return false;
             }
-            var part = new BatchPart(list, i);
-            execute(part, null, batch.intent(i)).ifPresent(what -> part.done(what.otherwise()));
+            var item = new BatchItem(list, i);
+            execute(item, null, batch.intent(i)).ifPresent(what -> item.done(what.otherwise()));
             serveBlocked();
         }
         // The response takes the list of `List.of` as it is, and would copy any other twice.
@@ -211,7 +213,7 @@ final class Writer {
 
     /// Whether the log may have room for one more request only after it has written the listed
     /// frames: it can begin another segment only between two steps.
-    boolean mustAppendFirst() {
+    public boolean mustAppendFirst() {
         if (context.fits(context.settings.limits().transactionBytes() + shared.length())) {
             return false;
         }
@@ -219,19 +221,19 @@ final class Writer {
         return context.outbox.hasListed();
     }
 
-    boolean isInterrupted() {
+    public boolean isInterrupted() {
         return !interrupted.isEmpty();
     }
 
     /// Continues the interrupted updates, as far as the log has room.
-    void resume() {
+    public void resume() {
         while (isInterrupted() && !mustAppendFirst() && interrupted.element().getAsBoolean()) {
             interrupted.remove();
         }
     }
 
     /// Commits the open shared transaction, if there is one.
-    void endShared() {
+    public void endShared() {
         shared.end();
     }
 
@@ -253,7 +255,7 @@ final class Writer {
 
     /// Tries the blocked updates whose objects have changed. It follows each update, so that the
     /// next one can't take an element before them.
-    void serveBlocked() {
+    public void serveBlocked() {
         if (context.blockedUpdates.size() > 0 && !context.hasEnded) {
             context.blockedUpdates.serve(object -> isThere(object), this::tryAgain);
         }
@@ -271,7 +273,7 @@ final class Writer {
     }
 
     /// Answers a blocked update whose object has not appeared in time.
-    void giveUp(BlockedUpdates.Update update) {
+    public void giveUp(BlockedUpdates.Update update) {
         replyUpdated(update.id(), update.expects().otherwise());
     }
 
@@ -371,8 +373,8 @@ final class Writer {
             return true;
         }
         replyUpdated(id, result);
-        // The clock of a batch covers its later parts anyway.
-        shared.use(builder, !(id instanceof BatchPart part) || part.isLast());
+        // The clock of a batch covers its later items anyway.
+        shared.use(builder, !(id instanceof BatchItem item) || item.isLast());
         return true;
     }
 
@@ -425,14 +427,14 @@ final class Writer {
     }
 
     /// Removes expired keys, as far as there is room.
-    void collect(List<Expired> expired) {
+    public void collect(List<Expired> expired) {
         commitUnasked(expired, TransactionBuilder::collect);
     }
 
     /// Hands rights of bounded counters on, as far as there is room.
     ///
     /// @return whether any were
-    boolean handOver(
+    public boolean handOver(
             List<Change<BoundedCounter, BoundedCounter.Operation, BoundedCounter.Effect>> shares) {
         shared.end();
         var before = context.outbox.appended();
@@ -450,7 +452,7 @@ final class Writer {
     /// Commits changes that no client has requested as one transaction, or as many as fit.
     ///
     /// @return the number of the first ones that were committed
-    <T> int commitUnasked(List<T> what, BiConsumer<TransactionBuilder, List<T>> change) {
+    public <T> int commitUnasked(List<T> what, BiConsumer<TransactionBuilder, List<T>> change) {
         shared.end();
         return commitUnasked(what, change, shared.draft(null));
     }
@@ -481,7 +483,7 @@ final class Writer {
         }
     }
 
-    void replyUpdated(CallId id, Object result) {
+    public void replyUpdated(CallId id, Object result) {
         shared.updated(id, result);
     }
 
@@ -518,12 +520,12 @@ final class Writer {
     /// Whether every member can read these effects. Transactions use new ones only where
     /// `Writing#isUpgraded` says so; this is for what was not decided there, such as the updates of
     /// an earlier replica of this node that are reissued.
-    boolean mayWrite(List<Effect<?, ?, ?>> effects) {
+    public boolean mayWrite(List<Effect<?, ?, ?>> effects) {
         return context.state.level() == Upgrade.LEVEL
                 || effects.stream().allMatch(effect -> effect.level() <= context.state.level());
     }
 
-    String notYet() {
+    public String notYet() {
         return "this needs every member to run the newer release: waiting for "
                 + context.state.upgrade().awaited();
     }
@@ -531,12 +533,12 @@ final class Writer {
     /// Commits a transaction about the members. If there is no room, the caller tries again later.
     ///
     /// @return the reason if it was refused
-    Optional<Response> issue(Transaction transaction) {
+    public Optional<Response> issue(Transaction transaction) {
         return issue(transaction, 1);
     }
 
     /// @param dots how many it takes
-    Optional<Response> issue(Transaction transaction, int dots) {
+    public Optional<Response> issue(Transaction transaction, int dots) {
         shared.end();
         var tagged =
                 context.broadcast.tag(

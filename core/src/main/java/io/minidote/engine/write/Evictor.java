@@ -1,4 +1,4 @@
-package io.minidote.engine;
+package io.minidote.engine.write;
 
 import io.minidote.base.Bytes;
 import io.minidote.broadcast.Tagged;
@@ -6,6 +6,7 @@ import io.minidote.clock.HybridTime;
 import io.minidote.crdt.Expiry;
 import io.minidote.crdt.StreamEffect;
 import io.minidote.crdt.StringValue;
+import io.minidote.engine.context.ReplicaContext;
 import io.minidote.eviction.EvictedKeys;
 import io.minidote.eviction.Eviction;
 import io.minidote.eviction.Fragments;
@@ -40,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 /// Updates that are concurrent with an eviction survive it: half of a hash, or a counter from 0
 /// without its time to live. So the transaction names its keys ([EvictedKeys]), and a replica that
 /// has such a _fragment_ removes it. Only a string that was assigned as a whole stays.
-final class Evictor {
+public final class Evictor {
 
     /// Maximum weight that is evicted beyond the need, so that one eviction serves many updates.
     private static final long MARGIN = 64 << 10;
@@ -132,7 +133,7 @@ final class Evictor {
     // --- requests of this replica
 
     /// Whether there is memory for a request, if need be by an eviction after it.
-    boolean admits(TransactionBuilder request, long growth) {
+    public boolean admits(TransactionBuilder request, long growth) {
         var after = weight() + growth;
         return growth <= 0
                 || after <= limit()
@@ -146,7 +147,7 @@ final class Evictor {
     }
 
     /// The answer to a request that is not admitted.
-    Response refusal() {
+    public Response refusal() {
         return isExhausted && lacksLog
                 ? new Response.NoRoom()
                 : new Response.OutOfMemory(context.state.weight(), limit());
@@ -192,12 +193,12 @@ final class Evictor {
     // --- updates of peers
 
     /// A replica that is joining can evict only afterwards.
-    boolean admitsPeers() {
+    public boolean admitsPeers() {
         return memory.fits(weight()) || eviction.isOn() && !isExhausted;
     }
 
     /// The limit for the merge of a state. Two full caches may have no key in common.
-    MemoryLimit limitOfMerge() {
+    public MemoryLimit limitOfMerge() {
         return eviction.isOn()
                 ? new MemoryLimit(
                         memory.max(),
@@ -208,7 +209,7 @@ final class Evictor {
     }
 
     /// Null unless this replica, or the one whose data has this weight, is a full cache.
-    @Nullable Fragments fragmentsOfMerge(long theirWeight) {
+    public @Nullable Fragments fragmentsOfMerge(long theirWeight) {
         return eviction.isOn() && isNearlyFull(Math.max(theirWeight, context.state.weight()))
                 ? new Fragments(eviction, context.stability.stable())
                 : null;
@@ -219,14 +220,14 @@ final class Evictor {
     }
 
     /// @param partial the keys of which the merge has left only a part
-    void merged(Collection<Location> partial) {
+    public void merged(Collection<Location> partial) {
         fragments.addAll(partial);
         removeFragments();
         ceiling = Math.max(limit(), weight() - STEP);
     }
 
     /// Applies the transaction of a peer, and notes its uses, remains and fragments.
-    void apply(Tagged<Transaction> tagged, ChangeListener changed) {
+    public void apply(Tagged<Transaction> tagged, ChangeListener changed) {
         var known = fragments.size();
         for (var message : tagged.payload().announced()) {
             var onlyExpiring = EvictedKeys.onlyExpiring(message);
@@ -262,7 +263,7 @@ final class Evictor {
     }
 
     /// Removes fragments and makes room, after updates of peers.
-    void afterPeers() {
+    public void afterPeers() {
         removeFragments();
         makeRoom(Collections.emptySet());
     }
@@ -282,7 +283,7 @@ final class Evictor {
 
     // --- evicting
 
-    void tick() {
+    public void tick() {
         remains.recount();
         removeFragments();
         if (!eviction.isOn()) {
@@ -306,7 +307,7 @@ final class Evictor {
     }
 
     /// Whether the next tick has nothing to evict.
-    boolean isIdle() {
+    public boolean isIdle() {
         return (fragments.isEmpty() || !mayWrite()) && (weight() <= limit() || !canEvict());
     }
 

@@ -1,4 +1,4 @@
-package io.minidote.engine;
+package io.minidote.engine.write;
 
 import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
@@ -7,6 +7,7 @@ import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.Prepared;
 import io.minidote.crdt.dots.Stamp;
+import io.minidote.engine.context.ReplicaContext;
 import io.minidote.state.Location;
 import io.minidote.state.Slot;
 import java.util.Collections;
