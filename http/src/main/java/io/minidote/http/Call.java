@@ -4,7 +4,7 @@ import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
 import io.minidote.clock.VectorClock;
 import io.minidote.codec.SessionToken;
-import io.minidote.doors.users.Identity;
+import io.minidote.doors.users.LoggedInUser;
 import io.minidote.replica.RequestId;
 import io.minidote.shard.ShardMap;
 import io.netty.buffer.ByteBuf;
@@ -37,7 +37,7 @@ record Call(
         HttpHeaders headers,
         ByteBuf body,
         String address,
-        Optional<Identity> user) {
+        Optional<LoggedInUser> user) {
 
     /// The header with the client's clock in requests, and with its new clock in replies.
     static final String CLOCK = "Minidote-Clock";
@@ -71,7 +71,7 @@ record Call(
         return new Call(method, path, values, rest, headers, body, address, user);
     }
 
-    Call as(Optional<Identity> identity) {
+    Call as(Optional<LoggedInUser> identity) {
         return new Call(method, path, variables, query, headers, body, address, identity);
     }
 

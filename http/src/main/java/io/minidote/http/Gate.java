@@ -4,7 +4,7 @@ import io.minidote.base.Bytes;
 import io.minidote.crdt.Key;
 import io.minidote.doors.users.Access;
 import io.minidote.doors.users.Access.KeyUse;
-import io.minidote.doors.users.Identity;
+import io.minidote.doors.users.LoggedInUser;
 import io.minidote.doors.users.UserData;
 import io.minidote.doors.users.Users;
 import io.minidote.replica.ReplicaAccess;
@@ -48,7 +48,7 @@ final class Gate {
     /// The user that a request names in its header `Authorization`, or `default`.
     ///
     /// @throws Problem if the password is wrong or missing
-    Optional<Identity> login(Call call) {
+    Optional<LoggedInUser> login(Call call) {
         if (users.isEmpty()) {
             return Optional.empty();
         }

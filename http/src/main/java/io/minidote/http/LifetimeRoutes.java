@@ -9,7 +9,7 @@ import io.minidote.doors.redis.data.Lifetimes.Life;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.users.Access;
 import io.minidote.doors.users.Access.KeyUse;
-import io.minidote.doors.users.Identity;
+import io.minidote.doors.users.LoggedInUser;
 import io.minidote.doors.users.UserData;
 import io.minidote.http.Route.Right;
 import io.minidote.node.Setting;
@@ -142,7 +142,7 @@ final class LifetimeRoutes {
                             ? new Intent.Outcome.Refused(why.replaceFirst("^ERR ", ""))
                             : new Intent.Outcome.Done(Bytes.EMPTY);
                 };
-        var user = call.user().map(Identity::name).orElse(NamedRequest.DEFAULT_USER);
+        var user = call.user().map(LoggedInUser::name).orElse(NamedRequest.DEFAULT_USER);
         var content =
                 new Fingerprint().add("http " + command + " " + argument).add(bucket).add(key);
         var once =

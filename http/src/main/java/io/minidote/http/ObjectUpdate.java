@@ -7,7 +7,7 @@ import io.minidote.crdt.Crdt;
 import io.minidote.crdt.Key;
 import io.minidote.doors.users.Access;
 import io.minidote.doors.users.Access.KeyUse;
-import io.minidote.doors.users.Identity;
+import io.minidote.doors.users.LoggedInUser;
 import io.minidote.doors.users.UserData;
 import io.minidote.node.Setting;
 import io.minidote.replica.Change;
@@ -135,7 +135,7 @@ final class ObjectUpdate {
     }
 
     private NamedRequest named(RequestId id) {
-        var user = call.user().map(Identity::name).orElse(NamedRequest.DEFAULT_USER);
+        var user = call.user().map(LoggedInUser::name).orElse(NamedRequest.DEFAULT_USER);
         var content = new Fingerprint().add(form == Form.OBJECT ? "http object" : "http list");
         return NamedRequest.of(id, user, OperationWalk.addTo(content, changes), false);
     }

@@ -17,7 +17,7 @@ public final class Session extends Database {
     private final Minidote database;
     private VectorClock clock;
 
-    Session(Minidote database, VectorClock clock) {
+    public Session(Minidote database, VectorClock clock) {
         this.database = database;
         this.clock = clock;
     }

@@ -2,9 +2,9 @@ package io.minidote.doors.redis;
 
 import io.minidote.base.Bytes;
 import io.minidote.doors.redis.backpressure.Wakeup;
-import io.minidote.doors.redis.connection.Connected;
+import io.minidote.doors.redis.client.Connected;
+import io.minidote.doors.redis.client.DoorContext;
 import io.minidote.doors.redis.connection.Connection;
-import io.minidote.doors.redis.connection.DoorContext;
 import io.minidote.doors.redis.control.Tunable;
 import io.minidote.doors.redis.options.Admin;
 import io.minidote.doors.redis.options.NodeInfo;

@@ -1,7 +1,7 @@
 package io.minidote.doors.users;
 
 /// Keys that a user may read, write or both: `~app:*`, `%R~app:*`, `%W~app:*`.
-record KeyPattern(Pattern pattern, boolean reads, boolean writes) {
+record KeyPattern(RulePattern pattern, boolean reads, boolean writes) {
 
     boolean isAny() {
         return pattern.isAny() && reads && writes;
@@ -15,7 +15,7 @@ record KeyPattern(Pattern pattern, boolean reads, boolean writes) {
     boolean allowsAllFrom(Access.KeyUse use) {
         return (reads || !use.reads())
                 && (writes || !use.writes())
-                && pattern.matchesAllFrom(Text.of(use.key()));
+                && pattern.matchesAllFrom(RuleText.of(use.key()));
     }
 
     boolean isAbout(KeyPattern other) {

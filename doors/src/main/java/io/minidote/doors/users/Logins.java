@@ -239,7 +239,7 @@ final class Logins implements AutoCloseable {
     /// The SHA-256 of the password that a rule has in the clear or hashed that way.
     private static Optional<String> hashed(String rule) {
         if (rule.startsWith(">") || rule.startsWith("<")) {
-            return Optional.of(digest(Text.bytes(rule.substring(1))));
+            return Optional.of(digest(RuleText.bytes(rule.substring(1))));
         }
         return rule.matches("[#!][0-9a-f]{64}") ? Optional.of(rule.substring(1)) : Optional.empty();
     }

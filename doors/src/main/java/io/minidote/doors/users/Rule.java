@@ -41,7 +41,7 @@ record Rule(String text, List<PasswordHash> hashes) {
                     if (++i == words.size()) {
                         throw new WrongRule(
                                 "Unmatched parenthesis in acl selector starting at '%s'."
-                                        .formatted(Text.shown(start)));
+                                        .formatted(RuleText.shown(start)));
                     }
                     rule.append(' ').append(words.get(i));
                 }

@@ -9,10 +9,10 @@ import java.util.stream.Stream;
 
 /// Commands that are allowed on some keys and channels. A user has one selector at its root, and
 /// may have more in parentheses; a request needs one that allows all of it.
-record Selector(CommandRules commands, List<KeyPattern> keys, List<Pattern> channels) {
+record Selector(CommandRules commands, List<KeyPattern> keys, List<RulePattern> channels) {
 
-    private static final KeyPattern ANY_KEY = new KeyPattern(new Pattern("*"), true, true);
-    private static final Pattern ANY_CHANNEL = new Pattern("*");
+    private static final KeyPattern ANY_KEY = new KeyPattern(new RulePattern("*"), true, true);
+    private static final RulePattern ANY_CHANNEL = new RulePattern("*");
 
     Selector {
         keys = List.copyOf(keys);
@@ -73,7 +73,7 @@ record Selector(CommandRules commands, List<KeyPattern> keys, List<Pattern> chan
 
     /// A pattern is allowed only as it stands: whether others cover it can't be told.
     private boolean allows(Access.ChannelUse use) {
-        var name = Text.of(use.name());
+        var name = RuleText.of(use.name());
         for (var pattern : channels) {
             if (use.isPattern() ? pattern.text().equals(name) : pattern.matches(use.name())) {
                 return true;
@@ -116,7 +116,7 @@ record Selector(CommandRules commands, List<KeyPattern> keys, List<Pattern> chan
         return switch (rule.charAt(0)) {
             case '+', '-' -> new Selector(commands.with(rule), keys, channels);
             case '~', '%' -> withKeys(rule);
-            case '&' -> withChannel(new Pattern(rule.substring(1)));
+            case '&' -> withChannel(new RulePattern(rule.substring(1)));
             default -> throw new WrongRule(WrongRule.SYNTAX);
         };
     }
@@ -136,7 +136,7 @@ record Selector(CommandRules commands, List<KeyPattern> keys, List<Pattern> chan
         }
         var added =
                 new KeyPattern(
-                        new Pattern(rule.substring(tilde + 1)),
+                        new RulePattern(rule.substring(tilde + 1)),
                         letters.isEmpty() || letters.contains("R"),
                         letters.isEmpty() || letters.contains("W"));
         if (added.isAny()) {
@@ -157,7 +157,7 @@ record Selector(CommandRules commands, List<KeyPattern> keys, List<Pattern> chan
         return new Selector(commands, more, channels);
     }
 
-    private Selector withChannel(Pattern added) throws WrongRule {
+    private Selector withChannel(RulePattern added) throws WrongRule {
         if (added.isAny()) {
             return new Selector(commands, keys, List.of(ANY_CHANNEL));
         }
@@ -171,7 +171,7 @@ record Selector(CommandRules commands, List<KeyPattern> keys, List<Pattern> chan
         return new Selector(commands, keys, more);
     }
 
-    private static boolean has(List<Pattern> patterns, Pattern one) {
+    private static boolean has(List<RulePattern> patterns, RulePattern one) {
         return patterns.stream().anyMatch(each -> each.text().equals(one.text()));
     }
 

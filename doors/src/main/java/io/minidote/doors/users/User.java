@@ -226,7 +226,7 @@ public final class User {
 
     /// A line of ACL LIST.
     public Bytes line() {
-        return Text.bytes("user " + Text.of(name) + " " + rules());
+        return RuleText.bytes("user " + RuleText.of(name) + " " + rules());
     }
 
     /// A selector as ACL GETUSER shows it.
@@ -235,8 +235,8 @@ public final class User {
         private static Shown of(Selector selector) {
             return new Shown(
                     selector.commands().toString(),
-                    Text.bytes(selector.keysText()),
-                    Text.bytes(selector.channelsText()));
+                    RuleText.bytes(selector.keysText()),
+                    RuleText.bytes(selector.channelsText()));
         }
     }
 

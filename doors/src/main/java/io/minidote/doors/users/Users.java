@@ -22,8 +22,8 @@ import org.slf4j.LoggerFactory;
 /// The users of a database, for all its doors: checks credentials and rights.
 ///
 /// A door asks [#login] once for each connection or set of credentials, and then, for each request,
-/// what the [Identity] may do. `default` is the user of clients that have not logged in, as long as
-/// it needs no password.
+/// what the [LoggedInUser] may do. `default` is the user of clients that have not logged in, as
+/// long as it needs no password.
 ///
 /// Each user is a register that keeps concurrent assignments. Where there are several, the user may
 /// do only what all of them allow. So a right that was taken away stays away, even if it was
@@ -49,7 +49,7 @@ public final class Users implements AutoCloseable {
 
     /// The clients of a user share its identity, and with it the look-up of its rights in each
     /// view.
-    private final Map<Bytes, Identity> identities = new ConcurrentHashMap<>();
+    private final Map<Bytes, LoggedInUser> identities = new ConcurrentHashMap<>();
 
     private final Logins logins = new Logins();
     private final DenialLog denials = new DenialLog();
@@ -103,8 +103,8 @@ public final class Users implements AutoCloseable {
     }
 
     /// A client that has logged in as this user.
-    public Identity identity(Bytes name) {
-        return identities.computeIfAbsent(name, _ -> new Identity(this, name));
+    public LoggedInUser identity(Bytes name) {
+        return identities.computeIfAbsent(name, _ -> new LoggedInUser(this, name));
     }
 
     // --- users
@@ -124,7 +124,7 @@ public final class Users implements AutoCloseable {
                 return Optional.empty();
             }
             try {
-                var next = User.parse(name, Text.of(version), known);
+                var next = User.parse(name, RuleText.of(version), known);
                 user = Optional.of(user.isPresent() ? user.get().meet(next) : next);
             } catch (WrongRule later) {
                 LOG.error(
@@ -172,7 +172,7 @@ public final class Users implements AutoCloseable {
     /// @throws WrongRule where parentheses do not match
     public void prepare(View view, Bytes name, List<Bytes> words, Consumer<Rules> answer)
             throws WrongRule {
-        var rules = Rule.merge(words.stream().map(Text::of).toList());
+        var rules = Rule.merge(words.stream().map(RuleText::of).toList());
         var salts = new ArrayList<PasswordHash>();
         find(UserData.of(view), name).ifPresent(user -> salts.addAll(user.passwords()));
         logins.prepare(rules, salt(view, name), salts, answer);
@@ -185,7 +185,7 @@ public final class Users implements AutoCloseable {
         var cluster = members.isEmpty() ? "" : members.first().toString();
         var hash =
                 PasswordHash.sha256(
-                        ("minidote " + cluster + " " + Text.of(name))
+                        ("minidote " + cluster + " " + RuleText.of(name))
                                 .getBytes(java.nio.charset.StandardCharsets.ISO_8859_1));
         return HexFormat.of().formatHex(hash, 0, 16);
     }
@@ -201,10 +201,10 @@ public final class Users implements AutoCloseable {
             } catch (WrongRule wrong) {
                 throw new WrongRule(
                         "Error in ACL SETUSER modifier '%s': %s"
-                                .formatted(Text.shown(rule.text()), wrong.why()));
+                                .formatted(RuleText.shown(rule.text()), wrong.why()));
             }
         }
-        assign(writing, name, Text.bytes(user.rules()));
+        assign(writing, name, RuleText.bytes(user.rules()));
     }
 
     /// @return whether there was such a user

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.minidote.base.Bytes;
+import io.minidote.doors.redis.client.DoorContext;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Command.Manner;
 import io.minidote.doors.redis.command.CommandGroup;
@@ -13,7 +14,6 @@ import io.minidote.doors.redis.command.KeyAccess;
 import io.minidote.doors.redis.command.Keys;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.command.Trait;
-import io.minidote.doors.redis.connection.DoorContext;
 import io.minidote.doors.redis.options.Admin;
 import io.minidote.doors.redis.options.NodeInfo;
 import io.minidote.doors.redis.options.RedisDoorOptions;

@@ -3,8 +3,8 @@ package io.minidote.doors.redis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
+import io.minidote.doors.redis.client.DoorContext;
 import io.minidote.doors.redis.command.Request;
-import io.minidote.doors.redis.connection.DoorContext;
 import io.minidote.doors.redis.options.Admin;
 import io.minidote.doors.redis.options.NodeInfo;
 import io.minidote.doors.redis.options.RedisDoorOptions;

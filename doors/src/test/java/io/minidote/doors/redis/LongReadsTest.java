@@ -3,11 +3,11 @@ package io.minidote.doors.redis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
+import io.minidote.doors.redis.client.DoorContext;
 import io.minidote.doors.redis.command.Databases;
 import io.minidote.doors.redis.command.Fact;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
-import io.minidote.doors.redis.connection.DoorContext;
 import io.minidote.doors.redis.options.Admin;
 import io.minidote.doors.redis.options.NodeInfo;
 import java.io.IOException;

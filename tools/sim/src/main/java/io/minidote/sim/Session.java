@@ -67,7 +67,7 @@ final class Session {
     private long pausedUntil;
     private boolean done;
 
-    Session(int number, Nodes nodes, Workload workload, Run run, Chance chance) {
+    public Session(int number, Nodes nodes, Workload workload, Run run, Chance chance) {
         this.number = number;
         this.nodes = nodes;
         this.workload = workload;

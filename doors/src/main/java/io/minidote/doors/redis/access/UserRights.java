@@ -7,7 +7,7 @@ import io.minidote.doors.redis.command.Permissions;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.users.Denied;
-import io.minidote.doors.users.Identity;
+import io.minidote.doors.users.LoggedInUser;
 import io.minidote.doors.users.User;
 import io.minidote.doors.users.UserData;
 import io.minidote.doors.users.Users;
@@ -25,7 +25,7 @@ public sealed class UserRights implements Permissions permits Login {
 
     private final Users users;
     private final Supplier<String> description;
-    private volatile Identity identity;
+    private volatile LoggedInUser identity;
 
     /// @param description of the client, for the log of denials
     public UserRights(Users users, Bytes name, Supplier<String> description) {

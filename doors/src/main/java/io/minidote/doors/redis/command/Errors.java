@@ -77,6 +77,11 @@ public final class Errors {
 
     public static final Answer HEAP_FULL = Answer.error(HeapFull.WHY);
 
+    public static final Answer NO_STREAMS_YET =
+            Answer.error(
+                    "streams need every member of the cluster to run a release that knows them:"
+                            + " see minidote status");
+
     private Errors() {}
 
     public static Answer unknownCommand(Request request) {

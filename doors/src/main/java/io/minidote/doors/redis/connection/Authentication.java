@@ -2,6 +2,8 @@ package io.minidote.doors.redis.connection;
 
 import io.minidote.base.Bytes;
 import io.minidote.doors.redis.access.Login;
+import io.minidote.doors.redis.client.Client;
+import io.minidote.doors.redis.client.ReplyQueue;
 import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;

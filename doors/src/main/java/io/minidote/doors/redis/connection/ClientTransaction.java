@@ -2,6 +2,10 @@ package io.minidote.doors.redis.connection;
 
 import io.minidote.clock.HybridTime;
 import io.minidote.doors.redis.access.RequestSlots;
+import io.minidote.doors.redis.client.Client;
+import io.minidote.doors.redis.client.RedisRoute;
+import io.minidote.doors.redis.client.ReplyQueue;
+import io.minidote.doors.redis.client.Session;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.command.Request;
@@ -120,7 +124,7 @@ public final class ClientTransaction {
     }
 
     /// Queues a command.
-    Answer add(Route route, Request request) {
+    Answer add(RedisRoute route, Request request) {
         var queue = multi.orElseThrow();
         var answer = queue.add(route, request);
         clientInfo.queued = queue.size();
@@ -205,7 +209,7 @@ public final class ClientTransaction {
             kept.ifPresent(reply -> said.requests().forEach(reply::include));
             said.endsWith(showExec, looks);
             said.beginTracking();
-            replyQueue.hold(tracking::isSettled, () -> begin(said, kept));
+            replyQueue.hold(tracking::isReady, () -> begin(said, kept));
         }
     }
 

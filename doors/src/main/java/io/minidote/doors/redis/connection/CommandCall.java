@@ -1,6 +1,7 @@
 package io.minidote.doors.redis.connection;
 
 import io.minidote.base.Bytes;
+import io.minidote.doors.redis.client.RedisRoute;
 import io.minidote.doors.redis.command.Attempt;
 import io.minidote.doors.redis.command.Permissions;
 import io.minidote.doors.redis.command.ReadContext;
@@ -19,9 +20,9 @@ import java.util.List;
 import java.util.Optional;
 
 /// One command that the writer runs: an update, or a read behind one.
-final class CommandCall extends Call {
+final class CommandCall extends WriterCall {
 
-    private final Route route;
+    private final RedisRoute route;
     private final Request request;
     private final boolean onlyLooks;
 
@@ -29,14 +30,14 @@ final class CommandCall extends Call {
     /// parts.
     private boolean isCounted;
 
-    CommandCall(CommandRunner.Each runners, Route route, Request request, boolean onlyLooks) {
+    CommandCall(CommandRunner.Each runners, RedisRoute route, Request request, boolean onlyLooks) {
         super(runners);
         this.route = route;
         this.request = request;
         this.onlyLooks = onlyLooks;
     }
 
-    Route route() {
+    RedisRoute route() {
         return route;
     }
 

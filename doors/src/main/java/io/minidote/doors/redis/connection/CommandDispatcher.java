@@ -1,6 +1,10 @@
 package io.minidote.doors.redis.connection;
 
 import io.minidote.base.Bytes;
+import io.minidote.doors.redis.client.Client;
+import io.minidote.doors.redis.client.DoorContext;
+import io.minidote.doors.redis.client.RedisRoute;
+import io.minidote.doors.redis.client.ReplyQueue;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Command.Action;
 import io.minidote.doors.redis.command.Databases;
@@ -16,7 +20,7 @@ import io.minidote.replica.RequestId;
 import java.util.List;
 import java.util.Optional;
 
-/// Begins the requests of one client: finds the command of each, asks [Admission], and runs its
+/// Begins the requests of one client: finds the command of each, asks [RequestChecks], and runs its
 /// [Command.Action]. Runs on the connection's event loop.
 public final class CommandDispatcher {
 
@@ -26,7 +30,7 @@ public final class CommandDispatcher {
 
     private final Client client;
     private final ReplyQueue replyQueue;
-    private final Admission admission;
+    private final RequestChecks admission;
     private final Reads reads;
     private final Updates updates;
     private final ClientTransaction transaction;
@@ -41,7 +45,7 @@ public final class CommandDispatcher {
     CommandDispatcher(
             Client client,
             ReplyQueue replyQueue,
-            Admission admission,
+            RequestChecks admission,
             Reads reads,
             Updates updates,
             ClientTransaction transaction,
@@ -119,7 +123,7 @@ public final class CommandDispatcher {
         return HTTP.stream().anyMatch(word.text()::equalsIgnoreCase);
     }
 
-    private void check(Route route, Request request) {
+    private void check(RedisRoute route, Request request) {
         var command = route.command();
         var rejected = admission.rejection(command, request);
         if (rejected.isPresent()) {
@@ -151,7 +155,7 @@ public final class CommandDispatcher {
         replyQueue.reply(error);
     }
 
-    private void carryOut(Route route, Request request) {
+    private void carryOut(RedisRoute route, Request request) {
         if (transaction.isQueueing() && (route.isOnData() || route.talking().isPresent())) {
             replyQueue.reply(transaction.add(route, request));
             return;
@@ -177,7 +181,7 @@ public final class CommandDispatcher {
         }
     }
 
-    private void runInteractive(OpenTransaction open, Route route, Request request) {
+    private void runInteractive(OpenTransaction open, RedisRoute route, Request request) {
         var began = runners.here().begin(route, request);
         var answer = open.answer(route.command(), request);
         var published = ReadContext.of(door.replica().view(), door.replica()::now);
@@ -185,7 +189,7 @@ public final class CommandDispatcher {
         tracking.readEarlier(route.command(), request);
     }
 
-    private void write(Route route, Request request, Optional<StoredReply> kept) {
+    private void write(RedisRoute route, Request request, Optional<StoredReply> kept) {
         var command = route.command();
         var call = new CommandCall(runners, route, request, false);
         var intent = door.keyEvents().attributed(command, request, call);
@@ -199,7 +203,7 @@ public final class CommandDispatcher {
     }
 
     /// Runs a command that is not about single keys.
-    private void run(Route route, Request request) {
+    private void run(RedisRoute route, Request request) {
         switch (route.command().action()) {
             case Action.Flow(var step) -> flow(route, request, step);
             case Action.Talk(var talking) -> talk(route, request, talking);
@@ -211,13 +215,13 @@ public final class CommandDispatcher {
         }
     }
 
-    private void talk(Route route, Request request, Command.Talking talking) {
+    private void talk(RedisRoute route, Request request, Command.Talking talking) {
         var began = runners.here().begin(route, request);
         var answer = replyQueue.metered(() -> talking.answer(client.connected(), request));
         replyQueue.reply(runners.here().done(route, request, began, answer));
     }
 
-    private void flow(Route route, Request request, Command.Step step) {
+    private void flow(RedisRoute route, Request request, Command.Step step) {
         var began = System.nanoTime();
         if (transaction.isQueueing() && !step.isAnywhere()) {
             refuse(Errors.notInTransaction(request.keyword(0)));

@@ -1,6 +1,10 @@
 package io.minidote.doors.redis.connection;
 
 import io.minidote.doors.heap.HeapFull;
+import io.minidote.doors.redis.client.Client;
+import io.minidote.doors.redis.client.KeptKey;
+import io.minidote.doors.redis.client.LongReads;
+import io.minidote.doors.redis.client.RedisRoute;
 import io.minidote.doors.redis.command.Attempt;
 import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.command.Permissions;
@@ -47,12 +51,12 @@ final class CommandRunner {
     }
 
     Optional<Answer> refuses(
-            Route route, Request request, Optional<User> user, Permissions.Context place) {
+            RedisRoute route, Request request, Optional<User> user, Permissions.Context place) {
         return client.login().refuses(route.command(), request, user, place);
     }
 
     /// Runs a read outside of a transaction.
-    Answer read(Route route, Request request, ReadContext context) {
+    Answer read(RedisRoute route, Request request, ReadContext context) {
         return read(route, request, context, user(context), Permissions.Context.TOPLEVEL);
     }
 
@@ -60,7 +64,7 @@ final class CommandRunner {
     ///
     /// @throws HeapFull only in a transaction, which then fails
     Answer read(
-            Route route,
+            RedisRoute route,
             Request request,
             ReadContext context,
             Optional<User> user,
@@ -87,7 +91,7 @@ final class CommandRunner {
 
     /// Keeps the objects of a read, and leaves the rest to the runner of the event loop.
     Answer defer(
-            Route route,
+            RedisRoute route,
             Request request,
             ReadContext context,
             Optional<User> user,
@@ -101,7 +105,7 @@ final class CommandRunner {
         return new Answer.Deferred(() -> here.readKept(route, request, kept));
     }
 
-    private Answer readKept(Route route, Request request, KeptKey kept) {
+    private Answer readKept(RedisRoute route, Request request, KeptKey kept) {
         var began = System.nanoTime();
         try {
             return done(
@@ -116,25 +120,25 @@ final class CommandRunner {
     }
 
     /// Runs an update to which the user has the right.
-    Answer change(Route route, Request request, Attempt attempt) {
+    Answer change(RedisRoute route, Request request, Attempt attempt) {
         var began = begin(route, request);
         return done(route, request, began, attempt.answer(route.changing(), request), attempt);
     }
 
     /// Shows a command to the monitors, and returns [System#nanoTime].
-    long begin(Route route, Request request) {
+    long begin(RedisRoute route, Request request) {
         client.show(route.command(), request);
         return System.nanoTime();
     }
 
     /// Counts a command that has read no keys, and returns its reply.
-    Answer done(Route route, Request request, long began, Answer answer) {
+    Answer done(RedisRoute route, Request request, long began, Answer answer) {
         return done(route, request, began, answer, null);
     }
 
     /// @param context the data that the command has read
     Answer done(
-            Route route,
+            RedisRoute route,
             Request request,
             long began,
             Answer answer,
@@ -152,19 +156,19 @@ final class CommandRunner {
 
     /// Records a use of the keys of a request. On the event loop, which has less to do than the
     /// writer.
-    void noteUse(Route route, Request request) {
+    void noteUse(RedisRoute route, Request request) {
         if (route.isUse() && client.clientInfo().touches) {
             client.door().use().note(route.command().keys(), request, client.roundBegan());
         }
     }
 
     /// Precedes the forwarding of a command.
-    void forwards(Route route, Request request) {
+    void forwards(RedisRoute route, Request request) {
         client.door().invalidations().readsElsewhere(route.command(), request);
     }
 
     /// Shows and counts a command that the leader has run.
-    void ranAtLeader(Route route, Request request, Answer answer) {
+    void ranAtLeader(RedisRoute route, Request request, Answer answer) {
         var _ = done(route, request, begin(route, request), answer);
     }
 }

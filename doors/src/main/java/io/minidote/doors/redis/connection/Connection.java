@@ -1,7 +1,15 @@
 package io.minidote.doors.redis.connection;
 
+import io.minidote.doors.heap.OutputBudget;
 import io.minidote.doors.redis.access.Login;
-import io.minidote.doors.redis.backpressure.OutputBudget;
+import io.minidote.doors.redis.client.Client;
+import io.minidote.doors.redis.client.Connected;
+import io.minidote.doors.redis.client.DoorContext;
+import io.minidote.doors.redis.client.Incoming;
+import io.minidote.doors.redis.client.Outgoing;
+import io.minidote.doors.redis.client.ReplyMode;
+import io.minidote.doors.redis.client.ReplyQueue;
+import io.minidote.doors.redis.client.Session;
 import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.protocol.RequestDecoder;
@@ -94,7 +102,7 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Co
                 new ClientSubscriptions(door.subscriptions(), this::hear, clientInfo, limits);
         objectWatch = new ObjectWatch(client, replyQueue, session);
         authentication = new Authentication(client, replyQueue, updates);
-        var admission = new Admission(client, session, transaction, this::isSubscriber);
+        var admission = new RequestChecks(client, session, transaction, this::isSubscriber);
         var reads = new Reads(client, incoming, replyQueue, session, updates, runners);
         dispatcher =
                 new CommandDispatcher(
@@ -257,7 +265,7 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Co
         door.entered(this, channel);
         outgoing.enter();
         unfinished.enter();
-        settle();
+        endRound();
     }
 
     @Override
@@ -298,7 +306,7 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Co
 
     @Override
     public void channelReadComplete(ChannelHandlerContext context) {
-        settle(replyQueue.awaitsBriefBatch());
+        endRound(replyQueue.awaitsBriefBatch());
     }
 
     /// A client that ends its input still gets its replies, with two exceptions. If it waits for a
@@ -319,7 +327,7 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Co
             var _ = updates.unblock(Answer.NO_ARRAY);
             client.beginRound();
             read();
-            settle();
+            endRound();
         }
     }
 
@@ -354,7 +362,7 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Co
                 replyQueue.resume();
                 read();
             }
-            settle();
+            endRound();
         } catch (RuntimeException | OutOfMemoryError broken) { // the latter for direct buffers
             client.fail(broken);
         }
@@ -407,13 +415,13 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Co
     }
 
     /// Ends a round: sends the replies that are ready, and decides whether to read on.
-    private void settle() {
-        settle(false);
+    private void endRound() {
+        endRound(false);
     }
 
     /// @param moreFollows whether further replies will be ready in a moment. Then all are sent
     ///   together, which saves a system call here and one at the client
-    private void settle(boolean moreFollows) {
+    private void endRound(boolean moreFollows) {
         updates.sendBatch();
         if (!channel.isActive()) {
             return;
@@ -477,7 +485,7 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Co
         client.endAfterThis();
         var _ = updates.unblock(new Answer.Silence());
         blockingRequests.stop();
-        settle();
+        endRound();
     }
 
     @Override

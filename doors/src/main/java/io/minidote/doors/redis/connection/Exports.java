@@ -9,6 +9,8 @@ import io.minidote.crdt.DataType;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.StringValue;
 import io.minidote.doors.redis.backup.Part;
+import io.minidote.doors.redis.client.Client;
+import io.minidote.doors.redis.client.DoorContext;
 import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;

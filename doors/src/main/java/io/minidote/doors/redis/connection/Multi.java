@@ -5,6 +5,9 @@ import io.minidote.doors.heap.HeapFull;
 import io.minidote.doors.heap.HeapMeter;
 import io.minidote.doors.heap.HeldResults;
 import io.minidote.doors.redis.access.RequestSlots;
+import io.minidote.doors.redis.client.Client;
+import io.minidote.doors.redis.client.LongReads;
+import io.minidote.doors.redis.client.RedisRoute;
 import io.minidote.doors.redis.command.Attempt;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Errors;
@@ -29,9 +32,9 @@ import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// The commands of a client since MULTI, which EXEC runs as one transaction.
-final class Multi extends Call {
+final class Multi extends WriterCall {
 
-    private record Queued(Route route, Request request) {
+    private record Queued(RedisRoute route, Request request) {
         Command command() {
             return route.command();
         }
@@ -99,7 +102,7 @@ final class Multi extends Call {
     }
 
     /// Returns QUEUED, or the error that makes EXEC fail.
-    Answer add(Route route, Request request) {
+    Answer add(RedisRoute route, Request request) {
         var command = route.command();
         for (var i = 0; i < request.size(); i++) {
             bytes += request.word(i).length();
@@ -328,7 +331,7 @@ final class Multi extends Call {
         return talks ? new Answer.Many(answers) : whole(answers);
     }
 
-    private Answer change(Route route, Request request, Optional<User> user, Attempt attempt) {
+    private Answer change(RedisRoute route, Request request, Optional<User> user, Attempt attempt) {
         var runner = runners.atWriter();
         var refused = runner.refuses(route, request, user, Permissions.Context.EXEC);
         if (refused.isPresent()) {

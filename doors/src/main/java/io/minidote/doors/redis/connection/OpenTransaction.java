@@ -9,7 +9,7 @@ import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.protocol.Limits;
-import io.minidote.doors.redis.strong.Probe;
+import io.minidote.doors.redis.strong.LocalAttempt;
 import io.minidote.execution.InteractiveTransaction;
 import io.minidote.replica.Intent;
 import io.minidote.shard.Slots;
@@ -96,7 +96,7 @@ final class OpenTransaction {
     /// The changes of a single command cannot be undone. So a command that fails after its first
     /// change ends the transaction.
     private Answer change(InteractiveTransaction here, Command command, Request request) {
-        var attempt = Probe.interactive(here, command, request);
+        var attempt = LocalAttempt.interactive(here, command, request);
         var answer = attempt.answer(command.changing().orElseThrow(), request);
         if (attempt.outcome(answer) instanceof Intent.Outcome.Refused(var why)) {
             end("a command failed after some of its changes: " + why);

@@ -1,6 +1,12 @@
 package io.minidote.doors.redis.connection;
 
 import io.minidote.base.Bytes;
+import io.minidote.doors.redis.client.Client;
+import io.minidote.doors.redis.client.Incoming;
+import io.minidote.doors.redis.client.LongReads;
+import io.minidote.doors.redis.client.RedisRoute;
+import io.minidote.doors.redis.client.ReplyQueue;
+import io.minidote.doors.redis.client.Session;
 import io.minidote.doors.redis.command.Permissions;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
@@ -16,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// A read uses the published view if every earlier request of its client is answered. Otherwise it
 /// travels with the updates, and so runs between those before and behind it: a published view that
 /// shows the former may show the latter too. Runs on the connection's event loop.
-final class Reads {
+public final class Reads {
 
     /// Maximum number of keys that are loaded at a time: more would evict each other from the
     /// processor's cache.
@@ -73,7 +79,7 @@ final class Reads {
         return context;
     }
 
-    void read(Route route, Request request) {
+    void read(RedisRoute route, Request request) {
         if (replyQueue.isEmpty()) {
             var now = context();
             if (!incoming.isEmpty() && !incoming.isAhead()) {
@@ -88,7 +94,7 @@ final class Reads {
         }
     }
 
-    private void read(Route route, Request request, ReadContext now, Optional<User> reader) {
+    private void read(RedisRoute route, Request request, ReadContext now, Optional<User> reader) {
         if (LongReads.isLong(route, request, now)) {
             var own = session.readContext(); // a context is for one thread
             replyQueue.replyInBackground(() -> runners.apart().read(route, request, own));
@@ -100,7 +106,7 @@ final class Reads {
 
     /// Loads the keys of the reads that follow together: in a large database a read mostly waits
     /// for memory.
-    private void fetchAhead(Route first, Request request, ReadContext now) {
+    private void fetchAhead(RedisRoute first, Request request, ReadContext now) {
         var keys = new ArrayList<Bytes>();
         if (first.command().keys().first() == 1) {
             keys.add(request.word(1));
@@ -121,13 +127,13 @@ final class Reads {
         }
     }
 
-    private void readAtWriter(Route route, Request request) {
+    private void readAtWriter(RedisRoute route, Request request) {
         updates.add(new CommandCall(runners, route, request, true));
     }
 
     /// Reads the published view when all earlier requests are answered, and before later ones
     /// begin.
-    void readAlone(Route route, Request request) {
+    void readAlone(RedisRoute route, Request request) {
         replyQueue.whenAlone(() -> {
             if (route.command().has(Trait.COUNTS_KEYS) && onlyWriterCounts()) {
                 readAtWriter(route, request);

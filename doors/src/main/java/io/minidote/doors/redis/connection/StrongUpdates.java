@@ -2,10 +2,12 @@ package io.minidote.doors.redis.connection;
 
 import io.minidote.clock.VectorClock;
 import io.minidote.doors.redis.backpressure.PatientClient;
+import io.minidote.doors.redis.client.Client;
+import io.minidote.doors.redis.client.Session;
 import io.minidote.doors.redis.protocol.RespWriter;
 import io.minidote.doors.redis.strong.Asker;
 import io.minidote.doors.redis.strong.Forwarded;
-import io.minidote.doors.redis.strong.Pipeline;
+import io.minidote.doors.redis.strong.StrongPipeline;
 import io.minidote.doors.redis.strong.StrongWait;
 import io.minidote.replica.Batch;
 import io.minidote.replica.Intent;
@@ -46,7 +48,7 @@ final class StrongUpdates implements Asker {
     private final Client client;
     private final Session session;
     private final Runnable flush;
-    private final Pipeline pipeline = new Pipeline(this);
+    private final StrongPipeline pipeline = new StrongPipeline(this);
 
     StrongUpdates(Client client, Session session, Runnable flush) {
         this.client = client;
@@ -73,7 +75,7 @@ final class StrongUpdates implements Asker {
     /// The same for one update.
     ///
     /// @param calls its call, if it has one
-    boolean offer(List<Call> calls, Intent intent, Consumer<Response> answer) {
+    boolean offer(List<WriterCall> calls, Intent intent, Consumer<Response> answer) {
         return pipeline.offer(
                 new Single(intent),
                 calls,
@@ -88,7 +90,7 @@ final class StrongUpdates implements Asker {
                 });
     }
 
-    boolean isLocal(Call call) {
+    boolean isLocal(WriterCall call) {
         return call.placement(replica().view().strong(), scripts(), false).isLocal();
     }
 

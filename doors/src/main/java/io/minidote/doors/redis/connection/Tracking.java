@@ -1,6 +1,9 @@
 package io.minidote.doors.redis.connection;
 
 import io.minidote.base.Bytes;
+import io.minidote.doors.redis.client.Client;
+import io.minidote.doors.redis.client.Connected;
+import io.minidote.doors.redis.client.ReplyQueue;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.command.Trait;
@@ -175,8 +178,8 @@ public final class Tracking implements Invalidations.Cache {
 
     /// Whether the next command may read. If the client tracks keys, the table of invalidations
     /// must be ready.
-    boolean isSettled() {
-        return !isOn() && change.isEmpty() || client.door().invalidations().isSettled();
+    boolean isReady() {
+        return !isOn() && change.isEmpty() || client.door().invalidations().isReady();
     }
 
     /// Invalidates the keys of a read of an earlier moment at once, because they may have changed
@@ -202,7 +205,7 @@ public final class Tracking implements Invalidations.Cache {
     void end() {
         if (isOn() || change.isPresent()) {
             choice = TrackingChoice.OFF;
-            settle();
+            applyChange();
         }
     }
 
@@ -213,8 +216,8 @@ public final class Tracking implements Invalidations.Cache {
             choice = result.choice();
             broken = false;
             if (change.isEmpty()) {
-                settle();
-                replyQueue.hold(this::isSettled, () -> {});
+                applyChange();
+                replyQueue.hold(this::isReady, () -> {});
             }
         }
         return result.answer();
@@ -265,11 +268,11 @@ public final class Tracking implements Invalidations.Cache {
     /// Called when the transaction has run or was refused.
     void endTransaction() {
         if (change.isPresent()) {
-            settle();
+            applyChange();
         }
     }
 
-    private void settle() {
+    private void applyChange() {
         var invalidations = client.door().invalidations();
         if (isOn()) {
             invalidations.enter(id, this);

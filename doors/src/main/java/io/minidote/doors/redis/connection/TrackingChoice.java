@@ -1,6 +1,8 @@
 package io.minidote.doors.redis.connection;
 
 import io.minidote.base.Bytes;
+import io.minidote.doors.redis.client.Client;
+import io.minidote.doors.redis.client.Connected;
 import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.protocol.Answer;

@@ -1,6 +1,9 @@
 package io.minidote.doors.redis.connection;
 
 import io.minidote.doors.heap.HeldResults;
+import io.minidote.doors.redis.client.Client;
+import io.minidote.doors.redis.client.Pending;
+import io.minidote.doors.redis.client.Session;
 import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.replica.Batch;
@@ -19,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// or its own part of one. This saves most of what passes between the threads, which costs as much
 /// as a small update. Replies that need no writer, such as QUEUED, wait in their places between
 /// them.
-final class UpdateBatch implements Batch, Pending, Consumer<Response> {
+final class UpdateBatch implements Batch, Pending.Batch, Consumer<Response> {
 
     /// The keys of this number of calls have room in the processor's cache.
     private static final int MOST = 64;
@@ -35,7 +38,7 @@ final class UpdateBatch implements Batch, Pending, Consumer<Response> {
     private final int protocol;
     private final BatchRun run;
 
-    /// For each request its [Call], or its [Answer] if that is known.
+    /// For each request its [WriterCall], or its [Answer] if that is known.
     private final List<Object> requests;
 
     /// For each call the intent that runs it.
@@ -72,7 +75,8 @@ final class UpdateBatch implements Batch, Pending, Consumer<Response> {
     // --- adding
 
     /// Whether a request with this memory can be added.
-    boolean takes(int protocol, long more) {
+    @Override
+    public boolean takes(int protocol, long more) {
         return this.protocol == protocol
                 && intents.size() < MOST
                 && bytes + more <= MOST_BYTES
@@ -80,7 +84,7 @@ final class UpdateBatch implements Batch, Pending, Consumer<Response> {
     }
 
     /// @param intent the call, or an intent around it
-    void add(Call call, Intent intent) {
+    void add(WriterCall call, Intent intent) {
         call.join(run, intents.size());
         requests.add(call);
         intents.add(intent);
@@ -89,7 +93,8 @@ final class UpdateBatch implements Batch, Pending, Consumer<Response> {
         mayBlock |= call.mayBlock();
     }
 
-    void add(Answer known) {
+    @Override
+    public void add(Answer known) {
         requests.add(known);
     }
 
@@ -97,14 +102,15 @@ final class UpdateBatch implements Batch, Pending, Consumer<Response> {
         return mayBlock;
     }
 
-    void send() {
+    @Override
+    public void send() {
         send.accept(this);
     }
 
-    List<Call> calls() {
-        var calls = new ArrayList<Call>(size());
+    List<WriterCall> calls() {
+        var calls = new ArrayList<WriterCall>(size());
         for (var request : requests) {
-            if (request instanceof Call call) {
+            if (request instanceof WriterCall call) {
                 calls.add(call);
             }
         }
@@ -175,7 +181,7 @@ final class UpdateBatch implements Batch, Pending, Consumer<Response> {
             session.wrote(each.clock());
         }
         var request = requests.get(answered++);
-        if (!(request instanceof Call call)) {
+        if (!(request instanceof WriterCall call)) {
             return (Answer) request;
         }
         var index = answeredCalls++;
@@ -198,7 +204,7 @@ final class UpdateBatch implements Batch, Pending, Consumer<Response> {
     }
 
     /// A read that the writer has refused uses the published view.
-    private Answer refused(Call call, Answer why) {
+    private Answer refused(WriterCall call, Answer why) {
         return call.onlyLooks() ? call.read(call.runners.here(), session.readContext()) : why;
     }
 

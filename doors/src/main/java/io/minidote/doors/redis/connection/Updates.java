@@ -1,5 +1,10 @@
 package io.minidote.doors.redis.connection;
 
+import io.minidote.doors.redis.client.Client;
+import io.minidote.doors.redis.client.Incoming;
+import io.minidote.doors.redis.client.Pending;
+import io.minidote.doors.redis.client.ReplyQueue;
+import io.minidote.doors.redis.client.Session;
 import io.minidote.doors.redis.command.Databases;
 import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.command.Request;
@@ -86,15 +91,15 @@ public final class Updates {
 
     // --- batches
 
-    void add(Call call) {
+    void add(WriterCall call) {
         add(call, call);
     }
 
     /// Adds a call to the batch that is being filled, or to a new one.
     ///
     /// @param intent the call, or an intent around it
-    void add(Call call, Intent intent) {
-        var batch = replyQueue.filling();
+    void add(WriterCall call, Intent intent) {
+        var batch = filling();
         var protocol = client.replyMode().protocol();
         if (batch != null && batch.takes(protocol, call.bytes())) {
             replyQueue.addedToBatch();
@@ -117,13 +122,17 @@ public final class Updates {
     /// Whether the batch that is being filled has a command that may block. Only requests that can
     /// be put back may begin behind it.
     boolean mayBlock() {
-        var batch = replyQueue.filling();
+        var batch = filling();
         return batch != null && batch.mayBlock();
+    }
+
+    private @Nullable UpdateBatch filling() {
+        return (UpdateBatch) replyQueue.filling();
     }
 
     /// Whether that batch has room for a request.
     boolean hasRoom(long bytes) {
-        var batch = replyQueue.filling();
+        var batch = filling();
         return batch != null && batch.takes(client.replyMode().protocol(), bytes);
     }
 
@@ -171,7 +180,7 @@ public final class Updates {
     }
 
     /// Runs an update once if `kept` has a request id.
-    void update(Call call, Intent intent, Optional<StoredReply> kept) {
+    void update(WriterCall call, Intent intent, Optional<StoredReply> kept) {
         var waiting = waiting(response -> answer(response, kept));
         replyQueue.add(waiting);
         ask(List.of(call), named(intent, kept).holding(call.bytes()), waiting);
@@ -210,7 +219,7 @@ public final class Updates {
     /// An update that all later requests wait for.
     ///
     /// @param meaning makes the reply from the result of the intent
-    void updateAlone(Call call, UnaryOperator<Answer> meaning) {
+    void updateAlone(WriterCall call, UnaryOperator<Answer> meaning) {
         var waiting = waiting(response -> replyQueue.liftBarrier(meaning.apply(updated(response))));
         replyQueue.addBarrier(waiting);
         ask(List.of(call), call.holding(call.bytes()), waiting);
@@ -222,7 +231,7 @@ public final class Updates {
     }
 
     /// @param calls the call of the intent, if it has one
-    private void ask(List<Call> calls, Intent intent, Pending.Waiting<Response> waiting) {
+    private void ask(List<WriterCall> calls, Intent intent, Pending.Waiting<Response> waiting) {
         var metered = replyQueue.metered(own(intent));
         var forwarding = strong();
         if (forwarding == null || !forwarding.offer(calls, metered, waiting)) {

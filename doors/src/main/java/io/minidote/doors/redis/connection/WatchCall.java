@@ -18,7 +18,7 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /// One WATCH. Behind unanswered updates the writer runs it, so that these don't count as changes.
-final class WatchCall extends Call {
+final class WatchCall extends WriterCall {
 
     private final Bytes bucket;
     private final List<Bytes> keys;

@@ -1,6 +1,7 @@
 package io.minidote.doors.redis.connection;
 
 import io.minidote.clock.VectorClock;
+import io.minidote.doors.redis.client.Connected;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.CommandGroup;
 import io.minidote.doors.redis.command.Errors;

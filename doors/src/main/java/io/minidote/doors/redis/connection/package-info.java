@@ -1,5 +1,4 @@
-/// The connection of one client: the order of its requests, its session and its transaction.
+/// Runs the requests of one client: their checks, batches and transactions.
 ///
-/// Start reading at [io.minidote.doors.redis.connection.Connection]. All connections of a door
-/// share one [io.minidote.doors.redis.connection.DoorContext].
+/// Start reading at [io.minidote.doors.redis.connection.Connection].
 package io.minidote.doors.redis.connection;

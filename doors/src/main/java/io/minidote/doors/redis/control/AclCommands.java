@@ -2,6 +2,7 @@ package io.minidote.doors.redis.control;
 
 import io.minidote.doors.redis.access.Login;
 import io.minidote.doors.redis.access.RequestAccess;
+import io.minidote.doors.redis.client.DoorContext;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Command.Manner;
 import io.minidote.doors.redis.command.Errors;
@@ -13,7 +14,6 @@ import io.minidote.doors.redis.connection.Authentication;
 import io.minidote.doors.redis.connection.Connection;
 import io.minidote.doors.redis.connection.ConnectionGroup;
 import io.minidote.doors.redis.connection.ConnectionStep;
-import io.minidote.doors.redis.connection.DoorContext;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.users.User;
 import io.minidote.doors.users.Users;

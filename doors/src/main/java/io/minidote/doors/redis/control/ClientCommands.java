@@ -1,5 +1,6 @@
 package io.minidote.doors.redis.control;
 
+import io.minidote.doors.redis.client.Connected;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Command.Manner;
 import io.minidote.doors.redis.command.Errors;
@@ -7,7 +8,6 @@ import io.minidote.doors.redis.command.Fact;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.command.Trait;
 import io.minidote.doors.redis.connection.BlockingRequests;
-import io.minidote.doors.redis.connection.Connected;
 import io.minidote.doors.redis.connection.Connection;
 import io.minidote.doors.redis.connection.ConnectionGroup;
 import io.minidote.doors.redis.connection.ConnectionStep;

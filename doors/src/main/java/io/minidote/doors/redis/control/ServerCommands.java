@@ -1,5 +1,6 @@
 package io.minidote.doors.redis.control;
 
+import io.minidote.doors.redis.client.DoorContext;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Command.Manner;
 import io.minidote.doors.redis.command.Errors;
@@ -10,7 +11,6 @@ import io.minidote.doors.redis.connection.BlockingRequests;
 import io.minidote.doors.redis.connection.Connection;
 import io.minidote.doors.redis.connection.ConnectionGroup;
 import io.minidote.doors.redis.connection.ConnectionStep;
-import io.minidote.doors.redis.connection.DoorContext;
 import io.minidote.doors.redis.data.Hints;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.protocol.Glob;

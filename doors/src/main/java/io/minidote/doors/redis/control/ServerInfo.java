@@ -1,11 +1,11 @@
 package io.minidote.doors.redis.control;
 
 import com.sun.management.OperatingSystemMXBean;
+import io.minidote.doors.redis.client.Connected;
+import io.minidote.doors.redis.client.DoorContext;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.CommandTable;
 import io.minidote.doors.redis.command.Databases;
-import io.minidote.doors.redis.connection.Connected;
-import io.minidote.doors.redis.connection.DoorContext;
 import io.minidote.doors.redis.export.Replication;
 import io.minidote.doors.redis.pubsub.Subscriptions.Where;
 import io.minidote.doors.redis.statistics.ProcessUsage;

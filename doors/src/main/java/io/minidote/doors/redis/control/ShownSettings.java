@@ -1,6 +1,6 @@
 package io.minidote.doors.redis.control;
 
-import io.minidote.doors.redis.connection.DoorContext;
+import io.minidote.doors.redis.client.DoorContext;
 import io.minidote.doors.sockets.Transport;
 import java.util.Map;
 import java.util.SortedMap;

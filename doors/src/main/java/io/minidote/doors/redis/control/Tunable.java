@@ -1,7 +1,7 @@
 package io.minidote.doors.redis.control;
 
 import io.minidote.base.Bytes;
-import io.minidote.doors.redis.connection.DoorContext;
+import io.minidote.doors.redis.client.DoorContext;
 import io.minidote.doors.redis.pubsub.KeyEvents;
 import io.minidote.doors.redis.statistics.CommandStats;
 import io.minidote.doors.redis.statistics.SlowLog;

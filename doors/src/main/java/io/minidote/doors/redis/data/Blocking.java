@@ -17,21 +17,22 @@ import java.util.function.Function;
 ///
 /// They wait in the replica, as the expectation of an intent, not in the door. So no update can
 /// come between the read and the wait, and elements from any replica serve the clients in order.
-final class Blocking {
+public final class Blocking {
 
     /// The sum of this and the present time fits into 64 bits until the year 2039.
-    static final double MOST_MILLIS = Long.MAX_VALUE - (1L << 41);
+    public static final double MOST_MILLIS = Long.MAX_VALUE - (1L << 41);
 
     /// The first or last argument is the timeout, in seconds.
-    static final Fact FIRST = new Fact.Waiting(_ -> true, request -> limit(request.word(1), 1_000));
+    public static final Fact FIRST =
+            new Fact.Waiting(_ -> true, request -> limit(request.word(1), 1_000));
 
-    static final Fact LAST =
+    public static final Fact LAST =
             new Fact.Waiting(_ -> true, request -> limit(request.word(request.size() - 1), 1_000));
 
     private Blocking() {}
 
     /// Empty if the word is no timeout.
-    static Optional<Duration> limit(Bytes word, int unitMillis) {
+    public static Optional<Duration> limit(Bytes word, int unitMillis) {
         var millis = Math.ceil(word.number().orElse(-1) * unitMillis);
         if (millis == 0) {
             return Optional.of(Intent.Outcome.Expects.FOR_EVER);
@@ -45,7 +46,7 @@ final class Blocking {
     /// @param objects the objects that it waits for
     /// @param now the first attempt; it returns nil if there is no element
     /// @param again a later attempt. It ignores keys that hold another type by then
-    static Answer answer(
+    public static Answer answer(
             Writing writing,
             Bytes timeout,
             List<? extends Key<?, ?, ?>> objects,
@@ -71,14 +72,14 @@ final class Blocking {
     }
 
     /// The keys that do not exist or hold a value of this type.
-    static List<Bytes> shown(
+    public static List<Bytes> shown(
             RedisType<?, ?, ?> kind, Writing writing, Bytes bucket, List<Bytes> keys) {
         var context = ReadContext.of(writing);
         return keys.stream().filter(key -> kind.find(context, bucket, key).isPresent()).toList();
     }
 
     /// Returns the reply, or waits if it is nil.
-    static Answer orLater(
+    public static Answer orLater(
             Answer found,
             List<Key<?, ?, ?>> objects,
             Duration atMost,

@@ -22,7 +22,7 @@ import java.util.List;
 /// Commands that pop an element of a list, or wait until there is one.
 public final class BlockingPops {
 
-    static final String WAITS =
+    public static final String WAITS =
             "; waits for elements from any replica; clients of this replica are "
                     + "served in order";
 

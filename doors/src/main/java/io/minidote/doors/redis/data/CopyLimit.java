@@ -10,7 +10,7 @@ import java.util.function.Supplier;
 
 /// The limit of the commands that write stored data anew: `RENAME`, `COPY`, `MOVE`, `SWAPDB` and
 /// those that store a result.
-final class CopyLimit {
+public final class CopyLimit {
 
     /// The maximum weight of a copy, as `MEMORY USAGE` counts it.
     static final long MOST = 1_536L << 20;
@@ -18,7 +18,7 @@ final class CopyLimit {
     private CopyLimit() {}
 
     /// Makes a copy of this weight, or refuses it before the work.
-    static Answer copy(Writing writing, long weight, Supplier<Answer> work) {
+    public static Answer copy(Writing writing, long weight, Supplier<Answer> work) {
         if (weight > MOST) {
             return Answer.error(
                     "the data to copy takes %d bytes, but a copy takes at most %d: copy it in pieces"
@@ -30,7 +30,7 @@ final class CopyLimit {
     }
 
     /// The weight of a key.
-    static long weight(Writing writing, Bytes bucket, Bytes key) {
+    public static long weight(Writing writing, Bytes bucket, Bytes key) {
         var weight = 0L;
         for (var type : writing.types(bucket, key)) {
             weight += writing.read(new Key<>(bucket, key, type)).weight();
@@ -39,7 +39,7 @@ final class CopyLimit {
     }
 
     /// The most that a combination of keys can weigh.
-    static long weight(Writing writing, Bytes bucket, List<Bytes> keys, Rule rule) {
+    public static long weight(Writing writing, Bytes bucket, List<Bytes> keys, Rule rule) {
         var weights = keys.stream().distinct().mapToLong(key -> weight(writing, bucket, key));
         return switch (rule) {
             case UNION -> weights.sum();

@@ -79,10 +79,10 @@ public final class KeySpace {
                     Strings.KIND,
                     Hashes.KIND,
                     Sets.KIND,
-                    SortedSets.KIND,
+                    RedisType.SORTED_SET,
                     Lists.KIND,
                     HyperLogLogs.KIND,
-                    Streams.KIND);
+                    RedisType.STREAM);
 
     /// The number of keys that are loaded at a time: more don't fit into the processor's cache.
     private static final int TOGETHER = 64;
@@ -171,7 +171,7 @@ public final class KeySpace {
 
     /// Resets all objects of a key, as far as this replica has seen their updates. Returns OK or
     /// the reason for a refusal.
-    static Answer clear(Writing writing, Bytes bucket, Bytes key) {
+    public static Answer clear(Writing writing, Bytes bucket, Bytes key) {
         for (var type : writing.types(bucket, key)) {
             if (reset(writing, new Key<>(bucket, key, type)) instanceof Answer.Failure failure) {
                 return failure;
@@ -183,7 +183,7 @@ public final class KeySpace {
     /// The same for all types except one.
     ///
     /// @param types the existing types
-    static Answer clear(
+    public static Answer clear(
             Writing writing,
             Bytes bucket,
             Bytes key,

@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.Optional;
 
 /// Reads the words of a request in order. The first error ends the reading and becomes the reply.
-final class OptionReader {
+public final class OptionReader {
 
-    static final Answer INVALID_ID =
+    public static final Answer INVALID_ID =
             Answer.error("Invalid stream ID specified as stream command argument");
 
     private final Request request;
@@ -20,31 +20,31 @@ final class OptionReader {
     private Optional<Answer> failure = Optional.empty();
 
     /// @param from the index of the first word to read
-    OptionReader(Request request, int from) {
+    public OptionReader(Request request, int from) {
         this.request = request;
         at = from;
     }
 
     /// The first error, if there is one.
-    Optional<Answer> failure() {
+    public Optional<Answer> failure() {
         return failure;
     }
 
-    void fail(Answer why) {
+    public void fail(Answer why) {
         failure = failure.or(() -> Optional.of(why));
     }
 
-    void fail(String why) {
+    public void fail(String why) {
         fail(Answer.error(why));
     }
 
     /// Whether there are more words and no error.
-    boolean hasNext() {
+    public boolean hasNext() {
         return failure.isEmpty() && at < request.size();
     }
 
     /// Skips the next word if it is this keyword and at least `behind` words follow it.
-    boolean skips(String keyword, int behind) {
+    public boolean skips(String keyword, int behind) {
         if (hasNext() && left() > behind && request.isKeyword(at, keyword)) {
             at++;
             return true;
@@ -53,30 +53,30 @@ final class OptionReader {
     }
 
     /// The index of the next word.
-    int place() {
+    public int place() {
         return at;
     }
 
-    int left() {
+    public int left() {
         return request.size() - at;
     }
 
     /// The word after `behind` others.
-    Bytes peek(int behind) {
+    public Bytes peek(int behind) {
         return request.word(at + behind);
     }
 
-    Bytes next() {
+    public Bytes next() {
         return request.word(at++);
     }
 
-    List<Bytes> next(int count) {
+    public List<Bytes> next(int count) {
         at += count;
         return request.from(at - count).subList(0, count);
     }
 
     /// The words behind their number.
-    List<Bytes> nextCounted(String notPositive, String tooFew) {
+    public List<Bytes> nextCounted(String notPositive, String tooFew) {
         var count = next().integer().orElse(0);
         if (count < 1 || count > left()) {
             fail(count < 1 ? notPositive : tooFew);
@@ -85,7 +85,7 @@ final class OptionReader {
         return next((int) count);
     }
 
-    List<StreamId> ids(List<Bytes> words) {
+    public List<StreamId> ids(List<Bytes> words) {
         var ids = new ArrayList<StreamId>();
         for (var word : words) {
             StreamId.parse(word, 0).ifPresentOrElse(ids::add, () -> fail(INVALID_ID));
@@ -93,11 +93,11 @@ final class OptionReader {
         return ids;
     }
 
-    long nextInteger() {
+    public long nextInteger() {
         return nextInteger(Errors.NOT_AN_INTEGER);
     }
 
-    long nextInteger(Answer otherwise) {
+    public long nextInteger(Answer otherwise) {
         var number = next().integer();
         if (number.isEmpty()) {
             fail(otherwise);
@@ -106,7 +106,7 @@ final class OptionReader {
     }
 
     /// @param sequence the default for an id without one
-    StreamId nextId(long sequence) {
+    public StreamId nextId(long sequence) {
         var id = StreamId.parse(next(), sequence);
         if (id.isEmpty()) {
             fail(INVALID_ID);
@@ -115,11 +115,11 @@ final class OptionReader {
     }
 
     /// The first id of an interval: `-`, `+`, an id, or `(` and an id that is excluded.
-    StreamId nextStart() {
+    public StreamId nextStart() {
         return nextBound(0, true, "invalid start ID for the interval");
     }
 
-    StreamId nextEnd() {
+    public StreamId nextEnd() {
         return nextBound(-1, false, "invalid end ID for the interval");
     }
 

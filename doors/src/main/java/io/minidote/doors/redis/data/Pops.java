@@ -17,7 +17,7 @@ import java.util.OptionalLong;
 import java.util.function.BiFunction;
 
 /// Commands that remove elements of lists and return them.
-final class Pops {
+public final class Pops {
 
     /// The events of RPOPLPUSH, and of LMOVE with its two ends in words 3 and 4.
     static final KeyEvent ROTATED = KeyEvent.of((_, effect) -> adds(effect) ? "lpush" : "rpop");
@@ -38,7 +38,7 @@ final class Pops {
     }
 
     /// The event of a pop from several keys, whose last option but COUNT names the end.
-    static KeyEvent event(String end, String atThatEnd, String atTheOther) {
+    public static KeyEvent event(String end, String atThatEnd, String atTheOther) {
         return KeyEvent.of((request, _) -> {
             var last = request.size() - 1;
             var isThatEnd =

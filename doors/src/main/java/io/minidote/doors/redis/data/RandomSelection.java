@@ -11,10 +11,10 @@ import java.util.function.IntFunction;
 import java.util.random.RandomGenerator;
 
 /// Random selections of elements.
-final class RandomSelection {
+public final class RandomSelection {
 
     /// Maximum number of elements in the reply of a command with a random choice.
-    static final long MOST = 1 << 20;
+    public static final long MOST = 1 << 20;
 
     private RandomSelection() {}
 
@@ -47,7 +47,7 @@ final class RandomSelection {
     }
 
     /// The elements at these indexes. One that is picked again is not copied again.
-    static <T> List<T> taken(int[] picked, IntFunction<T> at) {
+    public static <T> List<T> taken(int[] picked, IntFunction<T> at) {
         var taken = new ArrayList<T>(picked.length);
         var known = new HashMap<Integer, T>();
         var meter = new HeapMeter();
@@ -62,7 +62,7 @@ final class RandomSelection {
 
     /// The indexes for the count of a command: different ones, or independent ones if the count is
     /// negative.
-    static int[] of(RandomGenerator chance, int size, long count) {
+    public static int[] of(RandomGenerator chance, int size, long count) {
         return count < 0 ? any(chance, size, -count) : distinct(chance, size, count);
     }
 }

@@ -6,11 +6,11 @@ import java.util.Optional;
 ///
 /// @param from the index of the first element, from 0 on
 /// @param to the index after the last element
-record Range(long from, long to) {
+public record Range(long from, long to) {
 
     /// The range for the arguments `start` and `end` of a command; `end` is included. Negative
     /// numbers count from the end. The range is limited to existing elements.
-    static Optional<Range> of(long start, long end, long size) {
+    public static Optional<Range> of(long start, long end, long size) {
         var first = Math.max(0, start < 0 ? size + start : start);
         var last = Math.min(size - 1, end < 0 ? size + end : end);
         return first > last ? Optional.empty() : Optional.of(new Range(first, last + 1));

@@ -38,13 +38,13 @@ public final class ReadWork {
     public static final Work ALL_KEYS =
             (command, context, request) -> sizes(command, context, request).sum();
 
-    static final Work INTERSECTION =
+    public static final Work INTERSECTION =
             (command, context, request) -> {
                 var sizes = sizes(command, context, request).summaryStatistics();
                 return sizes.getMin() * sizes.getCount();
             };
 
-    static final Work DIFFERENCE =
+    public static final Work DIFFERENCE =
             (command, context, request) -> {
                 var sizes = sizes(command, context, request).toArray();
                 return sizes.length == 0 ? 0 : sizes[0] * sizes.length;
@@ -58,7 +58,7 @@ public final class ReadWork {
                             * WEIGHT;
 
     /// Chooses the number of elements in word 2.
-    static final Work SELECTION =
+    public static final Work SELECTION =
             (_, context, request) -> {
                 var count = request.size() > 2 ? request.word(2).integer().orElse(0) : 0;
                 return count <= 0 ? -count : Math.min(count, whole(context, request));
@@ -92,23 +92,12 @@ public final class ReadWork {
                 : size;
     }
 
-    static Work near(GeoSearch.Form form) {
-        return (_, context, request) -> {
-            var set = context.read(SortedSets.KIND.key(request, 1));
-            return set.size() > Work.MANY
-                            && GeoSearch.read(request, form, set)
-                                    instanceof GeoSearch.Asked.Right(var search)
-                    ? search.area().orElseThrow().near(set, Work.MANY)
-                    : 0;
-        };
-    }
-
     private static LongStream sizes(Command command, ReadContext context, Request request) {
         return command.keys().in(request.from(0)).orElse(List.of()).stream()
                 .mapToLong(key -> size(context, request, key));
     }
 
-    static long size(ReadContext context, Request request, Bytes key) {
+    public static long size(ReadContext context, Request request, Bytes key) {
         return measure(context, request, key, ReadWork::size);
     }
 

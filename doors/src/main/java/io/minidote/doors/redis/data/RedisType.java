@@ -3,8 +3,12 @@ package io.minidote.doors.redis.data;
 import io.minidote.base.Bytes;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
+import io.minidote.crdt.EntryStream;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.Prepared;
+import io.minidote.crdt.ScoredSet;
+import io.minidote.crdt.StreamEffect;
+import io.minidote.crdt.StreamOperation;
 import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
@@ -18,16 +22,23 @@ import java.util.function.Supplier;
 /// A type of Redis and the data type that implements it, with the steps that most commands share.
 ///
 /// @param name the reply of TYPE
-record RedisType<S extends Crdt<S, O, E>, O, E>(String name, DataType<S, O, E> type) {
+public record RedisType<S extends Crdt<S, O, E>, O, E>(String name, DataType<S, O, E> type) {
+
+    /// The types whose commands lie in packages above this one.
+    public static final RedisType<ScoredSet, ScoredSet.Operation, ScoredSet.Effect> SORTED_SET =
+            new RedisType<>("zset", ScoredSet.TYPE);
+
+    public static final RedisType<EntryStream, StreamOperation, StreamEffect> STREAM =
+            new RedisType<>("stream", EntryStream.TYPE);
 
     /// The key in a word of a request.
-    Key<S, O, E> key(Request request, int word) {
+    public Key<S, O, E> key(Request request, int word) {
         return new Key<>(request.bucket(), request.word(word), type);
     }
 
     /// The object at a key, which is the empty one if the key does not exist. Returns nothing if
     /// the key has another type.
-    Optional<S> find(ReadContext context, Bytes bucket, Bytes key) {
+    public Optional<S> find(ReadContext context, Bytes bucket, Bytes key) {
         return KeySpace.fits(context.types(bucket, key), type)
                 ? Optional.of(context.read(new Key<>(bucket, key, type)))
                 : Optional.empty();
@@ -35,14 +46,15 @@ record RedisType<S extends Crdt<S, O, E>, O, E>(String name, DataType<S, O, E> t
 
     /// Makes the reply from the object at the key in word 1, or an error if the key has another
     /// type.
-    Answer look(ReadContext context, Request request, Function<S, Answer> answer) {
+    public Answer look(ReadContext context, Request request, Function<S, Answer> answer) {
         return KeySpace.fits(context.types(request.bucket(), request.word(1)), type)
                 ? answer.apply(context.read(key(request, 1)))
                 : Errors.WRONG_TYPE;
     }
 
     /// The same for a command that also changes the object.
-    Answer change(Writing writing, Request request, BiFunction<Key<S, O, E>, S, Answer> answer) {
+    public Answer change(
+            Writing writing, Request request, BiFunction<Key<S, O, E>, S, Answer> answer) {
         var key = key(request, 1);
         return KeySpace.fits(writing.types(key.bucket(), key.key()), type)
                 ? answer.apply(key, writing.read(key))
@@ -50,7 +62,7 @@ record RedisType<S extends Crdt<S, O, E>, O, E>(String name, DataType<S, O, E> t
     }
 
     /// Updates an object. Replies with the result of `then`, or with the reason if it was refused.
-    static <S extends Crdt<S, O, E>, O, E> Answer update(
+    public static <S extends Crdt<S, O, E>, O, E> Answer update(
             Writing writing, Key<S, O, E> key, O operation, Supplier<Answer> then) {
         return writing.update(key, operation) instanceof Prepared.Refused<E>(var why)
                 ? Answer.error(why)

@@ -45,7 +45,7 @@ public record ScanOptions(Optional<Glob> match, int count, Optional<String> type
             var option = request.keyword(i);
             if (option.equals(NO_VALUES) || option.equals("NOSCORES")) {
                 var ofHash = option.equals(NO_VALUES);
-                if (!(ofHash ? Hashes.KIND : SortedSets.KIND).equals(kind)) {
+                if (!(ofHash ? Hashes.KIND : RedisType.SORTED_SET).equals(kind)) {
                     var command = ofHash ? "HSCAN" : "ZSCAN";
                     return Answer.error(option + " option can only be used in " + command);
                 }

@@ -201,7 +201,7 @@ public final class Scans {
     }
 
     private static Answer scores(ReadContext context, Request request) {
-        return part(SortedSets.KIND, context, request, ScoredSet::size, Scans::scores);
+        return part(RedisType.SORTED_SET, context, request, ScoredSet::size, Scans::scores);
     }
 
     /// The ranking shows all members without passing removed ones, and in the order of Redis.

@@ -17,9 +17,9 @@ import java.util.OptionalLong;
 import java.util.function.Consumer;
 
 /// The combinations of several sets: SINTER, SUNION, SDIFF and their variants.
-final class SetAlgebra {
+public final class SetAlgebra {
 
-    enum Rule {
+    public enum Rule {
         INTER,
         UNION,
         DIFF

@@ -24,7 +24,7 @@ import java.util.function.Function;
 /// Commands on sets: objects of the type `set_aw`.
 public final class Sets {
 
-    static final RedisType<AddWinsSet, AddWinsSet.Operation, AddWinsSet.Operation> KIND =
+    public static final RedisType<AddWinsSet, AddWinsSet.Operation, AddWinsSet.Operation> KIND =
             new RedisType<>("set", AddWinsSet.TYPE);
 
     private static final String STORES =

@@ -19,6 +19,7 @@ import io.minidote.crdt.StreamId;
 import io.minidote.crdt.StreamOperation;
 import io.minidote.crdt.StringValue;
 import io.minidote.doors.heap.FreeHeap;
+import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.rdb.Slice;
 import io.minidote.replica.Writing;
@@ -45,7 +46,7 @@ public final class Slices {
             Writing writing, Bytes bucket, Bytes key, Slice slice, boolean continues) {
         if (!writing.isUpgraded()
                 && (slice.kind() == Slice.Kind.ENTRIES || slice.kind() == Slice.Kind.LAST_ID)) {
-            return Streams.NOT_UPGRADED;
+            return Errors.NO_STREAMS_YET;
         }
         FreeHeap.toWrite(slice.words().size());
         var sink =

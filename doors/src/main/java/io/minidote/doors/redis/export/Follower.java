@@ -1,9 +1,9 @@
 package io.minidote.doors.redis.export;
 
 import io.minidote.base.Bytes;
+import io.minidote.doors.redis.client.DoorContext;
 import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.connection.Connection;
-import io.minidote.doors.redis.connection.DoorContext;
 import io.minidote.state.Location;
 import io.minidote.state.View;
 import io.netty.buffer.Unpooled;

@@ -53,7 +53,7 @@ public final class Invalidations {
         /// @param keys the changed keys; nil for all keys
         void tell(Answer keys);
 
-        /// Called when [#isSettled] may have become true.
+        /// Called when [#isReady] may have become true.
         void wake();
     }
 
@@ -193,7 +193,7 @@ public final class Invalidations {
 
     /// Whether no [#confirm] waits for its reply. Until then, clients would receive invalidations
     /// of unchanged keys.
-    public boolean isSettled() {
+    public boolean isReady() {
         return isTold.get() || !asking.get();
     }
 

@@ -8,7 +8,7 @@ import io.minidote.state.View;
 /// A command or transaction of a client that may have to run at the leader.
 public interface Forwardable {
 
-    /// @param wasDiverted whether a [Probe] has found that it uses a strong key
+    /// @param wasDiverted whether a [LocalAttempt] has found that it uses a strong key
     Placement placement(StrongKeys strong, ReadContext context, boolean wasDiverted);
 
     /// See [Placement#meetsLife].

@@ -64,12 +64,14 @@ final class LocalRun implements Batch {
         try {
             var outcome =
                     step.intent.on(
-                            step.placement == Placement.TRIED ? Probe.diverting(writing) : writing);
+                            step.placement == Placement.TRIED
+                                    ? LocalAttempt.diverting(writing)
+                                    : writing);
             if (!writing.conditions().wantsGroup()) {
                 return outcome;
             }
             wantsGroup = true;
-        } catch (Probe.Diverted _) {
+        } catch (LocalAttempt.Diverted _) {
             // It runs at the leader.
         }
         completed = index;

@@ -25,7 +25,7 @@ public enum Placement {
 
     LEADER;
 
-    /// @param wasDiverted whether a [Probe] has found that the request uses a strong key
+    /// @param wasDiverted whether a [LocalAttempt] has found that the request uses a strong key
     public static Placement of(
             Command command,
             Request request,

@@ -9,7 +9,7 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// One update in a [Pipeline].
+/// One update in a [StrongPipeline].
 final class Step {
 
     /// Updates that are answered together.

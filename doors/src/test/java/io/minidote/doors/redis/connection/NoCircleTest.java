@@ -14,30 +14,32 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/// The files of this package can be read in an order in which each uses only earlier ones.
+/// The files of this package and of `client` can be read in an order in which each uses only
+/// earlier ones.
 class NoCircleTest {
 
-    private static final Path SOURCES = Path.of("src/main/java/io/minidote/doors/redis/connection");
+    private static final Path SOURCES = Path.of("src/main/java/io/minidote/doors/redis");
     private static final Pattern NAME = Pattern.compile("\"[^\"\n]*\"|//.*|\\w+");
 
     @Test
     void noFilesUseEachOther() throws IOException {
-        assertThat(unordered(uses())).isEmpty();
+        assertThat(unordered(uses("client"))).isEmpty();
+        assertThat(unordered(uses("connection"))).isEmpty();
     }
 
     @Test
     void aPartThatKnowsItsConnectionIsFound() throws IOException {
-        var uses = uses();
-        uses.get("Outgoing").add("Connection");
+        var uses = uses("connection");
+        uses.get("Updates").add("Connection");
         assertThat(unordered(uses))
-                .contains("Outgoing", "ReplyQueue", "Connection")
-                .doesNotContain("Client");
+                .contains("Updates", "Reads", "Connection")
+                .doesNotContain("UpdateBatch");
     }
 
     /// The names in each file. A comment or a string counts as one name.
-    private static Map<String, Set<String>> uses() throws IOException {
+    private static Map<String, Set<String>> uses(String folder) throws IOException {
         var uses = new TreeMap<String, Set<String>>();
-        try (var files = Files.list(SOURCES)) {
+        try (var files = Files.list(SOURCES.resolve(folder))) {
             for (var file : files.toList()) {
                 var own = file.getFileName().toString().replace(".java", "");
                 var names = new HashSet<String>();

@@ -30,7 +30,7 @@ public final class P8Available extends Checker {
         /// When its deadline was first seen to have passed.
         long lateSince = Long.MAX_VALUE;
 
-        Waiting(Event.Request request) {
+        public Waiting(Event.Request request) {
             this.request = request;
         }
     }

@@ -1,0 +1,138 @@
+package io.minidote.doors.heap;
+
+import java.util.Comparator;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
+
+/// Limits the bytes of replies that wait for clients to take them. Beyond the limit, clients are
+/// dropped: first those that have taken nothing for the longest time. Among clients that read, and
+/// for the bytes of incomplete requests, those with the most bytes go first.
+public final class OutputBudget {
+
+    /// A client that has taken bytes within this time is reading.
+    private static final long PAUSE_NANOS = 100_000_000;
+
+    private final long limit;
+    private final LongSupplier nanos;
+    private final Set<Share> shares = ConcurrentHashMap.newKeySet();
+
+    /// The sum of all shares. Includes dropped and closed clients until their bytes are freed.
+    private final AtomicLong bytes = new AtomicLong();
+
+    /// A limit for incoming bytes, which depends on no time.
+    public OutputBudget(long limit) {
+        this(limit, () -> 0);
+    }
+
+    /// @param nanos the present time, to measure for how long a client has taken nothing
+    public OutputBudget(long limit, LongSupplier nanos) {
+        this.limit = limit;
+        this.nanos = nanos;
+    }
+
+    /// The number of waiting bytes of all clients.
+    public long bytes() {
+        return bytes.get();
+    }
+
+    /// Whether the limit is exceeded at this moment. Replies of dropped clients count until their
+    /// connections are closed.
+    public boolean isOver() {
+        return bytes.get() > limit;
+    }
+
+    /// The waiting bytes of one client, which count from [Share#enter] on.
+    ///
+    /// @param drop closes the client, and receives the number of its bytes; called on any thread
+    public Share share(LongConsumer drop) {
+        return new Share(drop);
+    }
+
+    /// Drops clients until the rest is within the limit. It begins with those that have at least
+    /// half of the average; together they have at least half of all bytes. The bytes of a dropped
+    /// client are freed a moment later, on its own event loop.
+    private synchronized void relieve() {
+        record Untaken(Share share, long bytes, long pauses) {}
+        var now = nanos.getAsLong();
+        var all =
+                shares.stream()
+                        .map(share ->
+                                new Untaken(
+                                        share,
+                                        share.untaken.get(),
+                                        (now - share.movedAt) / PAUSE_NANOS))
+                        .filter(each -> each.bytes() > 0)
+                        .toList();
+        var rest = all.stream().mapToLong(Untaken::bytes).sum();
+        var little = all.isEmpty() ? 0 : rest / all.size() / 2;
+        var order =
+                Comparator.<Untaken, Boolean>comparing(each -> each.bytes() < little)
+                        .thenComparing(Comparator.comparingLong(Untaken::pauses).reversed())
+                        .thenComparing(Comparator.comparingLong(Untaken::bytes).reversed());
+        for (var each : all.stream().sorted(order).toList()) {
+            if (rest <= limit) {
+                return;
+            }
+            rest -= each.bytes();
+            shares.remove(each.share());
+            each.share().drop.accept(each.bytes());
+        }
+    }
+
+    public final class Share {
+
+        private final LongConsumer drop;
+        private final AtomicLong untaken = new AtomicLong();
+
+        /// The time when the client last took bytes, or when the first of the present bytes began
+        /// to wait.
+        private volatile long movedAt = nanos.getAsLong();
+
+        private Share(LongConsumer drop) {
+            this.drop = drop;
+        }
+
+        public long bytes() {
+            return untaken.get();
+        }
+
+        public void enter() {
+            shares.add(this);
+        }
+
+        public void leave() {
+            shares.remove(this);
+        }
+
+        /// Adds waiting bytes. They are added here before they are added to the sum, so that a
+        /// thread that finds the sum too large also finds the client responsible.
+        public void waits(long more) {
+            if (untaken.getAndAdd(more) == 0) {
+                movedAt = nanos.getAsLong();
+            }
+            if (bytes.addAndGet(more) > limit) {
+                relieve();
+            }
+        }
+
+        /// Sets the number of waiting bytes. Only for a share that one thread changes.
+        public void waitsNow(long all) {
+            var more = all - untaken.get();
+            if (more > 0) {
+                waits(more);
+            } else if (more < 0) {
+                taken(-more);
+            }
+        }
+
+        /// Removes bytes that no longer wait.
+        public void taken(long less) {
+            movedAt = nanos.getAsLong();
+            untaken.addAndGet(-less);
+            bytes.addAndGet(-less);
+        }
+    }
+}

@@ -1,0 +1,348 @@
+package io.minidote.doors.redis.client;
+
+import io.minidote.doors.heap.HeapFull;
+import io.minidote.doors.heap.HeldResults;
+import io.minidote.doors.redis.command.Errors;
+import io.minidote.doors.redis.protocol.Answer;
+import io.minidote.doors.redis.protocol.RespWriter;
+import io.minidote.doors.redis.script.Scripts;
+import io.minidote.replica.Intent;
+import io.netty.channel.Channel;
+import java.util.ArrayDeque;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// The unanswered requests of one client. Replies are sent in the order of the requests, whichever
+/// thread makes them.
+///
+/// Later requests are usually begun before earlier ones are answered. Two things prevent that: a
+/// _barrier_, a request that all later ones wait for ([#addBarrier]), and a request that is _held_
+/// until a condition is met ([#hold]). Runs on the connection's event loop.
+public final class ReplyQueue {
+
+    /// A request that has not begun; the later ones wait behind it.
+    private record Held(BooleanSupplier ready, Runnable begin) {}
+
+    private final Client client;
+    private final Outgoing outgoing;
+    private final int most;
+
+    /// The batch that later requests can still join.
+    private Pending.@Nullable Batch filling;
+
+    /// Runs when a barrier that waits for an unknown time has its reply.
+    private @Nullable Runnable unblocked;
+
+    /// Requests that have begun and are not answered, in their order.
+    private final ArrayDeque<Pending> pending = new ArrayDeque<>();
+
+    /// Number of unanswered requests in batches, without the first of each.
+    private int batched;
+
+    /// Whether the last of them is one that all later ones wait for.
+    private boolean barrier;
+
+    private Optional<Held> held = Optional.empty();
+
+    /// Whether the held request waits for the end of CLIENT PAUSE.
+    private boolean paused;
+
+    /// The replies that were made behind unanswered requests.
+    private final HeldResults unsent = new HeldResults();
+
+    public ReplyQueue(Client client, Channel channel) {
+        outgoing = new Outgoing(client, channel, this::clear, this::addMessage);
+        this.client = client;
+        most = client.door().options().limits().pipeline();
+    }
+
+    public Outgoing outgoing() {
+        return outgoing;
+    }
+
+    public HeldResults unsent() {
+        return unsent;
+    }
+
+    /// Whether everything that has begun is answered.
+    public boolean isEmpty() {
+        return pending.isEmpty();
+    }
+
+    /// Whether no request keeps later ones from beginning.
+    public boolean isOpen() {
+        return !barrier && held.isEmpty() && !client.replica().isWaiting();
+    }
+
+    /// Whether the unanswered requests are so many, or their replies so large, that no more are
+    /// read.
+    public boolean isFull() {
+        return pending.size() + batched >= most || !pending.isEmpty() && unsent.isLarge();
+    }
+
+    /// Makes a reply, and counts its memory for [#isFull].
+    public Answer metered(Supplier<Answer> reply) {
+        try {
+            return pending.isEmpty() ? reply.get() : unsent.measure(reply);
+        } catch (HeapFull full) {
+            return Errors.HEAP_FULL;
+        }
+    }
+
+    /// The same for an intent, which is refused if earlier replies have filled the heap. The writer
+    /// runs many requests of a pipeline before their first reply is sent.
+    public Intent metered(Intent intent) {
+        return intent.instead(writing -> {
+            try {
+                return unsent.add(() -> intent.on(writing));
+            } catch (HeapFull full) {
+                return new Intent.Outcome.Refused(HeapFull.WHY);
+            }
+        });
+    }
+
+    /// Drops all requests that have begun, without replies.
+    void clear() {
+        pending.forEach(Pending::drop);
+        pending.clear();
+        batched = 0;
+    }
+
+    /// Drops all requests: the connection closes.
+    public void end() {
+        clear();
+        held = Optional.empty();
+        setPaused(false);
+        if (barrier) {
+            lift();
+        }
+    }
+
+    /// Closes the connection without further replies. A blocked request ends with the connection.
+    public void abandon() {
+        client.endAfterThis();
+        clear();
+        client.connected().close();
+    }
+
+    public void answerReady() {
+        while (!pending.isEmpty() && pending.peek().ready()) {
+            if (pending.peek() instanceof LongReply reply) {
+                pending.remove();
+                reply.send();
+            } else if (outgoing.hasRoom()) {
+                var next = pending.element();
+                var answer = next.answer();
+                if (client.isSilent()) {
+                    clear();
+                    return;
+                }
+                if (next.isOver()) {
+                    pending.remove();
+                } else {
+                    batched--;
+                }
+                write(
+                        answer instanceof Answer.Deferred(var reading) ? reading.get() : answer,
+                        next.protocol());
+            } else {
+                return;
+            }
+        }
+    }
+
+    /// Writes the next reply; another thread encodes it if it is long.
+    private void write(Answer answer, int protocol) {
+        if (protocol != RespWriter.SILENCE && LongReads.isLong(answer)) {
+            writeInBackground(protocol, () -> answer);
+        } else {
+            outgoing.write(answer, protocol);
+        }
+    }
+
+    private void writeInBackground(int protocol, Supplier<Answer> reading) {
+        var reply = new LongReply(client, outgoing, protocol, reading);
+        pending.addFirst(reply);
+        client.door().longReads().execute(reply);
+    }
+
+    /// Makes a reply on another thread. No earlier request may be unanswered.
+    ///
+    /// @param reading reads a view, which later requests don't change
+    public void replyInBackground(Supplier<Answer> reading) {
+        writeInBackground(client.replyMode().protocol(), reading);
+    }
+
+    /// Refuses all updates that wait behind a script which has been running for too long.
+    public void refuseBusy() {
+        pending.forEach(each -> each.giveUp(Scripts.BUSY));
+        client.wake();
+    }
+
+    public boolean isHolding() {
+        return held.isPresent();
+    }
+
+    /// Begins the held request if its condition is met.
+    public void resume() {
+        if (held.isPresent() && held.get().ready().getAsBoolean()) {
+            var begin = held.get().begin();
+            held = Optional.empty();
+            begin.run();
+        }
+    }
+
+    /// Begins a request as soon as `ready` is true; later ones wait behind it.
+    public void hold(BooleanSupplier ready, Runnable begin) {
+        if (ready.getAsBoolean()) {
+            begin.run();
+        } else {
+            sendBatch();
+            held = Optional.of(new Held(ready, begin));
+        }
+    }
+
+    /// Holds a request until the end of CLIENT PAUSE. Its client counts as blocked meanwhile.
+    public void pause(BooleanSupplier ready, Runnable begin) {
+        setPaused(true);
+        hold(
+                ready,
+                () -> {
+                    setPaused(false);
+                    begin.run();
+                });
+    }
+
+    private void setPaused(boolean now) {
+        if (paused != now) {
+            paused = now;
+            client.clientInfo().waits = now;
+            client.door().counters().waiting.addAndGet(now ? 1 : -1);
+        }
+    }
+
+    /// Begins a request when all earlier ones are answered; later ones wait until it has begun.
+    public void whenAlone(Runnable begin) {
+        hold(pending::isEmpty, begin);
+    }
+
+    /// Adds a request that has begun.
+    public void add(Pending waiting) {
+        if (pending.isEmpty()) {
+            unsent.clear();
+        }
+        sendBatch();
+        pending.add(waiting);
+    }
+
+    /// Adds a batch with one request.
+    public void addBatch(Pending.Batch batch) {
+        add(batch);
+        filling = batch;
+    }
+
+    /// The batch that later requests can still join.
+    public Pending.@Nullable Batch filling() {
+        return filling;
+    }
+
+    /// Counts a request that has joined it.
+    public void addedToBatch() {
+        batched++;
+    }
+
+    /// Sends that batch to the writer.
+    public void sendBatch() {
+        var whole = filling;
+        if (whole != null) {
+            filling = null;
+            whole.send();
+        }
+    }
+
+    /// Whether the next replies are those of the batch that is being filled, and take no longer
+    /// than a turn.
+    public boolean awaitsBriefBatch() {
+        return filling != null && filling.isBrief() && pending.size() == 1;
+    }
+
+    /// Adds a barrier that waits for an unknown time.
+    ///
+    /// @param then runs when it has its reply
+    public void addBlocked(Pending waiting, Runnable then) {
+        addBarrier(waiting);
+        unblocked = then;
+    }
+
+    /// Adds a request that has begun and that all later ones wait for. Its reply goes through
+    /// [#liftBarrier].
+    public void addBarrier(Pending waiting) {
+        add(waiting);
+        barrier = true;
+        client.clientInfo().waits = true;
+        client.door().counters().waiting.incrementAndGet();
+    }
+
+    /// Lets the later requests begin, behind this reply.
+    public Answer liftBarrier(Answer answer) {
+        lift();
+        return answer;
+    }
+
+    private void lift() {
+        barrier = false;
+        client.clientInfo().waits = false;
+        if (unblocked != null) {
+            unblocked.run();
+            unblocked = null;
+        }
+        client.door().counters().waiting.decrementAndGet();
+    }
+
+    /// Sends a message of a subscription behind the replies to all requests that have begun, but
+    /// before that of a blocked one.
+    void addMessage(Answer message) {
+        var said = new Pending.Known(client.clientInfo().protocol, message);
+        if (pending.isEmpty()) {
+            outgoing.write(said.answer(), said.protocol());
+        } else if (unblocked != null) {
+            var last = pending.removeLast();
+            pending.add(said);
+            pending.add(last);
+        } else {
+            add(said);
+        }
+    }
+
+    /// Replies when all earlier requests are answered.
+    public void reply(Answer answer) {
+        var protocol = client.replyMode().protocol();
+        if (pending.isEmpty()) {
+            write(answer, protocol);
+        } else if (filling != null && filling.takes(protocol, 0)) {
+            filling.add(answer);
+            batched++;
+        } else {
+            add(new Pending.Known(protocol, answer));
+        }
+    }
+
+    /// Makes the reply with `read` when all earlier requests are answered. Later ones may have
+    /// begun by then.
+    public void replyInTurn(Supplier<Answer> read) {
+        var protocol = client.replyMode().protocol();
+        if (pending.isEmpty()) {
+            write(read.get(), protocol);
+        } else {
+            add(new Pending.Due(protocol, read));
+        }
+    }
+
+    /// Makes the reply with `read` when all earlier requests are answered, and before later ones
+    /// begin.
+    public void replyAlone(Supplier<Answer> read) {
+        whenAlone(() -> write(read.get(), client.replyMode().protocol()));
+    }
+}

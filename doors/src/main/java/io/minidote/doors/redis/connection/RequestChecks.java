@@ -1,0 +1,194 @@
+package io.minidote.doors.redis.connection;
+
+import io.minidote.doors.heap.FreeHeap;
+import io.minidote.doors.heap.HeapFull;
+import io.minidote.doors.redis.access.Login;
+import io.minidote.doors.redis.access.RequestAccess;
+import io.minidote.doors.redis.access.RequestSlots;
+import io.minidote.doors.redis.client.Client;
+import io.minidote.doors.redis.client.DoorContext;
+import io.minidote.doors.redis.client.RedisRoute;
+import io.minidote.doors.redis.client.Session;
+import io.minidote.doors.redis.command.Command;
+import io.minidote.doors.redis.command.Command.Action;
+import io.minidote.doors.redis.command.Errors;
+import io.minidote.doors.redis.command.Permissions;
+import io.minidote.doors.redis.command.Request;
+import io.minidote.doors.redis.command.Trait;
+import io.minidote.doors.redis.protocol.Answer;
+import io.minidote.doors.redis.script.Scripts;
+import io.minidote.doors.users.User;
+import io.minidote.doors.users.UserData;
+import io.minidote.replica.ReplicaAccess;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+
+/// Decides whether a request of a client may begin.
+///
+/// Most checks depend on the client and the door, not on the request. Ordinary commands don't
+/// change their results, so a run of such commands is checked once. Runs on the connection's event
+/// loop.
+final class RequestChecks {
+
+    /// The heap always has room to list this number of words.
+    private static final int FEW_WORDS = 1_000;
+
+    private final Client client;
+    private final Session session;
+    private final ClientTransaction transaction;
+    private final BooleanSupplier isSubscriber;
+    private final DoorContext door;
+    private final Login login;
+
+    private boolean isChecked;
+
+    /// The client's user if only its rights can keep an ordinary command from beginning.
+    private Optional<User> cleared = Optional.empty();
+
+    RequestChecks(
+            Client client,
+            Session session,
+            ClientTransaction transaction,
+            BooleanSupplier isSubscriber) {
+        this.client = client;
+        this.session = session;
+        this.transaction = transaction;
+        this.isSubscriber = isSubscriber;
+        door = client.door();
+        login = client.login();
+    }
+
+    /// Ends a run of ordinary commands.
+    void forget() {
+        isChecked = false;
+    }
+
+    /// Whether a request may begin, as far as the checks of its run can tell. Has no effect on the
+    /// client.
+    boolean isClear(RedisRoute route, Request request) {
+        if (!route.isOrdinary()
+                || !route.command().takes(request.size())
+                || request.size() > FEW_WORDS) {
+            return false;
+        }
+        if (!isChecked) {
+            check();
+        }
+        if (cleared.isEmpty() || RequestSlots.redirection(route.command(), request).isPresent()) {
+            return false;
+        }
+        var user = cleared.get();
+        if (!user.mayEverything()
+                && user.denies(new RequestAccess(route.command(), request)).isPresent()) {
+            return false;
+        }
+        request.permit(user);
+        return true;
+    }
+
+    private void check() {
+        var isFree =
+                !isSubscriber.getAsBoolean()
+                        && login.hasEntered()
+                        && door.replica().serving() instanceof ReplicaAccess.Serving.Yes
+                        && door.pause().left(true) == 0
+                        && !door.runningScript().isBusy();
+        cleared = isFree ? login.now() : Optional.empty();
+        isChecked = true;
+    }
+
+    /// The error for a request that may not begin.
+    Optional<Answer> rejection(Command command, Request request) {
+        if (command.action() instanceof Action.Refuse(var why)) {
+            return Optional.of(why);
+        }
+        if (command.action() instanceof Action.Contain && request.size() > 1) {
+            return Optional.of(Errors.unknownSubcommand(request));
+        }
+        if (isSubscriber.getAsBoolean() && !command.has(Trait.FOR_SUBSCRIBERS)) {
+            return Optional.of(
+                    Errors.notForSubscribers(request.word(0).text().toLowerCase(Locale.ROOT)));
+        }
+        if (!command.takes(request.size())) {
+            return Optional.of(Errors.wrongArity(command.name()));
+        }
+        try {
+            FreeHeap.toList(request.size());
+        } catch (HeapFull full) {
+            return Optional.of(Errors.HEAP_FULL);
+        }
+        var refused = refuses(command, request);
+        if (refused.isPresent()) {
+            return refused;
+        }
+
+        if (door.pause().refusesWrites() && changesData(command, request)) {
+            return Optional.of(Errors.READ_ONLY);
+        }
+        if (door.runningScript().isBusy()
+                && writes(command)
+                && !command.manner().flags().contains("allow_busy")) {
+            return Optional.of(Scripts.BUSY);
+        }
+        return door.replica().serving() instanceof ReplicaAccess.Serving.NotYet(var progress)
+                        && command.waitsForData()
+                ? Optional.of(Errors.loading(progress))
+                : RequestSlots.redirection(command, request);
+    }
+
+    /// The error if the client has to log in, or if its user lacks a right. An update is checked
+    /// again when it runs: the rights may have changed by then.
+    private Optional<Answer> refuses(Command command, Request request) {
+        if (!login.hasEntered() && !command.manner().flags().contains("no_auth")) {
+            return Optional.of(Errors.NO_AUTH);
+        }
+        if (!login.isCertain() && command.has(Trait.FOR_KNOWN_USERS)) {
+            return Optional.of(Errors.loading("the users are not loaded yet"));
+        }
+        var data = UserData.of(door.replica().view());
+        var context =
+                transaction.isQueueing() ? Permissions.Context.MULTI : Permissions.Context.TOPLEVEL;
+        var refused = login.refuses(command, request, data, context);
+        if (refused.isEmpty() && command.has(Trait.WRAPS_READ) && request.size() > 2) {
+            var inside = request.behind(2);
+            return door.commands()
+                    .asked(inside)
+                    .flatMap(asked -> login.refuses(asked, inside, data, context));
+        }
+        return refused;
+    }
+
+    /// The condition for the end of CLIENT PAUSE, if that holds a request back.
+    Optional<BooleanSupplier> pause(Command command, Request request) {
+        var writes = door.pause().left(true) > 0 && changesData(command, request);
+        return isPaused(writes) && !command.has(Trait.ENDS_PAUSE)
+                ? Optional.of(() -> !isPaused(writes))
+                : Optional.empty();
+    }
+
+    private boolean writes(Command command) {
+        return command.action() instanceof Action.Write
+                || command.action() instanceof Action.Flow(var step)
+                        && step.writes(client.connected());
+    }
+
+    /// Whether CLIENT PAUSE WRITE applies to a request. The writer also runs scripts that only
+    /// read.
+    private boolean changesData(Command command, Request request) {
+        if (command.has(Trait.RUNS_TRANSACTION)) {
+            return transaction.hasQueued(this::changesData);
+        }
+        return writes(command) && !command.has(Trait.ONLY_READS, session.readContext(), request);
+    }
+
+    /// Whether CLIENT PAUSE holds a request back. If so, the connection is woken at its end.
+    private boolean isPaused(boolean writes) {
+        var left = door.pause().left(writes);
+        if (left > 0) {
+            var _ = client.later(Duration.ofNanos(left), client::wake);
+        }
+        return left > 0;
+    }
+}

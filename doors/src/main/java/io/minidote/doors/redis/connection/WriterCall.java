@@ -1,0 +1,92 @@
+package io.minidote.doors.redis.connection;
+
+import io.minidote.doors.heap.HeapFull;
+import io.minidote.doors.redis.command.Errors;
+import io.minidote.doors.redis.command.ReadContext;
+import io.minidote.doors.redis.protocol.Answer;
+import io.minidote.doors.redis.strong.Forwardable;
+import io.minidote.doors.users.User;
+import io.minidote.replica.Intent;
+import io.minidote.replica.Writing;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// A command or a transaction as the [Intent] that the writer runs, in a batch or alone.
+abstract class WriterCall implements Intent, Intent.Facts, Forwardable {
+
+    private static final Outcome NOT_RUN = new Outcome.Refused("it was given up");
+
+    final CommandRunner.Each runners;
+    private @Nullable BatchRun batch;
+    private int index;
+
+    WriterCall(CommandRunner.Each runners) {
+        this.runners = runners;
+    }
+
+    /// @param user the client's, in the state of `writing`
+    abstract Outcome run(Writing writing, Optional<User> user);
+
+    /// Makes the reply from a view. Only for a call that [only looks][#onlyLooks].
+    abstract Answer read(CommandRunner runner, ReadContext context);
+
+    /// Whether its reply takes so little memory that measuring would cost more than making it.
+    abstract boolean isSmall();
+
+    abstract boolean changesUsers();
+
+    boolean mayBlock() {
+        return false;
+    }
+
+    /// The reply if it was given up.
+    Answer givenUp(Answer why) {
+        return why;
+    }
+
+    final void join(BatchRun run, int place) {
+        batch = run;
+        index = place;
+    }
+
+    final void leaveBatch() {
+        batch = null;
+    }
+
+    @Override
+    public final Facts facts() {
+        return this;
+    }
+
+    @Override
+    public final Outcome on(Writing writing) {
+        var shared = batch;
+        if (shared == null) {
+            return run(writing, runners.atWriter().user(ReadContext.of(writing)));
+        }
+        if (!shared.begin()) {
+            return NOT_RUN;
+        }
+        var outcome = isSmall() ? run(writing, shared.user(writing)) : metered(writing, shared);
+        if (changesUsers()) {
+            shared.forgetUser();
+        }
+        if (outcome instanceof Outcome.Expects && mayBlock()) {
+            shared.stopAt(index);
+            return NOT_RUN;
+        }
+        return outcome;
+    }
+
+    /// The writer runs many calls of a pipeline before their first reply is sent. So a call is
+    /// refused if earlier replies have filled the heap.
+    private Outcome metered(Writing writing, BatchRun shared) {
+        try {
+            return shared.unsent().add(() -> run(writing, shared.user(writing)));
+        } catch (HeapFull full) {
+            return onlyLooks()
+                    ? new Outcome.Done(Errors.HEAP_FULL)
+                    : new Outcome.Refused(HeapFull.WHY);
+        }
+    }
+}

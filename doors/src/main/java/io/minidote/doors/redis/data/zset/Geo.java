@@ -1,0 +1,357 @@
+package io.minidote.doors.redis.data.zset;
+
+import static io.minidote.doors.redis.command.CommandGroup.GEO;
+
+import io.minidote.base.Bytes;
+import io.minidote.crdt.ScoredSet;
+import io.minidote.crdt.ScoredSet.Scored;
+import io.minidote.doors.redis.command.Command;
+import io.minidote.doors.redis.command.Command.Manner;
+import io.minidote.doors.redis.command.Errors;
+import io.minidote.doors.redis.command.Fact;
+import io.minidote.doors.redis.command.KeyAccess;
+import io.minidote.doors.redis.command.Keys;
+import io.minidote.doors.redis.command.ReadContext;
+import io.minidote.doors.redis.command.Request;
+import io.minidote.doors.redis.data.zset.Area.Found;
+import io.minidote.doors.redis.data.zset.GeoScores.Place;
+import io.minidote.doors.redis.data.zset.GeoScores.Unit;
+import io.minidote.doors.redis.protocol.Answer;
+import io.minidote.replica.Writing;
+import java.math.BigDecimal;
+import java.math.RoundingMode;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Function;
+
+/// Commands on places: sorted sets whose scores encode the position of each member.
+public final class Geo {
+
+    private static final String STORES =
+            "replaces what this replica has seen; concurrent adds survive";
+
+    private static final String OPTIONS =
+            " [WITHCOORD] [WITHDIST] [WITHHASH] [COUNT count [ANY]] [ASC|DESC]";
+
+    private static final String AREA =
+            "FROMMEMBER member BYRADIUS radius unit [FROMLONLAT longitude latitude]"
+                    + " [BYBOX width height unit] [BYPOLYGON count [longitude latitude …]]";
+
+    private static final String ALTERNATIVES =
+            " FROMLONLAT can stand in place of FROMMEMBER, BYBOX in place of BYRADIUS, and"
+                    + " BYPOLYGON in place of both.";
+
+    private static final Answer NO_UNIT =
+            Answer.error("unsupported unit provided. please use M, KM, FT, MI");
+
+    public static final List<Command> COMMANDS =
+            List.of(
+                    GEO.write(
+                            "geoadd key [NX|XX] [CH] longitude latitude member"
+                                    + " [longitude latitude member …]",
+                            Manner.ADDS,
+                            Keys.ONE.as(KeyAccess.UPDATED),
+                            "Adds members with their coordinates to a sorted set.",
+                            "as ZADD: of concurrent places of a member the newest wins",
+                            Geo::add),
+                    GEO.read(
+                            "geodist key member1 member2 [M|KM|FT|MI]",
+                            Manner.READS,
+                            Keys.ONE,
+                            "Returns the distance of two members.",
+                            Geo::distance,
+                            Fact.Work.SHORT),
+                    GEO.read(
+                            "geohash key [member …]",
+                            Manner.READS,
+                            Keys.ONE,
+                            "Returns the standard geohashes of members.",
+                            (context, request) ->
+                                    each(
+                                            context,
+                                            request,
+                                            score -> Answer.bulk(GeoScores.hash(score)),
+                                            Answer.NIL),
+                            Fact.Work.SHORT),
+                    GEO.read(
+                            "geopos key [member …]",
+                            Manner.READS,
+                            Keys.ONE,
+                            "Returns the coordinates of members.",
+                            (context, request) ->
+                                    each(
+                                            context,
+                                            request,
+                                            score -> GeoScores.answer(GeoScores.of(score)),
+                                            Answer.NO_ARRAY),
+                            Fact.Work.SHORT),
+                    GEO.read(
+                            "geosearch key " + AREA + OPTIONS,
+                            Manner.READS,
+                            Keys.ONE,
+                            "The members in a circle, a rectangle or a polygon." + ALTERNATIVES,
+                            (context, request) -> search(context, request, GeoSearch.Form.SEARCH),
+                            near(GeoSearch.Form.SEARCH)),
+                    GEO.write(
+                            "geosearchstore destination source "
+                                    + AREA
+                                    + " [COUNT count [ANY]] [ASC|DESC] [STOREDIST]",
+                            Manner.ADDS,
+                            Keys.TWO.as(KeyAccess.REPLACED, KeyAccess.READ),
+                            "Stores the result of GEOSEARCH, replacing any value.",
+                            STORES,
+                            (writing, request) -> store(writing, request, GeoSearch.Form.STORE)),
+                    GEO.write(
+                            "georadius key longitude latitude radius unit"
+                                    + OPTIONS
+                                    + " [STORE key | STOREDIST key]",
+                            Manner.ADDS,
+                            storing(6).as(KeyAccess.READ, KeyAccess.REPLACED),
+                            "The older name of GEOSEARCH with BYRADIUS.",
+                            STORES,
+                            (writing, request) -> store(writing, request, GeoSearch.Form.RADIUS)),
+                    GEO.write(
+                            "georadiusbymember key member radius unit"
+                                    + OPTIONS
+                                    + " [STORE key | STOREDIST key]",
+                            Manner.ADDS,
+                            storing(5).as(KeyAccess.READ, KeyAccess.REPLACED),
+                            "The same around a member.",
+                            STORES,
+                            (writing, request) ->
+                                    store(writing, request, GeoSearch.Form.RADIUS_BY_MEMBER)),
+                    GEO.read(
+                            "georadius_ro key longitude latitude radius unit" + OPTIONS,
+                            Manner.READS,
+                            Keys.ONE,
+                            "GEORADIUS that only reads.",
+                            (context, request) ->
+                                    search(context, request, GeoSearch.Form.RADIUS_RO),
+                            near(GeoSearch.Form.RADIUS_RO)),
+                    GEO.read(
+                            "georadiusbymember_ro key member radius unit" + OPTIONS,
+                            Manner.READS,
+                            Keys.ONE,
+                            "GEORADIUSBYMEMBER that only reads.",
+                            (context, request) ->
+                                    search(context, request, GeoSearch.Form.RADIUS_BY_MEMBER_RO),
+                            near(GeoSearch.Form.RADIUS_BY_MEMBER_RO)));
+
+    private Geo() {}
+
+    /// Runs the ZADD that corresponds to a GEOADD.
+    private static Answer add(Writing writing, Request request) {
+        var at = 2;
+        while (at < request.size() && List.of("NX", "XX", "CH").contains(request.keyword(at))) {
+            at++;
+        }
+        var options = request.from(2).subList(0, at - 2);
+        if ((request.size() - at) % 3 != 0
+                || options.stream().map(Request::upper).toList().containsAll(List.of("NX", "XX"))) {
+            return Errors.SYNTAX;
+        }
+        var words = new ArrayList<>(List.of(Bytes.of("ZADD"), request.word(1)));
+        words.addAll(options);
+        for (; at < request.size(); at += 3) {
+            var place = place(request, at);
+            if (place instanceof Located.Nowhere(var why)) {
+                return why;
+            }
+            if (place instanceof Located.At(var there)) {
+                words.add(Bytes.of((long) GeoScores.score(there)));
+                words.add(request.word(at + 2));
+            }
+        }
+        return SortedSetAdds.add(writing, request.with(words));
+    }
+
+    /// The place that two words of a request describe.
+    sealed interface Located {
+        record At(Place place) implements Located {}
+
+        record Nowhere(Answer why) implements Located {}
+    }
+
+    static Located place(Request request, int at) {
+        var longitude = request.word(at).number();
+        var latitude = request.word(at + 1).number();
+        if (longitude.isEmpty() || latitude.isEmpty()) {
+            return new Located.Nowhere(Errors.NOT_A_FLOAT);
+        }
+        var place = new Place(longitude.getAsDouble(), latitude.getAsDouble());
+        return place.isValid()
+                ? new Located.At(place)
+                : new Located.Nowhere(
+                        Answer.error(
+                                String.format(
+                                        Locale.ROOT,
+                                        "invalid longitude,latitude pair %s,%s",
+                                        spelled(place.longitude()),
+                                        spelled(place.latitude()))));
+    }
+
+    private static String spelled(double degrees) {
+        return Double.isInfinite(degrees)
+                ? degrees > 0 ? "inf" : "-inf"
+                : new BigDecimal(degrees).setScale(6, RoundingMode.HALF_EVEN).toPlainString();
+    }
+
+    private static Answer distance(ReadContext context, Request request) {
+        var unit = request.size() == 5 ? Unit.of(request.keyword(4)) : Unit.of("M");
+        if (request.size() > 5) {
+            return Errors.SYNTAX;
+        }
+        if (unit.isEmpty()) {
+            return NO_UNIT;
+        }
+        return SortedSets.KIND.look(
+                context,
+                request,
+                set -> {
+                    var one = set.score(request.word(2));
+                    var other = set.score(request.word(3));
+                    return one.isEmpty() || other.isEmpty()
+                            ? Answer.NIL
+                            : GeoScores.distance(
+                                    GeoScores.of(one.getAsDouble())
+                                            .distance(GeoScores.of(other.getAsDouble())),
+                                    unit.get());
+                });
+    }
+
+    private static Answer each(
+            ReadContext context, Request request, Function<Double, Answer> answer, Answer missing) {
+        return SortedSets.KIND.look(
+                context,
+                request,
+                set ->
+                        new Answer.Many(
+                                request.from(2).stream()
+                                        .map(member -> {
+                                            var score = set.score(member);
+                                            return score.isPresent()
+                                                    ? answer.apply(score.getAsDouble())
+                                                    : missing;
+                                        })
+                                        .toList()));
+    }
+
+    // --- members in an area
+
+    private static Answer search(ReadContext context, Request request, GeoSearch.Form form) {
+        return SortedSets.KIND
+                .find(context, request.bucket(), request.word(1))
+                .map(set ->
+                        switch (GeoSearch.read(request, form, set)) {
+                            case GeoSearch.Asked.Wrong(var why) -> why;
+                            case GeoSearch.Asked.Right(var search) ->
+                                    answer(found(search, set), search);
+                        })
+                .orElse(Errors.WRONG_TYPE);
+    }
+
+    private static Answer store(Writing writing, Request request, GeoSearch.Form form) {
+        var source = request.word(form == GeoSearch.Form.STORE ? 2 : 1);
+        return SortedSets.KIND
+                .find(ReadContext.of(writing), request.bucket(), source)
+                .map(set ->
+                        switch (GeoSearch.read(request, form, set)) {
+                            case GeoSearch.Asked.Wrong(var why) -> why;
+                            case GeoSearch.Asked.Right(var search) ->
+                                    search.target().isEmpty()
+                                            ? answer(found(search, set), search)
+                                            : SortedSets.replace(
+                                                    writing,
+                                                    request.with(
+                                                            List.of(
+                                                                    request.word(0),
+                                                                    search.target().get())),
+                                                    scored(found(search, set), search));
+                        })
+                .orElse(Errors.WRONG_TYPE);
+    }
+
+    private static List<Found> found(GeoSearch search, ScoredSet set) {
+        if (search.area().isEmpty()) {
+            return List.of();
+        }
+        var found =
+                search.area().get().members(set, search.any() ? search.count() : Long.MAX_VALUE);
+        var nearest = Comparator.comparingDouble(Found::distance);
+        var ordered =
+                switch (search.order()) {
+                    case ANY -> found.stream();
+                    case ASCENDING -> found.stream().sorted(nearest);
+                    case DESCENDING -> found.stream().sorted(nearest.reversed());
+                };
+        return ordered.limit(search.count()).toList();
+    }
+
+    private static List<Scored> scored(List<Found> found, GeoSearch search) {
+        return found.stream()
+                .map(each ->
+                        search.storesDistance()
+                                ? new Scored(
+                                        each.distance() / search.unit().metres,
+                                        each.member().member())
+                                : each.member())
+                .toList();
+    }
+
+    private static Answer answer(List<Found> found, GeoSearch search) {
+        return new Answer.Many(
+                found.stream()
+                        .<Answer>map(each -> {
+                            var member = new Answer.Bulk(each.member().member());
+                            if (!search.withAnything()) {
+                                return member;
+                            }
+                            var words = new ArrayList<Answer>(List.of(member));
+                            if (search.withDistance()) {
+                                words.add(GeoScores.distance(each.distance(), search.unit()));
+                            }
+                            if (search.withHash()) {
+                                words.add(Answer.number((long) each.member().score()));
+                            }
+                            if (search.withPlace()) {
+                                words.add(GeoScores.answer(each.place()));
+                            }
+                            return new Answer.Many(words);
+                        })
+                        .toList());
+    }
+
+    static Answer noUnit() {
+        return NO_UNIT;
+    }
+
+    /// The source, and the key after the last STORE or STOREDIST.
+    ///
+    /// @param options the position of the first option
+    private static Keys storing(int options) {
+        return Keys.ONE.and((words, found) -> {
+            var last = Optional.<Bytes>empty();
+            for (var i = options; i + 1 < words.size(); i++) {
+                if (List.of("STORE", "STOREDIST").contains(Request.upper(words.get(i)))) {
+                    last = Optional.of(words.get(++i));
+                }
+            }
+            last.ifPresent(found::add);
+            return true;
+        });
+    }
+
+    private static Fact.Work near(GeoSearch.Form form) {
+        return (_, context, request) -> {
+            var set = context.read(SortedSets.KIND.key(request, 1));
+            return set.size() > Fact.Work.MANY
+                            && GeoSearch.read(request, form, set)
+                                    instanceof GeoSearch.Asked.Right(var search)
+                    ? search.area().orElseThrow().near(set, Fact.Work.MANY)
+                    : 0;
+        };
+    }
+}

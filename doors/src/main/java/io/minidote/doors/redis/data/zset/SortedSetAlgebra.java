@@ -1,0 +1,404 @@
+package io.minidote.doors.redis.data.zset;
+
+import io.minidote.base.Bytes;
+import io.minidote.crdt.AddWinsSet;
+import io.minidote.crdt.ScoredSet;
+import io.minidote.crdt.ScoredSet.Scored;
+import io.minidote.doors.heap.FreeHeap;
+import io.minidote.doors.heap.HeapMeter;
+import io.minidote.doors.redis.command.Errors;
+import io.minidote.doors.redis.command.ReadContext;
+import io.minidote.doors.redis.command.Request;
+import io.minidote.doors.redis.data.CopyLimit;
+import io.minidote.doors.redis.data.SetAlgebra.Rule;
+import io.minidote.doors.redis.data.Sets;
+import io.minidote.doors.redis.protocol.Answer;
+import io.minidote.doors.redis.protocol.Doubles;
+import io.minidote.replica.Writing;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/// The combinations of several sorted sets: ZINTER, ZUNION, ZDIFF and their variants. They accept
+/// sets too, whose members have the score 1.
+final class SortedSetAlgebra {
+
+    private static final double SCORE_IN_SETS = 1;
+
+    /// The number of members that are read at a time.
+    private static final int SOME = 16;
+
+    private SortedSetAlgebra() {}
+
+    /// One of the sets, with the operations needed here.
+    private sealed interface Operand {
+
+        int size();
+
+        OptionalDouble score(Bytes member);
+
+        /// Shows some members from a position on, and returns the next position; 0 at the end.
+        long walk(long position, Consumer<Scored> action);
+
+        /// Shows members until there are no more, or until `isDone`.
+        default void forEach(BooleanSupplier isDone, Consumer<Scored> action) {
+            var meter = new HeapMeter();
+            var position = 0L;
+            do {
+                position =
+                        walk(
+                                position,
+                                scored -> {
+                                    meter.step();
+                                    action.accept(scored);
+                                });
+            } while (position != 0 && !isDone.getAsBoolean());
+        }
+
+        record Ranked(ScoredSet set) implements Operand {
+            @Override
+            public int size() {
+                return set.size();
+            }
+
+            @Override
+            public OptionalDouble score(Bytes member) {
+                return set.score(member);
+            }
+
+            @Override
+            public long walk(long position, Consumer<Scored> action) {
+                var end = (int) Math.min(position + SOME, size());
+                set.ranking().slice((int) position, end).forEach(action);
+                return end == size() ? 0 : end;
+            }
+        }
+
+        record Plain(AddWinsSet set) implements Operand {
+            @Override
+            public int size() {
+                return set.size();
+            }
+
+            @Override
+            public OptionalDouble score(Bytes member) {
+                return set.contains(member)
+                        ? OptionalDouble.of(SCORE_IN_SETS)
+                        : OptionalDouble.empty();
+            }
+
+            @Override
+            public long walk(long position, Consumer<Scored> action) {
+                return set.members()
+                        .walk(
+                                position,
+                                SOME,
+                                member -> action.accept(new Scored(SCORE_IN_SETS, member)));
+            }
+        }
+    }
+
+    /// Combines the scores of one member. A sum that is not a number becomes 0, as in Redis.
+    private enum Aggregate {
+        SUM,
+        MIN,
+        MAX,
+        COUNT;
+
+        private double of(double score, double more) {
+            return switch (this) {
+                case SUM, COUNT -> orZero(score + more);
+                case MIN -> more < score ? more : score;
+                case MAX -> more > score ? more : score;
+            };
+        }
+    }
+
+    private static double orZero(double score) {
+        return Double.isNaN(score) ? 0 : score;
+    }
+
+    /// @param counts whether each score is taken as 1
+    private record Weighted(Operand set, double weight, boolean counts) {
+        private double times(double score) {
+            return counts ? weight : weight * score;
+        }
+
+        private double first(double score) {
+            return orZero(times(score));
+        }
+    }
+
+    /// The operation, and the use of its result.
+    private record Form(Rule rule, Use use) {}
+
+    private enum Use {
+        SHOW,
+        STORE,
+        COUNT
+    }
+
+    private sealed interface Asked {
+        record Result(Map<Bytes, Double> scores, Options options) implements Asked {}
+
+        record Not(Answer why) implements Asked {}
+    }
+
+    static Answer show(Rule rule, ReadContext context, Request request) {
+        return switch (asked(new Form(rule, Use.SHOW), context, request, 1)) {
+            case Asked.Not(var why) -> why;
+            case Asked.Result(var scores, var options) ->
+                    SortedSets.answer(ranked(scores), options.withScores);
+        };
+    }
+
+    /// ZINTERCARD.
+    static Answer count(ReadContext context, Request request) {
+        return switch (asked(new Form(Rule.INTER, Use.COUNT), context, request, 1)) {
+            case Asked.Not(var why) -> why;
+            case Asked.Result(var scores, var options) ->
+                    Answer.number(
+                            options.limit == 0
+                                    ? scores.size()
+                                    : Math.min(options.limit, scores.size()));
+        };
+    }
+
+    static Answer store(Rule rule, Writing writing, Request request) {
+        var count = Math.clamp(request.word(2).integer().orElse(0), 0, request.size() - 3);
+        return CopyLimit.copy(
+                writing,
+                CopyLimit.weight(
+                        writing, request.bucket(), request.from(3).subList(0, count), rule),
+                () -> combineAndStore(rule, writing, request));
+    }
+
+    private static Answer combineAndStore(Rule rule, Writing writing, Request request) {
+        return switch (asked(new Form(rule, Use.STORE), ReadContext.of(writing), request, 2)) {
+            case Asked.Not(var why) -> why;
+            case Asked.Result(var scores, _) ->
+                    SortedSets.replace(writing, request, listed(scores));
+        };
+    }
+
+    /// @param at the index of the number of keys; the keys follow it
+    private static Asked asked(Form form, ReadContext context, Request request, int at) {
+        var keys = request.word(at).integer();
+        if (keys.isEmpty()) {
+            return new Asked.Not(Errors.NOT_AN_INTEGER);
+        }
+        if (keys.getAsLong() < 1) {
+            return new Asked.Not(
+                    Answer.error(
+                            "at least 1 input key is needed for '%s' command"
+                                    .formatted(request.keyword(0).toLowerCase(Locale.ROOT))));
+        }
+        if (keys.getAsLong() > request.size() - at - 1) {
+            return new Asked.Not(Errors.SYNTAX);
+        }
+        var count = (int) keys.getAsLong();
+        var sets = new ArrayList<Operand>(count);
+        for (var key : request.from(at + 1).subList(0, count)) {
+            var set = operand(context, request.bucket(), key);
+            if (set.isEmpty()) {
+                return new Asked.Not(Errors.WRONG_TYPE);
+            }
+            sets.add(set.get());
+        }
+        var options = new Options(form, count);
+        var wrong = options.read(request, at + 1 + count);
+        return wrong.isPresent()
+                ? new Asked.Not(wrong.get())
+                : new Asked.Result(combined(form.rule(), options.weighted(sets), options), options);
+    }
+
+    private static Optional<Operand> operand(ReadContext context, Bytes bucket, Bytes key) {
+        return SortedSets.KIND
+                .find(context, bucket, key)
+                .<Operand>map(Operand.Ranked::new)
+                .or(() -> Sets.KIND.find(context, bucket, key).map(Operand.Plain::new));
+    }
+
+    /// The options after the keys.
+    private static final class Options {
+
+        private final Form form;
+        private final List<Double> weights;
+        private Aggregate aggregate = Aggregate.SUM;
+        private boolean withScores;
+
+        /// Maximum result of a count; 0 for no limit.
+        private long limit;
+
+        Options(Form form, int sets) {
+            this.form = form;
+            weights = new ArrayList<>(Collections.nCopies(sets, 1.0));
+        }
+
+        List<Weighted> weighted(List<Operand> sets) {
+            var weighted = new ArrayList<Weighted>(sets.size());
+            for (var i = 0; i < sets.size(); i++) {
+                weighted.add(
+                        new Weighted(sets.get(i), weights.get(i), aggregate == Aggregate.COUNT));
+            }
+            return weighted;
+        }
+
+        /// Parses the options from a word on. Returns an error, or nothing if they are valid.
+        Optional<Answer> read(Request request, int from) {
+            var combines = form.rule() != Rule.DIFF && form.use() != Use.COUNT;
+            var at = from;
+            while (at < request.size()) {
+                var option = request.keyword(at);
+                var left = request.size() - at - 1;
+                Optional<Answer> wrong;
+                if (option.equals("WEIGHTS") && combines && left >= weights.size()) {
+                    wrong = readWeights(request.from(at + 1));
+                    at += 1 + weights.size();
+                } else if (option.equals("AGGREGATE") && combines && left >= 1) {
+                    wrong = readAggregate(request.keyword(at + 1));
+                    at += 2;
+                } else if (option.equals("WITHSCORES") && form.use() == Use.SHOW) {
+                    withScores = true;
+                    wrong = Optional.empty();
+                    at++;
+                } else if (option.equals("LIMIT") && form.use() == Use.COUNT && left >= 1) {
+                    wrong = readLimit(request.word(at + 1));
+                    at += 2;
+                } else {
+                    wrong = Optional.of(Errors.SYNTAX);
+                }
+                if (wrong.isPresent()) {
+                    return wrong;
+                }
+            }
+            return Optional.empty();
+        }
+
+        private Optional<Answer> readWeights(List<Bytes> words) {
+            for (var i = 0; i < weights.size(); i++) {
+                var weight = Doubles.read(words.get(i));
+                if (weight.isEmpty()) {
+                    return Optional.of(Answer.error("weight value is not a float"));
+                }
+                weights.set(i, weight.getAsDouble());
+            }
+            return Optional.empty();
+        }
+
+        private Optional<Answer> readAggregate(String word) {
+            for (var known : Aggregate.values()) {
+                if (known.name().equals(word)) {
+                    aggregate = known;
+                    return Optional.empty();
+                }
+            }
+            return Optional.of(Errors.SYNTAX);
+        }
+
+        private Optional<Answer> readLimit(Bytes word) {
+            var most = word.integer();
+            if (most.isEmpty() || most.getAsLong() < 0) {
+                return Optional.of(Answer.error("LIMIT can't be negative"));
+            }
+            limit = most.getAsLong();
+            return Optional.empty();
+        }
+    }
+
+    /// Turns -0 into 0.
+    private static List<Scored> listed(Map<Bytes, Double> scores) {
+        FreeHeap.toList(scores.size());
+        var all = new ArrayList<Scored>(scores.size());
+        scores.forEach((member, score) -> all.add(new Scored(score + 0.0, member)));
+        return all;
+    }
+
+    private static List<Scored> ranked(Map<Bytes, Double> scores) {
+        var all = listed(scores);
+        all.sort(null);
+        return all;
+    }
+
+    /// Combines scores in the order of Redis, from the smallest set to the largest: the sum of
+    /// floating-point numbers depends on the order.
+    ///
+    /// @param sets at least one
+    private static Map<Bytes, Double> combined(Rule rule, List<Weighted> sets, Options options) {
+        var bySize =
+                sets.stream()
+                        .sorted(Comparator.comparingInt(weighted -> weighted.set().size()))
+                        .toList();
+        return switch (rule) {
+            case INTER -> inter(bySize, options.aggregate, options.limit);
+            case UNION -> union(bySize, options.aggregate);
+            case DIFF -> diff(sets);
+        };
+    }
+
+    /// @param limit the number of members that is enough; 0 for all
+    private static Map<Bytes, Double> inter(List<Weighted> sets, Aggregate aggregate, long limit) {
+        var scores = new HashMap<Bytes, Double>();
+        var rest = sets.subList(1, sets.size());
+        sets.getFirst()
+                .set()
+                .forEach(
+                        () -> limit > 0 && scores.size() >= limit,
+                        scored -> {
+                            var score = sets.getFirst().first(scored.score());
+                            for (var other : rest) {
+                                var more = other.set().score(scored.member());
+                                if (more.isEmpty()) {
+                                    return;
+                                }
+                                score = aggregate.of(score, other.times(more.getAsDouble()));
+                            }
+                            scores.put(scored.member(), score);
+                            FreeHeap.toGrow(scores.size());
+                        });
+        return scores;
+    }
+
+    private static Map<Bytes, Double> union(List<Weighted> sets, Aggregate aggregate) {
+        var scores = new HashMap<Bytes, Double>();
+        for (var weighted : sets) {
+            FreeHeap.toList((long) scores.size() + weighted.set().size());
+            weighted.set()
+                    .forEach(
+                            () -> false,
+                            scored ->
+                                    scores.merge(
+                                            scored.member(),
+                                            weighted.first(scored.score()),
+                                            aggregate::of));
+        }
+        return scores;
+    }
+
+    private static Map<Bytes, Double> diff(List<Weighted> sets) {
+        var scores = new HashMap<Bytes, Double>();
+        var rest = sets.subList(1, sets.size());
+        sets.getFirst()
+                .set()
+                .forEach(
+                        () -> false,
+                        scored -> {
+                            for (var other : rest) {
+                                if (other.set().score(scored.member()).isPresent()) {
+                                    return;
+                                }
+                            }
+                            scores.put(scored.member(), scored.score());
+                            FreeHeap.toGrow(scores.size());
+                        });
+        return scores;
+    }
+}

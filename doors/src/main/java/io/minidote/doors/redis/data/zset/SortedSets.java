@@ -1,0 +1,424 @@
+package io.minidote.doors.redis.data.zset;
+
+import static io.minidote.doors.redis.command.CommandGroup.SORTED_SET;
+
+import io.minidote.base.Bytes;
+import io.minidote.crdt.Key;
+import io.minidote.crdt.ScoredSet;
+import io.minidote.crdt.ScoredSet.Effect;
+import io.minidote.crdt.ScoredSet.Operation;
+import io.minidote.crdt.ScoredSet.Score;
+import io.minidote.crdt.ScoredSet.Scored;
+import io.minidote.doors.heap.FreeHeap;
+import io.minidote.doors.redis.command.Command;
+import io.minidote.doors.redis.command.Command.Manner;
+import io.minidote.doors.redis.command.Errors;
+import io.minidote.doors.redis.command.Fact;
+import io.minidote.doors.redis.command.KeyAccess;
+import io.minidote.doors.redis.command.KeyEvent;
+import io.minidote.doors.redis.command.Keys;
+import io.minidote.doors.redis.command.ReadContext;
+import io.minidote.doors.redis.command.Request;
+import io.minidote.doors.redis.data.CopyLimit;
+import io.minidote.doors.redis.data.KeySpace;
+import io.minidote.doors.redis.data.Pops;
+import io.minidote.doors.redis.data.ReadWork;
+import io.minidote.doors.redis.data.RedisType;
+import io.minidote.doors.redis.data.SetAlgebra.Rule;
+import io.minidote.doors.redis.data.zset.Bounds.By;
+import io.minidote.doors.redis.data.zset.SortedSetPops.End;
+import io.minidote.doors.redis.protocol.Answer;
+import io.minidote.replica.Writing;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.function.Function;
+
+/// Commands on sorted sets: objects of the type `sorted_set`.
+public final class SortedSets {
+
+    static final RedisType<ScoredSet, Operation, Effect> KIND = RedisType.SORTED_SET;
+
+    private static final String NEWEST =
+            "of concurrent scores of a member the newest wins, increases that it has not seen add to"
+                    + " it, and it wins over a concurrent removal";
+    private static final String TAKES =
+            "removes what this replica has seen; concurrent adds and increments " + "survive";
+    static final String POPS = "two replicas may return the same member";
+    private static final String STORES =
+            "replaces what this replica has seen; concurrent adds survive";
+
+    public static final List<Command> COMMANDS =
+            List.of(
+                    SORTED_SET.write(
+                            "zadd key [NX|XX] [GT|LT] [CH] [INCR] score member [score member …]",
+                            Manner.ADDS_AT_ONCE,
+                            Keys.ONE.as(KeyAccess.UPDATED),
+                            "Sets the scores of members and returns the number of new ones.",
+                            NEWEST
+                                    + ". GT and LT also hold against concurrent scores; one given"
+                                    + " with NX gives way to all others. XX looks at this replica;"
+                                    + " INCR is ZINCRBY",
+                            SortedSetAdds::add),
+                    SORTED_SET.write(
+                            "zincrby key number member",
+                            Manner.ADDS_AT_ONCE,
+                            Keys.ONE.as(KeyAccess.CHANGED),
+                            "Adds to the score of a member; a missing one starts at 0.",
+                            "all of them count, and add to a concurrent score; the answer is the sum"
+                                    + " known here",
+                            SortedSetAdds::increase),
+                    SORTED_SET.write(
+                            "zrem key member …",
+                            Manner.TAKES_AT_ONCE,
+                            Keys.ONE.as(KeyAccess.SHORTENED),
+                            "Removes members.",
+                            TAKES,
+                            SortedSets::remove),
+                    SORTED_SET.read(
+                            "zcard key",
+                            Manner.READS_AT_ONCE,
+                            Keys.ONE.as(KeyAccess.LOOKED_AT),
+                            "Returns the number of members.",
+                            (context, request) ->
+                                    KIND.look(context, request, set -> Answer.number(set.size()))),
+                    SORTED_SET.read(
+                            "zscore key member",
+                            Manner.READS_AT_ONCE,
+                            Keys.ONE,
+                            "Returns the score of a member.",
+                            (context, request) ->
+                                    KIND.look(
+                                            context, request, set -> shown(set, request.word(2)))),
+                    SORTED_SET.read(
+                            "zmscore key member …",
+                            Manner.READS_AT_ONCE,
+                            Keys.ONE,
+                            "Returns the scores of several members; nil for missing ones.",
+                            SortedSets::scores),
+                    SORTED_SET.read(
+                            "zrank key member [WITHSCORE]",
+                            Manner.READS_AT_ONCE,
+                            Keys.ONE,
+                            "Returns the rank of a member, from the lowest score.",
+                            (context, request) -> rank(context, request, false)),
+                    SORTED_SET.read(
+                            "zrevrank key member [WITHSCORE]",
+                            Manner.READS_AT_ONCE,
+                            Keys.ONE,
+                            "Returns the rank of a member, from the highest score.",
+                            (context, request) -> rank(context, request, true)),
+                    SORTED_SET.read(
+                            "zcount key min max",
+                            Manner.READS_AT_ONCE,
+                            Keys.ONE,
+                            "Counts the members with scores in a range.",
+                            (context, request) ->
+                                    SortedSetRanges.count(By.SCORE, context, request)),
+                    SORTED_SET.read(
+                            "zlexcount key from to",
+                            Manner.READS_AT_ONCE,
+                            Keys.ONE,
+                            "Counts the members between two others, if all scores are equal.",
+                            (context, request) ->
+                                    SortedSetRanges.count(By.MEMBER, context, request)),
+                    SORTED_SET.read(
+                            "zrange key from to [BYSCORE|BYLEX] [REV] [LIMIT offset count]"
+                                    + " [WITHSCORES]",
+                            Manner.READS,
+                            Keys.ONE,
+                            "Returns members ordered by score: by rank, by score, or by name if all "
+                                    + "scores are equal.",
+                            SortedSetRanges::show,
+                            Fact.Work.SHORT),
+                    SORTED_SET.read(
+                            "zrevrange key start end [WITHSCORES]",
+                            Manner.READS,
+                            Keys.ONE,
+                            "The older name of ZRANGE with REV.",
+                            (context, request) ->
+                                    SortedSetRanges.show(By.RANK, true, context, request),
+                            Fact.Work.SHORT),
+                    SORTED_SET.read(
+                            "zrangebyscore key min max [WITHSCORES] [LIMIT offset count]",
+                            Manner.READS,
+                            Keys.ONE,
+                            "The older name of ZRANGE with BYSCORE.",
+                            (context, request) ->
+                                    SortedSetRanges.show(By.SCORE, false, context, request),
+                            Fact.Work.SHORT),
+                    SORTED_SET.read(
+                            "zrevrangebyscore key max min [WITHSCORES] [LIMIT offset count]",
+                            Manner.READS,
+                            Keys.ONE,
+                            "The older name of ZRANGE with BYSCORE and REV.",
+                            (context, request) ->
+                                    SortedSetRanges.show(By.SCORE, true, context, request),
+                            Fact.Work.SHORT),
+                    SORTED_SET.read(
+                            "zrangebylex key from to [LIMIT offset count]",
+                            Manner.READS,
+                            Keys.ONE,
+                            "The older name of ZRANGE with BYLEX.",
+                            (context, request) ->
+                                    SortedSetRanges.show(By.MEMBER, false, context, request),
+                            Fact.Work.SHORT),
+                    SORTED_SET.read(
+                            "zrevrangebylex key from to [LIMIT offset count]",
+                            Manner.READS,
+                            Keys.ONE,
+                            "The older name of ZRANGE with BYLEX and REV.",
+                            (context, request) ->
+                                    SortedSetRanges.show(By.MEMBER, true, context, request),
+                            Fact.Work.SHORT),
+                    SORTED_SET.write(
+                            "zrangestore destination key from to [BYSCORE|BYLEX] [REV]"
+                                    + " [LIMIT offset count]",
+                            Manner.ADDS,
+                            Keys.TWO.as(KeyAccess.REPLACED, KeyAccess.READ),
+                            "Stores the result of ZRANGE, replacing any value.",
+                            STORES,
+                            SortedSetRanges::store,
+                            KeyEvent.storing("zrangestore")),
+                    SORTED_SET.write(
+                            "zremrangebyrank key start end",
+                            Manner.TAKES,
+                            Keys.ONE.as(KeyAccess.SHORTENED),
+                            "Removes the members of a range of ranks.",
+                            TAKES,
+                            (writing, request) -> SortedSetRanges.remove(By.RANK, writing, request),
+                            KeyEvent.named("zremrangebyrank")),
+                    SORTED_SET.write(
+                            "zremrangebyscore key min max",
+                            Manner.TAKES,
+                            Keys.ONE.as(KeyAccess.SHORTENED),
+                            "Removes the members with scores in a range.",
+                            TAKES,
+                            (writing, request) ->
+                                    SortedSetRanges.remove(By.SCORE, writing, request),
+                            KeyEvent.named("zremrangebyscore")),
+                    SORTED_SET.write(
+                            "zremrangebylex key from to",
+                            Manner.TAKES,
+                            Keys.ONE.as(KeyAccess.SHORTENED),
+                            "Removes the members between two others, if all scores are equal.",
+                            TAKES,
+                            (writing, request) ->
+                                    SortedSetRanges.remove(By.MEMBER, writing, request),
+                            KeyEvent.named("zremrangebylex")),
+                    SORTED_SET.write(
+                            "zpopmin key [count]",
+                            Manner.TAKES_AT_ONCE,
+                            Keys.ONE.as(KeyAccess.TAKEN_FROM),
+                            "Removes the members with the lowest scores and returns them.",
+                            POPS,
+                            (writing, request) -> SortedSetPops.pop(End.MIN, writing, request),
+                            KeyEvent.named("zpopmin")),
+                    SORTED_SET.write(
+                            "zpopmax key [count]",
+                            Manner.TAKES_AT_ONCE,
+                            Keys.ONE.as(KeyAccess.TAKEN_FROM),
+                            "Removes the members with the highest scores and returns them.",
+                            POPS,
+                            (writing, request) -> SortedSetPops.pop(End.MAX, writing, request),
+                            KeyEvent.named("zpopmax")),
+                    SORTED_SET.write(
+                            "zmpop numkeys key … MIN|MAX [COUNT count]",
+                            Manner.TAKES,
+                            Keys.counted(1).as(KeyAccess.TAKEN_FROM),
+                            "ZPOPMIN or ZPOPMAX on the first set that has members.",
+                            POPS,
+                            SortedSetPops::popFirst,
+                            Pops.event("MIN", "zpopmin", "zpopmax")),
+                    SORTED_SET.read(
+                            "zrandmember key [count [WITHSCORES]]",
+                            Manner.READS,
+                            Keys.ONE,
+                            "Returns random members; with a negative count they may repeat.",
+                            SortedSetPops::choose,
+                            ReadWork.SELECTION),
+                    SORTED_SET.read(
+                            "zinter numkeys key … [WEIGHTS weight [weight …]]"
+                                    + " [AGGREGATE SUM|MIN|MAX|COUNT] [WITHSCORES]",
+                            Manner.READS,
+                            Keys.counted(1),
+                            "Returns the members that all sets share, sorted sets or plain ones.",
+                            (context, request) ->
+                                    SortedSetAlgebra.show(Rule.INTER, context, request),
+                            ReadWork.INTERSECTION),
+                    SORTED_SET.read(
+                            "zunion numkeys key … [WEIGHTS weight [weight …]]"
+                                    + " [AGGREGATE SUM|MIN|MAX|COUNT] [WITHSCORES]",
+                            Manner.READS,
+                            Keys.counted(1),
+                            "Returns the members of all sets, sorted sets or plain ones.",
+                            (context, request) ->
+                                    SortedSetAlgebra.show(Rule.UNION, context, request),
+                            ReadWork.ALL_KEYS),
+                    SORTED_SET.read(
+                            "zdiff numkeys key … [WITHSCORES]",
+                            Manner.READS,
+                            Keys.counted(1),
+                            "Returns the members of the first set that are in no other.",
+                            (context, request) ->
+                                    SortedSetAlgebra.show(Rule.DIFF, context, request),
+                            ReadWork.DIFFERENCE),
+                    SORTED_SET.read(
+                            "zintercard numkeys key … [LIMIT count]",
+                            Manner.READS,
+                            Keys.counted(1),
+                            "Returns the number of members that all sets share.",
+                            SortedSetAlgebra::count,
+                            ReadWork.INTERSECTION),
+                    SORTED_SET.write(
+                            "zinterstore destination numkeys key … [WEIGHTS weight [weight …]]"
+                                    + " [AGGREGATE SUM|MIN|MAX|COUNT]",
+                            Manner.ADDS,
+                            Keys.ONE.andCounted(2, 1).as(KeyAccess.REPLACED, KeyAccess.READ),
+                            "Stores the result of ZINTER, replacing any value.",
+                            STORES,
+                            (writing, request) ->
+                                    SortedSetAlgebra.store(Rule.INTER, writing, request),
+                            KeyEvent.storing("zinterstore")),
+                    SORTED_SET.write(
+                            "zunionstore destination numkeys key … [WEIGHTS weight [weight …]]"
+                                    + " [AGGREGATE SUM|MIN|MAX|COUNT]",
+                            Manner.ADDS,
+                            Keys.ONE.andCounted(2, 1).as(KeyAccess.REPLACED, KeyAccess.READ),
+                            "Stores the result of ZUNION, replacing any value.",
+                            STORES,
+                            (writing, request) ->
+                                    SortedSetAlgebra.store(Rule.UNION, writing, request),
+                            KeyEvent.storing("zunionstore")),
+                    SORTED_SET.write(
+                            "zdiffstore destination numkeys key …",
+                            Manner.ADDS,
+                            Keys.ONE.andCounted(2, 1).as(KeyAccess.REPLACED, KeyAccess.READ),
+                            "Stores the result of ZDIFF, replacing any value.",
+                            STORES,
+                            (writing, request) ->
+                                    SortedSetAlgebra.store(Rule.DIFF, writing, request),
+                            KeyEvent.storing("zdiffstore")));
+
+    private SortedSets() {}
+
+    private static Answer shown(ScoredSet set, Bytes member) {
+        var score = set.score(member);
+        return score.isPresent() ? new Answer.Real(score.getAsDouble()) : Answer.NIL;
+    }
+
+    private static Answer scores(ReadContext context, Request request) {
+        return KIND.look(
+                context,
+                request,
+                set ->
+                        new Answer.Many(
+                                request.from(2).stream()
+                                        .map(member -> shown(set, member))
+                                        .toList()));
+    }
+
+    /// @param behind whether to count the members after this one; otherwise those before it
+    private static Answer rank(ReadContext context, Request request, boolean behind) {
+        if (request.size() > 4) {
+            return Errors.wrongArity(behind ? "zrevrank" : "zrank");
+        }
+        var withScore = request.size() == 4;
+        if (withScore && !request.keyword(3).equals("WITHSCORE")) {
+            return Errors.SYNTAX;
+        }
+        var member = request.word(2);
+        return KIND.look(
+                context,
+                request,
+                set -> {
+                    var rank = set.rank(member);
+                    if (rank.isEmpty()) {
+                        return withScore ? Answer.NO_ARRAY : Answer.NIL;
+                    }
+                    var before = rank.getAsInt();
+                    var answer = Answer.number(behind ? set.size() - 1L - before : before);
+                    return withScore
+                            ? new Answer.Many(List.of(answer, shown(set, member)))
+                            : answer;
+                });
+    }
+
+    /// Removes members, and replies with their number.
+    private static Answer remove(Writing writing, Request request) {
+        return KIND.change(
+                writing,
+                request,
+                (key, before) ->
+                        RedisType.update(
+                                writing,
+                                key,
+                                new Operation.Remove(request.from(2)),
+                                () -> Answer.number(before.size() - writing.read(key).size())));
+    }
+
+    /// Removes these members, if there are any, and returns them in the reply.
+    static Answer remove(
+            Writing writing,
+            Key<ScoredSet, Operation, Effect> key,
+            List<Scored> members,
+            Function<List<Scored>, Answer> answer) {
+        var names = new ArrayList<Bytes>(members.size());
+        members.forEach(each -> names.add(each.member()));
+        return members.isEmpty()
+                ? answer.apply(members)
+                : RedisType.update(
+                        writing, key, new Operation.Remove(names), () -> answer.apply(members));
+    }
+
+    /// Replaces the content of the key in word 1 by these members.
+    static Answer replace(Writing writing, Request request, List<Scored> members) {
+        return CopyLimit.copy(
+                writing,
+                members.stream().mapToLong(each -> each.member().weight()).sum(),
+                () -> overwrite(writing, request, members));
+    }
+
+    private static Answer overwrite(Writing writing, Request request, List<Scored> members) {
+        var cleared = KeySpace.clear(writing, request.bucket(), request.word(1));
+        if (cleared instanceof Answer.Failure) {
+            return cleared;
+        }
+        if (members.isEmpty()) {
+            return Answer.ZERO;
+        }
+        var scores = new TreeMap<Bytes, Score>();
+        FreeHeap.toWrite(2L * members.size());
+        members.forEach(each -> scores.put(each.member(), new Score(each.score())));
+        return RedisType.update(
+                writing,
+                KIND.key(request, 1),
+                new Operation.Add(scores),
+                () -> Answer.number(members.size()));
+    }
+
+    static Answer answer(List<Scored> members, boolean withScores) {
+        if (withScores) {
+            var pairs = new ArrayList<List<Answer>>(members.size());
+            for (var each : members) {
+                pairs.add(pair(each));
+            }
+            return new Answer.Tuples(pairs);
+        }
+        var names = new ArrayList<Answer>(members.size());
+        for (var each : members) {
+            names.add(new Answer.Bulk(each.member()));
+        }
+        return new Answer.Many(names);
+    }
+
+    static List<Answer> pair(Scored scored) {
+        return List.of(new Answer.Bulk(scored.member()), new Answer.Real(scored.score()));
+    }
+
+    /// The members with ranks from `from` up to `to`, if the heap has room for their copies.
+    static List<Scored> slice(ScoredSet set, int from, int to) {
+        FreeHeap.toCopy(to - from, set.weight() / 2 / Math.max(1, set.size()) * (to - from));
+        return set.ranking().slice(from, to);
+    }
+}

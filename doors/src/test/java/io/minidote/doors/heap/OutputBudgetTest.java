@@ -1,0 +1,61 @@
+package io.minidote.doors.heap;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+/// Time passes when the test says so.
+class OutputBudgetTest {
+
+    private long nanos;
+    private final OutputBudget output = new OutputBudget(100, () -> nanos);
+    private final List<String> dropped = new ArrayList<>();
+
+    private OutputBudget.Share client(String name) {
+        var share = output.share(_ -> dropped.add(name));
+        share.enter();
+        return share;
+    }
+
+    private void pass(long seconds) {
+        nanos += TimeUnit.SECONDS.toNanos(seconds);
+    }
+
+    @Test
+    void aClientThatReadsStaysAlthoughMostWaitsForIt() {
+        var silent = client("silent");
+        var reader = client("reader");
+        silent.waits(40);
+        reader.waits(50);
+        pass(5);
+        reader.taken(10);
+        reader.waits(25);
+        assertThat(dropped).containsExactly("silent");
+    }
+
+    @Test
+    void aClientThatLeavesLittleStays() {
+        var idle = client("idle");
+        var silent = client("silent");
+        idle.waits(2);
+        pass(60);
+        silent.waits(90);
+        pass(1);
+        client("reader").waits(30);
+        assertThat(dropped).containsExactly("silent");
+    }
+
+    @Test
+    void ofClientsThatReadTheOneWithTheMostIsDropped() {
+        var one = client("one");
+        var other = client("other");
+        one.waits(40);
+        other.waits(50);
+        one.waits(20);
+        assertThat(dropped).containsExactly("one");
+        assertThat(other.bytes()).isEqualTo(50);
+    }
+}
