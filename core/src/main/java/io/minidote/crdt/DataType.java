@@ -52,6 +52,12 @@ public interface DataType<S extends Crdt<S, O, E>, O, E> {
     /// the removal.
     boolean removes(E effect);
 
+    /// The length of the value after an operation that makes it longer, for `limit.value`. Any
+    /// number up to `limit` will do if the value stays within that.
+    default long reach(O operation, Supplier<S> state, long limit) {
+        return 0;
+    }
+
     /// The operations that replace one whose effect later ones can't [undo][Crdt#undoes], though
     /// they could undo its parts. Empty for all others.
     default List<O> split(O operation) {

@@ -25,10 +25,15 @@ public record ValueLimit(long bytes) {
                                 .formatted(length, bytes));
     }
 
-    /// Prepares an operation, unless it extends a string beyond the limit, also inside maps.
+    /// Prepares an operation, unless it extends a value beyond the limit, also inside maps.
     public <S extends Crdt<S, O, E>, O, E> Prepared<E> update(
             Writing writing, Key<S, O, E> key, O operation) {
-        var refusal = refusal(reach(operation, () -> writing.read(key)));
+        Supplier<S> state = () -> writing.read(key);
+        var refusal =
+                refusal(
+                        Math.max(
+                                reach(operation, state::get),
+                                key.type().reach(operation, state, bytes)));
         return refusal.isPresent()
                 ? Prepared.refused(refusal.get())
                 : writing.update(key, operation);
