@@ -39,6 +39,10 @@ final class Workload {
     private static final List<Bytes> OVERFLOWS =
             List.of(Bytes.of("wrap"), Bytes.of("saturate"), Bytes.of("fail"));
 
+    /// The types up to this one are drawn in every run. Another number would change the runs of all
+    /// remembered seeds, so a later type gets seeds of its own.
+    private static final List<DataTypes.Entry> DRAWN = DataTypes.ALL.subList(0, 19);
+
     private static final int MOST_CHANGES = 4;
     private static final int RECENT = 12;
 
@@ -114,7 +118,7 @@ final class Workload {
 
     /// The key of an object that other clients change as well.
     Key<?, ?, ?> key() {
-        return key(chance.pick(DataTypes.ALL).type());
+        return key(chance.pick(DRAWN).type());
     }
 
     private <S extends Crdt<S, O, E>, O, E> Key<S, O, E> key(DataType<S, O, E> type) {
@@ -133,7 +137,7 @@ final class Workload {
         if (chance.percent(10)) {
             return contested();
         }
-        return change(chance.pick(DataTypes.ALL).type());
+        return change(chance.pick(DRAWN).type());
     }
 
     private Change<?, ?, ?> mortal() {
@@ -192,7 +196,7 @@ final class Workload {
                 case "bits" -> words.add(chance.pick(BITS));
                 case "overflow" -> words.add(chance.pick(OVERFLOWS));
                 case "type" -> {
-                    type = chance.pick(DataTypes.ALL).type();
+                    type = chance.pick(DRAWN).type();
                     words.add(Bytes.of(type.name()));
                 }
                 case "operation" -> {
