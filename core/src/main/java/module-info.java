@@ -11,12 +11,14 @@ module io.minidote.core {
     exports io.minidote.crdt;
     exports io.minidote.crdt.dots;
     exports io.minidote.crdt.entries;
+    exports io.minidote.crdt.json;
     exports io.minidote.crdt.registers;
     exports io.minidote.crdt.sequence;
     exports io.minidote.crdt.stream;
     exports io.minidote.engine;
     exports io.minidote.eviction;
     exports io.minidote.execution;
+    exports io.minidote.json;
     exports io.minidote.limit;
     exports io.minidote.membership;
     exports io.minidote.replica;

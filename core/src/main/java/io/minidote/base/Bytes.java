@@ -69,6 +69,11 @@ public final class Bytes implements Comparable<Bytes>, Weighed {
         return bytes[index];
     }
 
+    /// Eight bytes from an index, the first as the lowest.
+    public long word(int index) {
+        return (long) LITTLE_LONGS.get(bytes, index);
+    }
+
     /// A copy of the bytes from `from` up to, not including, `to`.
     public Bytes slice(int from, int to) {
         return owning(Arrays.copyOfRange(bytes, from, to));

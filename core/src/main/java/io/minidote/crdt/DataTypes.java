@@ -34,7 +34,8 @@ public final class DataTypes {
                     new Entry(16, Expiry.TYPE),
                     new Entry(17, HyperLogLog.TYPE),
                     new Entry(18, Deletions.TYPE),
-                    new Entry(19, EntryStream.TYPE));
+                    new Entry(19, EntryStream.TYPE),
+                    new Entry(20, JsonDocument.TYPE));
 
     /// The types by their numbers, because each update looks them up several times.
     private static final List<Optional<DataType<?, ?, ?>>> BY_NUMBER = byNumber();

@@ -42,7 +42,8 @@ class DataTypesTest {
                         "16 expiry",
                         "17 hyperloglog",
                         "18 deletions",
-                        "19 stream");
+                        "19 stream",
+                        "20 json");
     }
 
     @Test

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
 import io.minidote.base.Fingerprint;
+import io.minidote.json.JsonPlace;
+import io.minidote.json.JsonText;
 import io.minidote.replica.Change;
 import io.minidote.replica.OperationWalk;
 import java.io.IOException;
@@ -47,6 +49,8 @@ class FingerprintsTest {
                             List.of(Decimal.of(new BigDecimal("2.50")).orElseThrow())),
                     Map.entry(Elements.class, List.of(Elements.of(List.of(WORD, Bytes.of("c"))))),
                     Map.entry(Registers.class, List.of(Registers.of(List.of(WORD)))),
+                    Map.entry(JsonPlace.class, List.of(JsonPlace.ROOT.member(WORD).element(1))),
+                    Map.entry(JsonText.class, List.of(JsonText.of("[1]"))),
                     Map.entry(DataType.class, List.of(ResettableCounter.TYPE)),
                     Map.entry(Object.class, List.of(new ResettableCounter.Operation.Increment(1))));
 

@@ -1,0 +1,155 @@
+package io.minidote.crdt;
+
+import io.minidote.base.Bytes;
+import io.minidote.base.Weighed;
+import io.minidote.clock.CausalWriter;
+import io.minidote.clock.Dot;
+import io.minidote.clock.DotSet;
+import io.minidote.clock.HybridTime;
+import io.minidote.clock.ReplicaId;
+import io.minidote.clock.VectorClock;
+import io.minidote.crdt.dots.Beaten;
+import io.minidote.crdt.dots.Stamp;
+import io.minidote.crdt.json.Content;
+import io.minidote.crdt.json.JsonEffect;
+import io.minidote.crdt.json.JsonOperation;
+import io.minidote.crdt.json.Preparation;
+import io.minidote.json.JsonPlace;
+import io.minidote.json.JsonText;
+import io.minidote.json.JsonValue;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// A JSON document whose concurrent changes merge.
+///
+/// An update addresses a path, and applies to whichever value wins there. Of concurrent assignments
+/// at one path the newest wins as a whole. Concurrent inserts, increments and new members all stay.
+/// A removal drops only the entries that it has seen, and hides concurrent updates inside them.
+public record JsonDocument(Content content)
+        implements Crdt<JsonDocument, JsonOperation, JsonEffect> {
+
+    /// The format level of its effects and states.
+    public static final int LEVEL = 3;
+
+    public static final JsonDocument EMPTY = new JsonDocument(Content.EMPTY);
+
+    public static final DataType<JsonDocument, JsonOperation, JsonEffect> TYPE =
+            new JsonDocumentType();
+
+    private static final String NOT_UPGRADED =
+            "a JSON document needs every member of the cluster to run a release that knows it:"
+                    + " see minidote status";
+
+    /// The value that clients see; null if there is none.
+    public @Nullable JsonValue root() {
+        return content.root();
+    }
+
+    @Override
+    public Prepared<JsonEffect> prepare(JsonOperation operation, ReplicaId self) {
+        return outcome(() -> content.prepare(operation, self));
+    }
+
+    @Override
+    public Prepared<JsonEffect> prepare(JsonOperation operation, ReplicaId self, int level) {
+        var prepared = prepare(operation, self);
+        return level < LEVEL && prepared instanceof Prepared.Effect<?> && content.isEmpty()
+                ? Prepared.refused(NOT_UPGRADED)
+                : prepared;
+    }
+
+    private static <T> Prepared<T> outcome(Supplier<Optional<T>> preparation) {
+        try {
+            return preparation.get().map(Prepared::as).orElseGet(Prepared::nothing);
+        } catch (Preparation.Refusal refusal) {
+            return Prepared.refused(refusal.why());
+        }
+    }
+
+    @Override
+    public JsonDocument apply(JsonEffect effect, Stamp stamp) {
+        return with(content.apply(effect, stamp));
+    }
+
+    private JsonDocument with(Content changed) {
+        return changed == content ? this : new JsonDocument(changed);
+    }
+
+    @Override
+    public JsonDocument merge(VectorClock mine, JsonDocument other, VectorClock theirs) {
+        return with(content.merge(mine, other.content, theirs));
+    }
+
+    @Override
+    public Prepared<JsonOperation> again(JsonEffect effect, Predicate<Dot> saw, HybridTime time) {
+        return outcome(() -> content.again(effect, saw, time).map(JsonDocument::repeat));
+    }
+
+    private static JsonOperation repeat(JsonEffect effect) {
+        var out = new CausalWriter();
+        effect.write(out);
+        return new JsonOperation.Repeat(out.toBytes());
+    }
+
+    @Override
+    public Optional<List<JsonOperation>> anew() {
+        return Optional.ofNullable(root())
+                .map(root -> List.of(new JsonOperation.Assign(JsonPlace.ROOT, JsonText.of(root))));
+    }
+
+    /// The compact text; empty bytes if there is no document.
+    @Override
+    public Bytes value() {
+        var root = root();
+        return root == null ? Bytes.EMPTY : root.text();
+    }
+
+    @Override
+    public boolean exists() {
+        return content.exists();
+    }
+
+    @Override
+    public List<Beaten> beaten() {
+        return content.beaten();
+    }
+
+    @Override
+    public List<Beaten> beaten(JsonEffect effect) {
+        return content.beaten(effect);
+    }
+
+    @Override
+    public Optional<HybridTime> assignedAt(ReplicaId origin) {
+        return content.assignedAt(origin);
+    }
+
+    /// Any change inside the document counts: without the assignment of the root it shows nothing.
+    @Override
+    public boolean incrementedSince(ReplicaId origin, long seen) {
+        return content.changedSince(origin, seen);
+    }
+
+    @Override
+    public JsonDocument stabilize(VectorClock stable) {
+        return with(content.stabilize(stable));
+    }
+
+    @Override
+    public DotSet awaitsStability() {
+        return content.awaitsStability();
+    }
+
+    @Override
+    public long weight() {
+        return Weighed.object(4) + content.weight();
+    }
+
+    @Override
+    public String toString() {
+        return content.toString();
+    }
+}

@@ -1,0 +1,61 @@
+package io.minidote.crdt.json;
+
+import io.minidote.base.Bytes;
+import io.minidote.clock.Dot;
+import io.minidote.crdt.json.Assigned.Strength;
+import io.minidote.json.JsonText;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Applies the changes of one effect to nodes.
+///
+/// @param time packed
+record Application(Dot dot, long time, Seen seen) {
+
+    Node apply(Node root, JsonEffect.Change change) {
+        return root.update(
+                change.path(), 0, Content.TOP, (node, owner) -> applyAt(node, owner, change));
+    }
+
+    private Node applyAt(Node node, @Nullable Dot owner, JsonEffect.Change change) {
+        var removal = new Removal(seen);
+        return switch (change) {
+            case JsonEffect.Assign assign -> {
+                var rest = removal.values(node, node.exists, owner);
+                var fresh = Node.open(node.step, value(assign), assign.value().value(), List.of());
+                yield rest.plus(fresh, rest.exists, owner);
+            }
+            case JsonEffect.Remove _ -> removal.all(node, owner);
+            case JsonEffect.Clear _ -> removal.below(node, owner);
+            case JsonEffect.RemoveRange(_, var first, var last, var array) ->
+                    removal.range(node, first, last, array);
+            case JsonEffect.Insert(_, var gap, var values) -> insert(node, gap, values);
+            case JsonEffect.Edited(_, var rank, var edit) ->
+                    node.with(node.edits.with(new EditRope.Ranked(rank, dot, edit)));
+        };
+    }
+
+    /// The value with its whole text.
+    Assigned value(JsonEffect.Assign assign) {
+        var strength = assign.isWeak() ? Strength.WEAK : Strength.DIRECT;
+        return new Assigned(
+                dot, strength, time, assign.position(), assign.value().bytes(), 0, null);
+    }
+
+    private Node insert(Node array, Gap gap, List<JsonText> values) {
+        var part = new Assigned(dot, Strength.PART, Assigned.NO_TIME, 0, Bytes.EMPTY, 0, null);
+        var changed = array;
+        for (var i = 0; i < values.size(); i++) {
+            var step = new Step.Element(gap.key(dot, i), dot);
+            var element = Node.open(step, part, values.get(i).value(), List.of());
+            changed =
+                    changed.updateChild(
+                            step,
+                            (old, owner) ->
+                                    new Removal(Seen.ALL)
+                                            .all(old, owner)
+                                            .plus(element, true, owner));
+        }
+        return changed;
+    }
+}

@@ -1,0 +1,94 @@
+package io.minidote.crdt.json;
+
+import io.minidote.base.Bytes;
+import io.minidote.base.Weighed;
+import io.minidote.clock.Dot;
+import org.jspecify.annotations.Nullable;
+
+/// The value that one assignment or insert has at one path.
+///
+/// @param time packed; [#NO_TIME] for a part, and below the root once it is stable without a rival
+/// @param position among the members of its object; 0 for the root and for an element
+/// @param text a scalar, [#OBJECT] or [#ARRAY]
+/// @param folded the rank of the last edit that the text contains
+/// @param parts children that have only this dot. A hidden container keeps them here, in their
+///   compact form, until an effect concerns one of them. Null for the value that is shown
+record Assigned(
+        Dot dot,
+        Strength strength,
+        long time,
+        long position,
+        Bytes text,
+        long folded,
+        @Nullable Children parts)
+        implements Weighed {
+
+    static final long NO_TIME = -1;
+    static final Bytes OBJECT = Bytes.of("{}");
+    static final Bytes ARRAY = Bytes.of("[]");
+
+    /// The weakest first.
+    enum Strength {
+        /// Assigned only because the path had no value.
+        WEAK,
+        /// Inside a larger value, or inserted.
+        PART,
+        /// Assigned at this very path.
+        DIRECT
+    }
+
+    boolean isPart() {
+        return strength == Strength.PART;
+    }
+
+    boolean isObject() {
+        return text.at(0) == '{';
+    }
+
+    boolean isArray() {
+        return text.at(0) == '[';
+    }
+
+    boolean isContainer() {
+        return isObject() || isArray();
+    }
+
+    /// The newest direct value wins, else the part, else the oldest weak value.
+    boolean beats(Assigned other) {
+        if (strength != other.strength) {
+            return strength.compareTo(other.strength) > 0;
+        }
+        if (time != other.time) {
+            return time > other.time == (strength != Strength.WEAK);
+        }
+        return dot.compareTo(other.dot) > 0;
+    }
+
+    /// Of two versions of one value, whether this one is further stabilized.
+    boolean supersedes(Assigned other) {
+        return folded != other.folded ? folded > other.folded : time < other.time;
+    }
+
+    Assigned withParts(@Nullable Children children) {
+        var kept = children == null || children.isEmpty() ? null : children;
+        return kept == parts
+                ? this
+                : new Assigned(dot, strength, time, position, text, folded, kept);
+    }
+
+    Assigned withText(Bytes text, long folded) {
+        return new Assigned(dot, strength, time, position, text, folded, parts);
+    }
+
+    Assigned withoutTime() {
+        return new Assigned(dot, Strength.DIRECT, NO_TIME, position, text, folded, parts);
+    }
+
+    @Override
+    public long weight() {
+        return Weighed.object(40)
+                + dot.weight()
+                + (isContainer() ? 0 : text.weight())
+                + (parts == null ? 0 : parts.weight());
+    }
+}

@@ -1,0 +1,358 @@
+package io.minidote.crdt.json;
+
+import io.minidote.base.Bytes;
+import io.minidote.base.Weighed;
+import io.minidote.clock.Dot;
+import io.minidote.json.JsonValue;
+import io.minidote.json.TextCursor;
+import io.minidote.json.TextValue;
+import io.minidote.json.Texts;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
+
+/// The children that a container shows, ordered by key and name. A change of one takes logarithmic
+/// time. The parameter `owner` is always the dot of the container.
+///
+/// @param index null for an array, and for an object that is quick to scan
+record Children(@Nullable Piece pieces, @Nullable NameIndex index) implements Weighed {
+
+    static final Children NONE = new Children(null, null);
+
+    /// An object with more leaves, or with the text of two full ones, gets an index.
+    private static final int FEW_LEAVES = 12;
+
+    /// A child, and the place where it was found.
+    ///
+    /// @param run null if the child is a leaf itself
+    /// @param text stands on the child in the run
+    record Spot(Node node, int leaf, @Nullable Slice run, int index, @Nullable TextCursor text) {}
+
+    /// @param index of a child in the leaf
+    private record InLeaf(Piece piece, int leaf, int index) {}
+
+    static Children of(List<Piece> leaves) {
+        return indexed(Rope.of(leaves), null);
+    }
+
+    /// The children of a container in a text.
+    static Children of(TextValue container, List<Note> notes, Dot owner) {
+        if (container.length() == 2) {
+            return NONE;
+        }
+        var all = Slice.inside(container, notes);
+        if (all.cost() <= Piece.SMALL) {
+            return new Children(all.pack(), null);
+        }
+        var packer = new Packer();
+        packer.addAll(all, owner);
+        return of(packer.pieces());
+    }
+
+    /// @param index has all members, or is null
+    private static Children indexed(@Nullable Piece pieces, @Nullable NameIndex index) {
+        if (pieces == null) {
+            return NONE;
+        }
+        var slack = index == null ? 1 : 2;
+        var isLarge =
+                pieces.leaves() * slack > FEW_LEAVES
+                        || pieces.leaves() > 1
+                                && pieces.count() > FEW_LEAVES
+                                && pieces.length() * slack > 2 * Piece.SMALL;
+        if (!isLarge || !areMembers(pieces.firstLeaf())) {
+            return new Children(pieces, null);
+        }
+        var isKept = index != null && index.suits(pieces.count());
+        return new Children(pieces, isKept ? index : NameIndex.of(pieces));
+    }
+
+    private static boolean areMembers(Piece leaf) {
+        return leaf instanceof Run run
+                ? run.areMembers()
+                : ((Node) leaf).step instanceof Step.Member;
+    }
+
+    boolean isEmpty() {
+        return pieces == null;
+    }
+
+    int count() {
+        return pieces == null ? 0 : pieces.count();
+    }
+
+    List<Piece> leaves() {
+        return Rope.list(pieces);
+    }
+
+    List<Node> nodes(Dot owner) {
+        var nodes = new ArrayList<Node>(count());
+        leaves().forEach(leaf -> nodes.addAll(nodes(leaf, owner)));
+        return nodes;
+    }
+
+    static List<Node> nodes(Piece leaf, Dot owner) {
+        return leaf instanceof Run run ? run.slice().nodes(owner) : List.of((Node) leaf);
+    }
+
+    /// The notes of all children, which must be settled.
+    List<Note> notes() {
+        var notes = new ArrayList<Note>();
+        var count = 0;
+        for (var leaf : leaves()) {
+            var more =
+                    leaf instanceof Run run ? run.slice().notes() : List.of(((Node) leaf).note());
+            Packer.addNotes(more, count, notes);
+            count += leaf.count();
+        }
+        return notes;
+    }
+
+    /// The same as bytes.
+    Notes packedNotes() {
+        return pieces instanceof Run run && !run.notes().isEmpty()
+                ? run.notes()
+                : Notes.of(notes());
+    }
+
+    // --- reading
+
+    /// @param name with its escapes
+    @Nullable JsonValue member(Bytes name) {
+        return search(
+                name,
+                (leaf, _) ->
+                        leaf instanceof Run run
+                                ? Texts.member(run.text(), 0, run.text().length(), name)
+                                : leaf.firstName().compareTo(name) == 0
+                                        ? new NodeValue((Node) leaf)
+                                        : null);
+    }
+
+    /// @param index from 0 and below the count
+    JsonValue element(int index) {
+        var at = locate(index);
+        if (at.piece instanceof Run run) {
+            var text = run.text();
+            return TextValue.at(text, Texts.child(text, 0, text.length(), at.index));
+        }
+        return new NodeValue((Node) at.piece);
+    }
+
+    OrderKey key(int index) {
+        var at = locate(index);
+        return at.piece instanceof Run run
+                ? Note.of(run.slice().notes(), at.index).key()
+                : at.piece.firstKey();
+    }
+
+    private InLeaf locate(int index) {
+        var piece = Objects.requireNonNull(pieces);
+        var leaf = 0;
+        var rest = index;
+        while (piece instanceof Piece.Branch branch) {
+            var goesLeft = rest < branch.left().count();
+            leaf += goesLeft ? 0 : branch.left().leaves();
+            rest -= goesLeft ? 0 : branch.left().count();
+            piece = goesLeft ? branch.left() : branch.right();
+        }
+        return new InLeaf(piece, leaf, rest);
+    }
+
+    /// The index of a child among all.
+    int indexOf(Spot spot) {
+        var index = spot.index;
+        var leaf = spot.leaf;
+        for (var piece = pieces; piece instanceof Piece.Branch branch; ) {
+            var goesLeft = leaf < branch.left().leaves();
+            index += goesLeft ? 0 : branch.left().count();
+            leaf -= goesLeft ? 0 : branch.left().leaves();
+            piece = goesLeft ? branch.left() : branch.right();
+        }
+        return index;
+    }
+
+    /// The first result for the leaves, with their indexes, that may have a member.
+    private <T> @Nullable T search(Bytes name, BiFunction<Piece, Integer, @Nullable T> look) {
+        if (pieces == null || index == null) {
+            return pieces == null ? null : search(pieces, 0, Long.MAX_VALUE, look);
+        }
+        for (var group : index.groups(name)) {
+            var from = group << NameIndex.GROUP_BITS;
+            var first = Rope.last(pieces, leaf -> leaf.firstKey().offset < from);
+            var found = search(pieces, first, from + (1 << NameIndex.GROUP_BITS), look);
+            if (found != null) {
+                return found;
+            }
+        }
+        return null;
+    }
+
+    private static <T> @Nullable T search(
+            Piece pieces, int first, long end, BiFunction<Piece, Integer, @Nullable T> look) {
+        for (var at = first; at < pieces.leaves(); at++) {
+            var leaf = Rope.leaf(pieces, at);
+            if (leaf.firstKey().offset >= end) {
+                break;
+            }
+            var found = look.apply(leaf, at);
+            if (found != null) {
+                return found;
+            }
+        }
+        return null;
+    }
+
+    Spot at(int index, Dot owner) {
+        var at = locate(index);
+        return at.piece instanceof Run run
+                ? spot(run.slice(), at.leaf, at.index, owner)
+                : new Spot((Node) at.piece, at.leaf, null, 0, null);
+    }
+
+    private static Spot spot(Slice run, int leaf, int index, Dot owner) {
+        var text = run.at(index);
+        return new Spot(run.node(text, index, owner), leaf, run, index, text);
+    }
+
+    @Nullable Spot find(Step step, Dot owner) {
+        if (pieces == null || areMembers(pieces.firstLeaf()) != step instanceof Step.Member) {
+            return null;
+        }
+        if (step instanceof Step.Element element) {
+            var leaf = leafOf(element.key(), Bytes.EMPTY);
+            var spot = findElement(Rope.leaf(pieces, leaf), leaf, element.key(), owner);
+            return spot != null && spot.node.step.equals(step) ? spot : null;
+        }
+        var name = ((Step.Member) step).name();
+        return search(name, (piece, leaf) -> findMember(piece, leaf, name, owner));
+    }
+
+    private static @Nullable Spot findElement(Piece piece, int leaf, OrderKey key, Dot owner) {
+        if (!(piece instanceof Run run)) {
+            return new Spot((Node) piece, leaf, null, 0, null);
+        }
+        var slice = run.slice();
+        var index = slice.countBefore(key, Bytes.EMPTY);
+        return index < run.count() && Note.of(slice.notes(), index).key().equals(key)
+                ? spot(slice, leaf, index, owner)
+                : null;
+    }
+
+    private static @Nullable Spot findMember(Piece piece, int leaf, Bytes name, Dot owner) {
+        if (!(piece instanceof Run run)) {
+            var isIt = piece.firstName().compareTo(name) == 0;
+            return isIt ? new Spot((Node) piece, leaf, null, 0, null) : null;
+        }
+        var text = run.text();
+        var index = 0;
+        for (var each = new TextCursor(text, 0, text.length(), true); each.next(); index++) {
+            if (Texts.isNamed(text, each.start(), name)) {
+                var slice = run.slice();
+                return new Spot(slice.node(each, index, owner), leaf, slice, index, each);
+            }
+        }
+        return null;
+    }
+
+    /// The index of the leaf to which a child belongs.
+    int leafOf(OrderKey key, Bytes name) {
+        return pieces == null ? 0 : Rope.last(pieces, leaf -> compare(leaf, key, name) <= 0);
+    }
+
+    /// Compares the first child of a piece with another child.
+    static int compare(Piece piece, OrderKey key, Bytes name) {
+        var order = piece.firstKey().compareTo(key);
+        return order != 0 ? order : piece.firstName().compareTo(name);
+    }
+
+    // --- changing
+
+    /// Replaces a child by one with the same step, or removes it.
+    Children with(Spot spot, @Nullable Node node) {
+        var old = spot.node;
+        var stays = node != null && node.firstKey().equals(old.firstKey());
+        var packer = begin(spot.leaf);
+        if (spot.run != null && spot.text != null) {
+            packer.add(spot.run.part(0, spot.index, spot.run.from(), spot.text.start() - 1));
+        }
+        if (node != null && stays) {
+            packer.add(node);
+        }
+        if (spot.run != null && spot.text != null) {
+            var run = spot.run;
+            packer.add(run.part(spot.index + 1, run.count(), spot.text.end() + 1, run.to()));
+        }
+        var names =
+                stays || index == null
+                        ? index
+                        : index.with(old.firstName(), old.firstKey().offset, false);
+        var changed = end(packer, spot.leaf, spot.leaf + 1, names);
+        return node == null || stays ? changed : changed.with(node);
+    }
+
+    /// Adds a child whose step is new here.
+    Children with(Node node) {
+        var key = node.firstKey();
+        var name = node.firstName();
+        var names = index == null ? null : index.with(name, key.offset, true);
+        var leaf = leafOf(key, name);
+        var piece = pieces == null ? null : Rope.leaf(pieces, leaf);
+        if (piece instanceof Run run) {
+            var slice = run.slice();
+            var at = slice.countBefore(key, name);
+            var start = at == run.count() ? slice.to() + 1 : slice.at(at).start();
+            var packer = begin(leaf);
+            packer.add(slice.part(0, at, 0, start - 1));
+            packer.add(node);
+            packer.add(slice.part(at, run.count(), start, slice.to()));
+            return end(packer, leaf, leaf + 1, names);
+        }
+        var at = piece != null && compare(piece, key, name) < 0 ? leaf + 1 : leaf;
+        var packer = begin(at);
+        packer.add(node);
+        return end(packer, at, at, names);
+    }
+
+    /// Begins to replace the leaves from an index on. The leaf before them may join the new ones.
+    Packer begin(int from) {
+        var packer = new Packer();
+        if (pieces != null && from > 0) {
+            packer.add(Rope.leaf(pieces, from - 1));
+        }
+        return packer;
+    }
+
+    /// Replaces the leaves from index `from` up to `to` by those of a packer from [#begin].
+    ///
+    /// @param names the index of the result; null to make it anew
+    Children end(Packer packer, int from, int to, @Nullable NameIndex names) {
+        if (pieces == null) {
+            return of(packer.pieces());
+        }
+        var start = Math.max(0, from - 1);
+        var stop = Math.min(pieces.leaves(), to + 1);
+        if (stop > to) {
+            packer.add(Rope.leaf(pieces, to));
+        }
+        var leaves = packer.pieces();
+        if (stop > to && !leaves.isEmpty() && leaves.getLast() == Rope.leaf(pieces, to)) {
+            leaves.removeLast();
+            stop--;
+        }
+        if (start < from && !leaves.isEmpty() && leaves.getFirst() == Rope.leaf(pieces, start)) {
+            leaves.removeFirst();
+            start++;
+        }
+        return indexed(Rope.replace(pieces, start, stop, Rope.of(leaves)), names);
+    }
+
+    @Override
+    public long weight() {
+        return pieces == null
+                ? 0
+                : Weighed.object(8) + pieces.weight() + (index == null ? 0 : index.weight());
+    }
+}

@@ -1,0 +1,300 @@
+package io.minidote.crdt.json;
+
+import io.minidote.base.Bytes;
+import io.minidote.base.Weighed;
+import io.minidote.clock.CausalReader;
+import io.minidote.clock.CausalWriter;
+import io.minidote.clock.Dot;
+import io.minidote.clock.DotSet;
+import io.minidote.clock.HybridTime;
+import io.minidote.clock.ReplicaId;
+import io.minidote.clock.VectorClock;
+import io.minidote.crdt.dots.Beaten;
+import io.minidote.crdt.dots.Stamp;
+import io.minidote.json.JsonPlace;
+import io.minidote.json.JsonValue;
+import io.minidote.json.TextValue;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// The entries of one document. A small settled document is one text with notes; any other is a
+/// tree of nodes. Equal entries make equal contents and equal bytes in both forms.
+public final class Content implements Weighed {
+
+    /// The owner of the root, and the dot of a change that is only tried. No event has it.
+    static final Dot TOP = new Dot(new ReplicaId("0", 0), OrderKey.MOST);
+
+    private static final Node NO_NODE = Node.empty(Step.ROOT);
+
+    public static final Content EMPTY = new Content(null, Notes.NONE, NO_NODE);
+
+    /// The forms in bytes.
+    private static final int NOTHING = 0;
+
+    private static final int SETTLED = 1;
+    private static final int UNSETTLED = 2;
+
+    /// The root's value with the whole text; null if the document is a tree.
+    private final @Nullable Assigned whole;
+
+    private final Notes notes;
+    private final Node tree;
+
+    private Content(@Nullable Assigned whole, Notes notes, Node tree) {
+        this.whole = whole;
+        this.notes = notes;
+        this.tree = tree;
+    }
+
+    private static Content of(Assigned whole, Notes notes) {
+        var compact = new Content(whole, notes, NO_NODE);
+        return whole.text().length() + (long) Piece.NOTE_COST * notes.bytes().length()
+                        <= Piece.SMALL
+                ? compact
+                : new Content(null, Notes.NONE, compact.node());
+    }
+
+    private static Content of(Node root) {
+        if (root.isEmpty()) {
+            return EMPTY;
+        }
+        return root.isSettled() && root.cost() <= Piece.SMALL
+                ? compact(root)
+                : new Content(null, Notes.NONE, root);
+    }
+
+    private static Content compact(Node root) {
+        var value = root.value();
+        return new Content(
+                value.withText(new NodeValue(root).text(), value.folded()),
+                root.children.packedNotes(),
+                NO_NODE);
+    }
+
+    Node node() {
+        return whole == null
+                ? tree
+                : Node.open(Step.ROOT, whole, new TextValue(whole.text()), notes.list());
+    }
+
+    /// Whether it has no entries, not even hidden ones.
+    public boolean isEmpty() {
+        return whole == null && tree.isEmpty();
+    }
+
+    public boolean isCompact() {
+        return whole != null;
+    }
+
+    /// The value that clients see; null if there is none.
+    public @Nullable JsonValue root() {
+        if (whole != null) {
+            return new TextValue(whole.text());
+        }
+        return tree.shown == null ? null : new NodeValue(tree);
+    }
+
+    public boolean exists() {
+        return whole != null || tree.shown != null;
+    }
+
+    /// The bytes that count towards the limit of a value: the text, and the notes with their keys.
+    private long size() {
+        var pieces = tree.children.pieces();
+        return length() + (pieces == null ? notes.bytes().length() : pieces.noteBytes());
+    }
+
+    private long length() {
+        return whole == null ? tree.valueLength() : whole.text().length();
+    }
+
+    // --- changing
+
+    /// Empty if the operation changes nothing.
+    ///
+    /// @throws Preparation.Refusal with the reason why it is not possible
+    public Optional<JsonEffect> prepare(JsonOperation operation, ReplicaId self) {
+        return effect(new Preparation(this, self).changes(operation));
+    }
+
+    private static Optional<JsonEffect> effect(List<JsonEffect.Change> changes) {
+        return changes.isEmpty() ? Optional.empty() : Optional.of(new JsonEffect(changes));
+    }
+
+    /// The part of a forgotten replica's effect that is to be repeated.
+    ///
+    /// @throws Preparation.Refusal with the reason why it must not be repeated
+    public Optional<JsonEffect> again(JsonEffect effect, Predicate<Dot> saw, HybridTime time) {
+        return effect(new Reissue(node(), saw.or(TOP::equals), time.packed()).changes(effect));
+    }
+
+    public Content apply(JsonEffect effect, Stamp stamp) {
+        return apply(effect, new Application(stamp.dot(), stamp.time().packed(), Seen.by(stamp)));
+    }
+
+    /// The [#size] after an operation if it grows beyond a limit; else at most that limit.
+    public long reach(JsonOperation operation, long limit) {
+        if (size() + Growth.atMost(operation) <= limit) {
+            return 0; // nearly always
+        }
+        try {
+            var after =
+                    prepare(operation, TOP.replica())
+                            .map(effect -> apply(effect, new Application(TOP, 0, Seen.ALL)))
+                            .filter(changed -> changed.length() > length());
+            return after.map(Content::size).orElse(0L);
+        } catch (Preparation.Refusal _) {
+            return 0; // the writer reports it
+        }
+    }
+
+    private Content apply(JsonEffect effect, Application application) {
+        var first = effect.changes().getFirst();
+        if (effect.changes().size() == 1 && first.path().isEmpty() && isSeen(application.seen())) {
+            if (first instanceof JsonEffect.Assign assign) {
+                return of(application.value(assign), Notes.NONE);
+            }
+            if (first instanceof JsonEffect.Remove) {
+                return EMPTY;
+            }
+        }
+        var root = node();
+        for (var change : effect.changes()) {
+            root = application.apply(root, change);
+        }
+        return of(root);
+    }
+
+    /// Whether all entries were seen, if that can be told without the text.
+    private boolean isSeen(Seen seen) {
+        return whole == null ? tree.isEmpty() : seen.has(whole.dot()) && notes.allDots(seen.has());
+    }
+
+    public Content merge(VectorClock mine, Content other, VectorClock theirs) {
+        return of(new Merging(Seen.in(mine), Seen.in(theirs)).merge(node(), other.node(), TOP));
+    }
+
+    public DotSet awaitsStability() {
+        return tree.awaited();
+    }
+
+    public Content stabilize(VectorClock stable) {
+        var root = Stabilization.apply(tree, TOP, stable);
+        return root == tree ? this : of(root);
+    }
+
+    // --- lost writes
+
+    public List<Beaten> beaten() {
+        var losses = new Losses();
+        losses.search(tree, JsonPlace.ROOT, 0, List.of());
+        return losses.list();
+    }
+
+    /// Those at and below the paths that an effect assigns.
+    public List<Beaten> beaten(JsonEffect effect) {
+        if (!tree.isContested()) {
+            return List.of(); // nearly always
+        }
+        var losses = new Losses();
+        for (var change : effect.changes()) {
+            if (change instanceof JsonEffect.Assign) {
+                losses.search(tree, JsonPlace.ROOT, 0, change.path());
+            }
+        }
+        return losses.list();
+    }
+
+    /// The time of the newest assignment of the whole document by a replica.
+    public Optional<HybridTime> assignedAt(ReplicaId origin) {
+        return (whole == null ? tree.values : List.of(whole))
+                .stream()
+                        .filter(value -> value.dot().replica().equals(origin))
+                        .map(value -> new HybridTime(value.time()))
+                        .max(Comparator.naturalOrder());
+    }
+
+    /// Whether an entry has a dot of `origin` after its first `seen` events.
+    public boolean changedSince(ReplicaId origin, long seen) {
+        var others =
+                new Seen(dot -> !dot.replica().equals(origin) || dot.counter() <= seen, _ -> true);
+        return !new Removal(others).all(node(), TOP).isEmpty();
+    }
+
+    // --- bytes
+
+    public void write(CausalWriter out) {
+        if (whole != null) {
+            out.writeByte(SETTLED);
+            NodeCodec.writeValue(whole, Step.ROOT, out);
+            notes.write(out);
+        } else if (tree.isSettled()) {
+            compact(tree).write(out);
+        } else if (tree.isEmpty()) {
+            out.writeByte(NOTHING);
+        } else {
+            out.writeByte(UNSETTLED);
+            out.writeBytes(NodeCodec.write(tree));
+        }
+    }
+
+    public static Content read(CausalReader in) {
+        var form = in.readVarint(UNSETTLED, "a form of a document");
+        if (form != SETTLED) {
+            return form == NOTHING ? EMPTY : of(NodeCodec.read(in));
+        }
+        var whole = NodeCodec.readValue(Step.ROOT, 0, false, in);
+        return of(whole, Notes.read(new TextValue(whole.text()), in));
+    }
+
+    /// Reads a [compact][#isCompact] content that this replica has written, without any check.
+    public static Content readKept(CausalReader in) {
+        if (!in.skip(SETTLED)) {
+            return read(in);
+        }
+        return new Content(
+                NodeCodec.readValue(Step.ROOT, 0, true, in), Notes.readKept(in), NO_NODE);
+    }
+
+    private Bytes bytes() {
+        var out = new CausalWriter();
+        write(out);
+        return out.toBytes();
+    }
+
+    @Override
+    public long weight() {
+        if (whole == null) {
+            return isEmpty() ? 0 : Weighed.object(12) + tree.weight();
+        }
+        var text = whole.isContainer() ? whole.text().weight() : 0;
+        return Weighed.object(12) + whole.weight() + text + notes.weight();
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        if (this == other) {
+            return true;
+        }
+        if (!(other instanceof Content that) || isEmpty() != that.isEmpty()) {
+            return false;
+        }
+        return whole != null && that.whole != null
+                ? whole.equals(that.whole) && notes.equals(that.notes)
+                : awaitsStability().equals(that.awaitsStability())
+                        && bytes().compareTo(that.bytes()) == 0;
+    }
+
+    @Override
+    public int hashCode() {
+        return bytes().hashCode();
+    }
+
+    @Override
+    public String toString() {
+        return root() + (awaitsStability().isEmpty() ? "" : " awaiting " + awaitsStability());
+    }
+}

@@ -1,0 +1,289 @@
+package io.minidote.crdt.json;
+
+import io.minidote.base.Bytes;
+import io.minidote.base.Weighed;
+import io.minidote.clock.CausalReader;
+import io.minidote.clock.CausalWriter;
+import io.minidote.clock.Dot;
+import io.minidote.clock.DotSet;
+import io.minidote.clock.ReplicaId;
+import io.minidote.json.Arithmetic;
+import io.minidote.json.JsonStrings;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Edits in their order, as blocks of bytes. Each part of the tree remembers its latest result, so
+/// a read after one more edit repeats only one block.
+abstract sealed class EditRope implements Rope<EditRope> {
+
+    /// @param rank one more than the highest one that its issuer had seen at the path
+    record Ranked(long rank, Dot dot, Edit edit) implements Comparable<Ranked> {
+        @Override
+        public int compareTo(Ranked other) {
+            return rank != other.rank ? Long.compare(rank, other.rank) : dot.compareTo(other.dot);
+        }
+    }
+
+    /// The facts about some edits that don't depend on their order.
+    ///
+    /// @param reach the sum of the absolute amounts if all edits add integers, else negative
+    /// @param appended the length of the appended text; `content` is the same without escapes
+    /// @param firsts the first dot of each replica
+    record Tally(long sum, long reach, long appended, long content, DotSet firsts) {
+
+        static final Tally NONE = new Tally(0, 0, 0, 0, DotSet.EMPTY);
+
+        static Tally of(Ranked ranked) {
+            return switch (ranked.edit) {
+                case Edit.Calculate(var arithmetic, Long n) when arithmetic == Arithmetic.ADD ->
+                        new Tally(n, n < 0 ? -n : n, 0, 0, ranked.dot);
+                case Edit.Append(var text) ->
+                        new Tally(
+                                0,
+                                -1,
+                                text.length(),
+                                JsonStrings.unescapedLength(text, 0, text.length()),
+                                ranked.dot);
+                default -> new Tally(0, -1, 0, 0, ranked.dot);
+            };
+        }
+
+        Tally plus(Tally other) {
+            return new Tally(
+                    sum + other.sum,
+                    reach < 0 || other.reach < 0 ? -1 : reach + other.reach,
+                    appended + other.appended,
+                    content + other.content,
+                    Seen.firsts(firsts, other.firsts));
+        }
+    }
+
+    private record Result(Object input, Object output) {}
+
+    /// The weight of a [Tally] and a [Result].
+    private static final long SUMS = Weighed.object(36) + 3 * Weighed.object(8);
+
+    final Tally tally;
+
+    /// Threads that race store results that are all correct.
+    private @Nullable Result latest;
+
+    private EditRope(Tally tally) {
+        this.tally = tally;
+    }
+
+    abstract long lastRank();
+
+    abstract long weight();
+
+    abstract Object compute(Object value);
+
+    @Override
+    public abstract Block firstLeaf();
+
+    @Override
+    public EditRope before(EditRope right) {
+        return new Branch(this, right);
+    }
+
+    /// @param value a [Long], [Double] or [Boolean]
+    Object applyTo(Object value) {
+        if (value instanceof Long start
+                && tally.reach >= 0
+                && start <= Long.MAX_VALUE - tally.reach
+                && start >= Long.MIN_VALUE + tally.reach) {
+            return start + tally.sum; // no order can overflow
+        }
+        var result = latest;
+        if (result == null || !result.input.equals(value)) {
+            result = new Result(value, compute(value));
+            latest = result;
+        }
+        return result.output;
+    }
+
+    private static final class Branch extends EditRope {
+        private final EditRope left;
+        private final EditRope right;
+        private final Block firstLeaf;
+        private final int height;
+        private final int leaves;
+        private final long weight;
+
+        Branch(EditRope left, EditRope right) {
+            super(left.tally.plus(right.tally));
+            this.left = left;
+            this.right = right;
+            firstLeaf = left.firstLeaf();
+            height = 1 + Math.max(left.height(), right.height());
+            leaves = left.leaves() + right.leaves();
+            weight = Weighed.object(36) + SUMS + left.weight() + right.weight();
+        }
+
+        @Override
+        public EditRope left() {
+            return left;
+        }
+
+        @Override
+        public EditRope right() {
+            return right;
+        }
+
+        @Override
+        public Block firstLeaf() {
+            return firstLeaf;
+        }
+
+        @Override
+        public int height() {
+            return height;
+        }
+
+        @Override
+        public int leaves() {
+            return leaves;
+        }
+
+        @Override
+        long lastRank() {
+            return right.lastRank();
+        }
+
+        @Override
+        long weight() {
+            return weight;
+        }
+
+        @Override
+        Object compute(Object value) {
+            return right.applyTo(left.applyTo(value));
+        }
+    }
+
+    /// Edits of whole ranks. Rank and counter are written as differences to the edit before.
+    static final class Block extends EditRope {
+
+        /// A block with more edits is split.
+        private static final int MOST = 128;
+
+        /// So is one with more bytes, because each further edit copies it.
+        private static final int LONGEST = 4_096;
+
+        private final Bytes bytes;
+        private final List<ReplicaId> replicas;
+        private final int count;
+        final long firstRank;
+        private final long lastRank;
+        private final long lastCounter;
+
+        /// @param before null, or the block whose edits precede these
+        private Block(@Nullable Block before, List<Ranked> edits) {
+            var numbers = Notes.numbers(before == null ? List.of() : before.replicas);
+            var out = new CausalWriter(numbers);
+            var tally = before == null ? Tally.NONE : before.tally;
+            var rank = before == null ? 0 : before.lastRank;
+            var counter = before == null ? 0 : before.lastCounter;
+            for (var each : edits) {
+                out.writeVarint(each.rank - rank);
+                out.writeReplica(each.dot.replica());
+                out.writeSigned(each.dot.counter() - counter);
+                Edit.write(each.edit, out);
+                rank = each.rank;
+                counter = each.dot.counter();
+                tally = tally.plus(Tally.of(each));
+            }
+            super(tally);
+            bytes = before == null ? out.toBytes() : out.toBytes(0, before.bytes);
+            replicas = Notes.replicas(numbers);
+            count = edits.size() + (before == null ? 0 : before.count);
+            firstRank = before == null ? edits.getFirst().rank : before.firstRank;
+            lastRank = rank;
+            lastCounter = counter;
+        }
+
+        /// @param edits in their order
+        /// @param size of the blocks, if there are several
+        static @Nullable EditRope of(List<Ranked> edits, int size) {
+            var blocks = new ArrayList<EditRope>();
+            for (var from = 0; from < edits.size(); ) {
+                var to = edits.size() - from <= MOST ? edits.size() : from + size;
+                while (to < edits.size() && edits.get(to).rank == edits.get(to - 1).rank) {
+                    to++;
+                }
+                blocks.add(new Block(null, edits.subList(from, to)));
+                from = to;
+            }
+            return Rope.of(blocks);
+        }
+
+        static @Nullable EditRope of(List<Ranked> edits) {
+            return of(edits, MOST);
+        }
+
+        /// @param isLast whether no block follows, so that the first half will hardly grow
+        @Nullable EditRope with(Ranked edit, boolean isLast) {
+            if (edit.rank > lastRank) {
+                return count < MOST && bytes.length() < LONGEST
+                        ? new Block(this, List.of(edit))
+                        : before(new Block(null, List.of(edit)));
+            }
+            var edits = list(count);
+            var at = Collections.binarySearch(edits, edit);
+            if (at >= 0) {
+                return this;
+            }
+            edits.add(-at - 1, edit);
+            return of(edits, isLast ? MOST * 7 / 8 : MOST / 2 + 1);
+        }
+
+        /// At most so many of the first edits.
+        List<Ranked> list(int most) {
+            var in = new CausalReader(bytes, Notes.numbers(replicas));
+            var edits = new ArrayList<Ranked>(Math.min(count, most) + 1);
+            var rank = 0L;
+            var counter = 0L;
+            while (in.remaining() > 0 && edits.size() < most) {
+                rank += in.readVarint();
+                var replica = in.readReplica();
+                counter += in.readSigned();
+                edits.add(new Ranked(rank, new Dot(replica, counter), Edit.read(in)));
+            }
+            return edits;
+        }
+
+        List<Ranked> list() {
+            return list(count);
+        }
+
+        @Override
+        public Block firstLeaf() {
+            return this;
+        }
+
+        @Override
+        long lastRank() {
+            return lastRank;
+        }
+
+        @Override
+        long weight() {
+            return Weighed.object(44)
+                    + SUMS
+                    + bytes.weight()
+                    + Weighed.array(4L * replicas.size())
+                    + tally.firsts.weight();
+        }
+
+        @Override
+        Object compute(Object value) {
+            var result = value;
+            for (var each : list()) {
+                result = each.edit.applyTo(result);
+            }
+            return result;
+        }
+    }
+}

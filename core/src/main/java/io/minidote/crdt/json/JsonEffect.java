@@ -1,0 +1,181 @@
+package io.minidote.crdt.json;
+
+import io.minidote.clock.CausalReader;
+import io.minidote.clock.CausalWriter;
+import io.minidote.clock.Dot;
+import io.minidote.json.JsonText;
+import java.util.ArrayList;
+import java.util.List;
+
+/// The changes of one operation, in their order. They share its dot.
+///
+/// A change names a path, not a container: it applies to whichever value wins there. None lists the
+/// entries that it has seen.
+///
+/// @param changes at least one
+public record JsonEffect(List<Change> changes) {
+
+    private static final int ASSIGN = 0;
+    private static final int ASSIGN_WEAKLY = 1;
+    private static final int REMOVE = 2;
+    private static final int CLEAR = 3;
+    private static final int REMOVE_RANGE = 4;
+    private static final int INSERT = 5;
+    private static final int EDITED = 6;
+
+    public sealed interface Change {
+        List<Step> path();
+    }
+
+    /// Drops the seen entries at and below the path, but not the existence of an element.
+    ///
+    /// @param position of a member in its object; else 0
+    public record Assign(List<Step> path, JsonText value, boolean isWeak, long position)
+            implements Change {}
+
+    /// Drops the seen entries at and below the path.
+    public record Remove(List<Step> path) implements Change {}
+
+    /// Drops the seen entries below the path.
+    public record Clear(List<Step> path) implements Change {}
+
+    /// Removes the elements from one key to another, both included.
+    ///
+    /// @param array the dot of the array that its issuer saw
+    public record RemoveRange(List<Step> path, OrderKey first, OrderKey last, Dot array)
+            implements Change {}
+
+    public record Insert(List<Step> path, Gap gap, List<JsonText> values) implements Change {}
+
+    public record Edited(List<Step> path, long rank, Edit edit) implements Change {}
+
+    /// Whether it can add nothing to a state.
+    public boolean removes() {
+        return changes.stream().allMatch(JsonEffect::removes);
+    }
+
+    static boolean removes(Change change) {
+        return change instanceof Remove || change instanceof Clear || change instanceof RemoveRange;
+    }
+
+    private static boolean isMember(List<Step> path) {
+        return !path.isEmpty() && path.getLast() instanceof Step.Member;
+    }
+
+    public void write(CausalWriter out) {
+        out.writeVarint(changes.size());
+        for (var change : changes) {
+            out.writeVarint(change.path().size());
+            for (var step : change.path()) {
+                Step.write(step, out);
+            }
+            write(change, out);
+        }
+    }
+
+    private static void write(Change change, CausalWriter out) {
+        switch (change) {
+            case Assign(var path, var value, var isWeak, var position) -> {
+                out.writeByte(isWeak ? ASSIGN_WEAKLY : ASSIGN);
+                out.writeBytes(value.bytes());
+                if (isMember(path)) {
+                    out.writeVarint(position);
+                }
+            }
+            case Remove _ -> out.writeByte(REMOVE);
+            case Clear _ -> out.writeByte(CLEAR);
+            case RemoveRange(_, var first, var last, var array) -> {
+                out.writeByte(REMOVE_RANGE);
+                OrderKey.write(first, 0, out);
+                OrderKey.write(last, 0, out);
+                out.writeDot(array);
+            }
+            case Insert(_, var gap, var values) -> {
+                out.writeByte(INSERT);
+                OrderKey.write(gap.parent(), 0, out);
+                out.writeSigned(gap.side());
+                out.writeSigned(gap.slot());
+                out.writeSigned(gap.sign());
+                out.writeVarint(values.size());
+                values.forEach(value -> out.writeBytes(value.bytes()));
+            }
+            case Edited(_, var rank, var edit) -> {
+                out.writeByte(EDITED);
+                out.writeVarint(rank);
+                Edit.write(edit, out);
+            }
+        }
+    }
+
+    public static JsonEffect read(CausalReader in) {
+        var count = readSome("changes", in);
+        var changes = new ArrayList<Change>(1);
+        while (changes.size() < count) {
+            var path = new ArrayList<Step>(0);
+            for (var left = in.readVarint(JsonText.DEEPEST, "a path"); left > 0; left--) {
+                path.add(Step.read(in));
+            }
+            changes.add(read(path, in));
+        }
+        return new JsonEffect(changes);
+    }
+
+    private static Change read(List<Step> path, CausalReader in) {
+        var kind = (int) in.readVarint(EDITED, "a kind of change");
+        return switch (kind) {
+            case ASSIGN, ASSIGN_WEAKLY ->
+                    new Assign(
+                            path,
+                            readValue(path.size(), in),
+                            kind == ASSIGN_WEAKLY,
+                            isMember(path) ? in.readVarint(OrderKey.MOST, "a position") : 0);
+            case REMOVE -> new Remove(path);
+            case CLEAR -> new Clear(path);
+            case REMOVE_RANGE -> readRange(path, in);
+            case INSERT -> readInsert(path, in);
+            default -> new Edited(path, in.readCounter(), Edit.read(in));
+        };
+    }
+
+    private static Change readRange(List<Step> path, CausalReader in) {
+        var start = in.position();
+        var first = OrderKey.readWhole(null, in);
+        var last = OrderKey.readWhole(null, in);
+        if (first.compareTo(last) > 0) {
+            throw in.malformed(start, "keys in ascending order", first + " before " + last);
+        }
+        return new RemoveRange(path, first, last, in.readDot());
+    }
+
+    private static Change readInsert(List<Step> path, CausalReader in) {
+        var gap =
+                new Gap(
+                        OrderKey.read(null, in),
+                        OrderKey.readSign(in),
+                        in.readSigned(),
+                        OrderKey.readSign(in));
+        var values = new ArrayList<JsonText>(1);
+        for (var left = readSome("elements", in); left > 0; left--) {
+            values.add(readValue(path.size() + 1, in));
+        }
+        return new Insert(path, gap, values);
+    }
+
+    private static int readSome(String what, CausalReader in) {
+        var count = in.readCount(what);
+        if (count == 0) {
+            throw in.malformed(in.position() - 1, "some " + what, "none");
+        }
+        return count;
+    }
+
+    /// @param depth the number of containers around the value
+    static JsonText readValue(int depth, CausalReader in) {
+        var start = in.position();
+        var value = JsonText.read(in);
+        if (depth + value.depth() > JsonText.DEEPEST) {
+            throw in.malformed(start, "a depth of at most " + JsonText.DEEPEST, "a greater one");
+        }
+        return value;
+    }
+}

@@ -1,0 +1,464 @@
+package io.minidote.crdt.json;
+
+import io.minidote.base.ByteWriter;
+import io.minidote.base.Bytes;
+import io.minidote.base.Weighed;
+import io.minidote.clock.Dot;
+import io.minidote.clock.DotSet;
+import io.minidote.json.TextValue;
+import io.minidote.json.Texts;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
+
+/// All entries at and below one path: values, edits, and the existence of an element.
+///
+/// The path shows its strongest value, if the container above is shown and has room for such a
+/// child. A part counts only under its own assignment. All other entries are _hidden_: a removal
+/// that has not seen them may still reveal them.
+///
+/// The parameter `owner` says what is above: the dot whose part may be shown here, or null if
+/// nothing may be shown.
+final class Node implements Piece {
+
+    /// Changes a node, which is given with its owner.
+    interface Update extends BiFunction<Node, @Nullable Dot, Node> {}
+
+    final Step step;
+
+    /// Whether this is an element whose existence has not been removed.
+    final boolean exists;
+
+    /// Ordered by dot.
+    final List<Assigned> values;
+
+    final @Nullable Assigned shown;
+    final Edits edits;
+    final Children children;
+
+    /// The nodes below it that show nothing, ordered by step.
+    final @Nullable Piece hidden;
+
+    private final DotSet awaited;
+
+    private Node(
+            Step step,
+            boolean exists,
+            List<Assigned> values,
+            @Nullable Assigned shown,
+            Edits edits,
+            Children children,
+            @Nullable Piece hidden) {
+        this.step = step;
+        this.exists = exists;
+        this.values = values;
+        this.shown = shown;
+        var mayFold = shown != null && !shown.isContainer();
+        this.edits = mayFold || edits.known() == 0 ? edits : new Edits(edits.rope(), 0);
+        this.children = children;
+        this.hidden = hidden;
+        awaited = Stabilization.awaited(this);
+    }
+
+    static Node empty(Step step) {
+        return new Node(step, false, List.of(), null, Edits.NONE, Children.NONE, null);
+    }
+
+    /// The node that shows a text.
+    ///
+    /// @param value has everything but the text
+    static Node open(Step step, Assigned value, TextValue text, List<Note> notes) {
+        var first = text.all().at(text.from());
+        var shown =
+                value.withText(
+                        first == '{'
+                                ? Assigned.OBJECT
+                                : first == '[' ? Assigned.ARRAY : text.text(),
+                        value.folded());
+        var children = shown.isContainer() ? Children.of(text, notes, shown.dot()) : Children.NONE;
+        return new Node(
+                step,
+                step instanceof Step.Element,
+                List.of(shown),
+                shown,
+                Edits.NONE,
+                children,
+                null);
+    }
+
+    boolean isEmpty() {
+        return !exists && values.isEmpty() && edits.isEmpty() && hidden == null;
+    }
+
+    /// The value of a node that is known to show one.
+    Assigned value() {
+        return Objects.requireNonNull(shown);
+    }
+
+    /// The owner for a child.
+    @Nullable Dot ownerOf(Step child) {
+        if (shown == null) {
+            return null;
+        }
+        if (child instanceof Step.Element(var key, var dot)) {
+            return shown.isArray() && (!key.isLiteral() || dot.equals(shown.dot())) ? dot : null;
+        }
+        return shown.isObject() ? shown.dot() : null;
+    }
+
+    /// The rank for a new edit.
+    long nextRank() {
+        var rank = edits.lastRank();
+        for (var value : values) {
+            rank = Math.max(rank, value.folded());
+        }
+        return Math.min(rank + 1, OrderKey.MOST);
+    }
+
+    /// The child that it shows at a step.
+    Children.@Nullable Spot find(Step child) {
+        return shown == null ? null : children.find(child, shown.dot());
+    }
+
+    List<Node> hiddenNodes() {
+        return Rope.list(hidden).stream().map(Node.class::cast).toList();
+    }
+
+    /// All children as nodes. Call [#attached] first.
+    List<Node> allChildren() {
+        var all = shown == null ? new ArrayList<Node>() : children.nodes(shown.dot());
+        all.addAll(hiddenNodes());
+        return all;
+    }
+
+    // --- changes of its own entries
+
+    Node under(@Nullable Dot owner) {
+        return with(exists, values, edits, owner);
+    }
+
+    Node with(Edits edits) {
+        return new Node(step, exists, values, shown, edits, children, hidden);
+    }
+
+    /// The node with other entries at its path. If another value wins, other children may be shown.
+    Node with(boolean exists, List<Assigned> values, Edits edits, @Nullable Dot owner) {
+        Assigned winner = null;
+        if (owner != null && (exists || !(step instanceof Step.Element))) {
+            for (var value : values) {
+                if ((!value.isPart() || value.dot().equals(owner))
+                        && (winner == null || value.beats(winner))) {
+                    winner = value;
+                }
+            }
+        }
+        if (winner == shown
+                && exists == this.exists
+                && values == this.values
+                && edits == this.edits) {
+            return this;
+        }
+        var keepsChildren =
+                winner == null || shown == null
+                        ? winner == shown
+                        : winner.dot().equals(shown.dot()) && winner.parts() == null;
+        return keepsChildren
+                ? new Node(step, exists, values, winner, edits, children, hidden)
+                : regroup(exists, values, winner, edits);
+    }
+
+    /// Gives the value that was shown its own parts, and shows the winner's with all other
+    /// children.
+    private Node regroup(
+            boolean exists, List<Assigned> values, @Nullable Assigned winner, Edits edits) {
+        var loose = new ArrayList<>(hiddenNodes());
+        var changed = new ArrayList<>(values);
+        if (shown != null && !children.isEmpty()) {
+            var at = changed.indexOf(shown);
+            if (at < 0) {
+                loose.addAll(children.nodes(shown.dot()));
+            } else {
+                changed.set(at, shown.withParts(ownParts(shown.dot(), loose)));
+            }
+        }
+        var parts = winner == null || winner.parts() == null ? Children.NONE : winner.parts();
+        var bare = winner == null ? null : winner.withParts(null);
+        changed.replaceAll(value -> value == winner ? bare : value);
+        var node = new Node(step, exists, List.copyOf(changed), bare, edits, parts, null);
+        for (var child : loose) {
+            node =
+                    node.updateChild(
+                            child.step,
+                            (part, owner) ->
+                                    part.isEmpty() ? child.under(owner) : child.plus(part, owner));
+        }
+        return node;
+    }
+
+    /// The children that have only parts of the shown value. It adds the others to a list.
+    private Children ownParts(Dot owner, List<Node> others) {
+        if (hasOnlyParts(children)) {
+            return children;
+        }
+        var packer = new Packer();
+        for (var leaf : children.leaves()) {
+            if (leaf instanceof Run run && run.hasOnlyParts()) {
+                packer.add(run);
+                continue;
+            }
+            for (var child : Children.nodes(leaf, owner)) {
+                if (child.hasOnlyParts()) {
+                    packer.add(child);
+                } else {
+                    others.add(child);
+                }
+            }
+        }
+        return Children.of(packer.pieces());
+    }
+
+    private static boolean hasOnlyParts(Children children) {
+        return children.leaves().stream()
+                .allMatch(leaf ->
+                        leaf instanceof Run run
+                                ? run.hasOnlyParts()
+                                : ((Node) leaf).hasOnlyParts());
+    }
+
+    private boolean hasOnlyParts() {
+        return isSettled() && isPlainPart() && hasOnlyParts(children);
+    }
+
+    /// Whether it shows a part that was not inserted.
+    boolean isPlainPart() {
+        return value().isPart() && firstKey().isLiteral();
+    }
+
+    /// Adds the value of a node that has only that value and its parts.
+    private Node plus(Node other, @Nullable Dot owner) {
+        return plus(other, exists || other.exists, owner);
+    }
+
+    Node plus(Node other, boolean exists, @Nullable Dot owner) {
+        var value = other.value().withParts(other.children);
+        var all = new ArrayList<Assigned>(values.size() + 1);
+        values.stream().filter(old -> !old.dot().equals(value.dot())).forEach(all::add);
+        all.add(value);
+        all.sort(Comparator.comparing(Assigned::dot));
+        return with(exists, List.copyOf(all), edits, owner);
+    }
+
+    // --- changes below it
+
+    /// Changes the node at a path, of which this node has the first `depth` steps.
+    Node update(List<Step> path, int depth, @Nullable Dot owner, Update update) {
+        if (depth == path.size()) {
+            return update.apply(this, owner);
+        }
+        var next = path.get(depth);
+        return attach(next)
+                .updateChild(next, (child, above) -> child.update(path, depth + 1, above, update));
+    }
+
+    /// Changes a child, shown or hidden. A missing one is empty.
+    Node updateChild(Step child, Update update) {
+        var spot = find(child);
+        var at = hidden == null ? 0 : Rope.last(hidden, leaf -> order(leaf, child) <= 0);
+        var near = spot != null || hidden == null ? null : (Node) Rope.leaf(hidden, at);
+        var wasHidden = near != null && near.step.equals(child);
+        var before = spot != null ? spot.node() : near != null && wasHidden ? near : empty(child);
+        var after = update.apply(before, ownerOf(child));
+        if (after == before) {
+            return this;
+        }
+        var visible = after.shown == null ? null : after;
+        var others = hidden;
+        var invisible = visible == null && !after.isEmpty() ? after : null;
+        if (wasHidden) {
+            others = Rope.replace(hidden, at, at + 1, invisible);
+        } else if (invisible != null) {
+            at += hidden != null && order(Rope.leaf(hidden, at), child) < 0 ? 1 : 0;
+            others = Rope.replace(hidden, at, at, invisible);
+        }
+        return with(
+                spot != null
+                        ? children.with(spot, visible)
+                        : visible != null ? children.with(visible) : children,
+                others);
+    }
+
+    private static int order(Piece leaf, Step step) {
+        return ((Node) leaf).step.compareTo(step);
+    }
+
+    Node with(Children children, @Nullable Piece hidden) {
+        return new Node(step, exists, values, shown, edits, children, hidden);
+    }
+
+    /// Replaces all children. Each must have been made under its [#ownerOf].
+    Node withChildren(Collection<Node> all) {
+        var visible = new ArrayList<Node>();
+        var others = new ArrayList<Node>();
+        all.stream()
+                .filter(child -> !child.isEmpty())
+                .forEach(child -> (child.shown == null ? others : visible).add(child));
+        visible.sort((one, other) -> Children.compare(one, other.firstKey(), other.firstName()));
+        others.sort(Comparator.comparing(child -> child.step));
+        var packer = new Packer();
+        visible.forEach(packer::add);
+        return with(Children.of(packer.pieces()), Rope.<Piece>of(others));
+    }
+
+    /// Moves the [Assigned#parts] at one step to the child there.
+    private Node attach(Step child) {
+        var node = this;
+        for (var i = 0; i < values.size(); i++) {
+            var value = values.get(i);
+            var spot = value.parts() == null ? null : value.parts().find(child, value.dot());
+            if (value.parts() != null && spot != null) {
+                node =
+                        node.withValue(i, value.withParts(value.parts().with(spot, null)))
+                                .updateChild(child, (old, owner) -> old.plus(spot.node(), owner));
+            }
+        }
+        return node;
+    }
+
+    /// The same for all steps.
+    Node attached() {
+        var node = this;
+        for (var i = 0; i < values.size(); i++) {
+            var value = values.get(i);
+            if (value.parts() != null) {
+                var all = new TreeMap<Step, Node>();
+                node.allChildren().forEach(child -> all.put(child.step, child));
+                for (var part : value.parts().nodes(value.dot())) {
+                    var old = all.getOrDefault(part.step, empty(part.step));
+                    all.put(part.step, old.plus(part, ownerOf(part.step)));
+                }
+                node = node.withValue(i, value.withParts(null)).withChildren(all.values());
+            }
+        }
+        return node;
+    }
+
+    private Node withValue(int index, Assigned hiddenValue) {
+        var changed = new ArrayList<>(values);
+        changed.set(index, hiddenValue);
+        return new Node(step, exists, List.copyOf(changed), shown, edits, children, hidden);
+    }
+
+    // --- as text
+
+    /// The note of a settled node.
+    Note note() {
+        var value = value();
+        return new Note(
+                0,
+                firstKey(),
+                value.isPart() ? null : value.dot(),
+                value.folded(),
+                children.notes());
+    }
+
+    /// A settled node as the only child of a slice.
+    Slice slice() {
+        var out = new ByteWriter(Math.toIntExact(length()));
+        writeChildren(out);
+        var notes = new ArrayList<Note>(1);
+        Note.add(notes, note());
+        return new Slice(out.toBytes(), 0, out.length(), 1, notes, step instanceof Step.Member);
+    }
+
+    void writeValue(ByteWriter out) {
+        var text = value().text();
+        if (!value().isContainer()) {
+            out.writeRaw(edits.applyTo(text));
+            return;
+        }
+        out.writeByte(text.at(0));
+        if (children.pieces() != null) {
+            children.pieces().writeChildren(out);
+        }
+        out.writeByte(text.at(1));
+    }
+
+    @Override
+    public void writeChildren(ByteWriter out) {
+        Texts.writeStart(false, step instanceof Step.Member(var name) ? name : null, out);
+        writeValue(out);
+    }
+
+    /// See [io.minidote.json.JsonValue#length].
+    long valueLength() {
+        if (shown == null || children.pieces() != null) {
+            return children.pieces() == null ? 0 : children.pieces().length() + 1;
+        }
+        return shown.text().length() + (shown.text().at(0) == '"' ? edits.tally().appended() : 0);
+    }
+
+    @Override
+    public long length() {
+        return valueLength() + (step instanceof Step.Member(var name) ? name.length() + 4 : 1);
+    }
+
+    @Override
+    public int count() {
+        return 1;
+    }
+
+    @Override
+    public long noteBytes() {
+        var steps = step instanceof Step.Element element ? element.key().depth + 1L : 1;
+        return NOTE_BYTES * steps + (children.pieces() == null ? 0 : children.pieces().noteBytes());
+    }
+
+    @Override
+    public OrderKey firstKey() {
+        return step instanceof Step.Element element
+                ? element.key()
+                : OrderKey.literal(value().position());
+    }
+
+    @Override
+    public Bytes firstName() {
+        return step instanceof Step.Member(var name) ? name : Bytes.EMPTY;
+    }
+
+    @Override
+    public DotSet awaited() {
+        return awaited;
+    }
+
+    @Override
+    public boolean isSettled() {
+        return shown != null
+                && values.size() == 1
+                && (shown.time() == Assigned.NO_TIME || step instanceof Step.Root)
+                && edits.isEmpty()
+                && hidden == null
+                && (children.pieces() == null || children.pieces().isSettled());
+    }
+
+    @Override
+    public boolean isContested() {
+        return values.size() > 1
+                || hidden != null
+                || children.pieces() != null && children.pieces().isContested();
+    }
+
+    @Override
+    public long weight() {
+        return Weighed.object(29)
+                + step.weight()
+                + Weighed.list(values)
+                + edits.weight()
+                + children.weight()
+                + (hidden == null ? 0 : hidden.weight());
+    }
+}

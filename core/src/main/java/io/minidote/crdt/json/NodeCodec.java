@@ -1,0 +1,185 @@
+package io.minidote.crdt.json;
+
+import io.minidote.base.Bytes;
+import io.minidote.clock.CausalReader;
+import io.minidote.clock.CausalWriter;
+import io.minidote.clock.Dot;
+import io.minidote.crdt.json.Assigned.Strength;
+import io.minidote.crdt.json.EditRope.Ranked;
+import io.minidote.json.JsonText;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// A document that is not settled, as bytes. They depend only on its entries, not on the way in
+/// which memory divides them: all settled children that follow each other are one text with notes.
+final class NodeCodec {
+
+    private static final int END = 0;
+    private static final int SETTLED = 1;
+    private static final int NODE = 2;
+
+    /// The kinds of values. Only the first two have a time.
+    private static final int DIRECT = 0;
+
+    private static final int WEAK = 1;
+    private static final int STABLE = 2;
+    private static final int PART = 3;
+
+    private NodeCodec() {}
+
+    static Bytes write(Node root) {
+        var out = new CausalWriter();
+        write(root, out);
+        return out.toBytes();
+    }
+
+    private static void write(Node any, CausalWriter out) {
+        var node = any.attached();
+        if (node.step instanceof Step.Element) {
+            out.writeBoolean(node.exists);
+        }
+        out.writeVarint(node.values.size());
+        for (var value : node.values) {
+            writeValue(value, node.step, out);
+        }
+        var edits = node.edits.list();
+        out.writeVarint(edits.size());
+        for (var edit : edits) {
+            out.writeVarint(edit.rank());
+            out.writeDot(edit.dot());
+            Edit.write(edit.edit(), out);
+        }
+        out.writeVarint(node.edits.known());
+        var settled = new ArrayList<Slice>();
+        for (var leaf : node.children.leaves()) {
+            if (leaf.isSettled()) {
+                settled.add(leaf instanceof Run run ? run.slice() : ((Node) leaf).slice());
+            } else {
+                writeSettled(settled, node, out);
+                writeChild((Node) leaf, out);
+            }
+        }
+        writeSettled(settled, node, out);
+        node.hiddenNodes().forEach(child -> writeChild(child, out));
+        out.writeByte(END);
+    }
+
+    private static void writeChild(Node child, CausalWriter out) {
+        out.writeByte(NODE);
+        Step.write(child.step, out);
+        write(child, out);
+    }
+
+    private static void writeSettled(List<Slice> slices, Node parent, CausalWriter out) {
+        if (!slices.isEmpty()) {
+            var all = Packer.join(slices);
+            out.writeByte(SETTLED);
+            out.writeVarint(all.to() - all.from() + 2L);
+            out.writeByte(parent.value().text().at(0));
+            out.writeRaw(all.text(), all.from(), all.to());
+            out.writeByte(parent.value().text().at(1));
+            Notes.of(all.notes()).write(out);
+            slices.clear();
+        }
+    }
+
+    static void writeValue(Assigned value, Step step, CausalWriter out) {
+        out.writeDot(value.dot());
+        if (value.time() == Assigned.NO_TIME) {
+            out.writeByte(value.isPart() ? PART : STABLE);
+        } else {
+            out.writeByte(value.strength() == Strength.WEAK ? WEAK : DIRECT);
+            out.writeVarint(value.time());
+        }
+        if (step instanceof Step.Member) {
+            out.writeVarint(value.position());
+        }
+        out.writeVarint(value.folded());
+        out.writeBytes(value.text());
+    }
+
+    /// @param isKept whether this replica has written the bytes, so that the text needs no check
+    static Assigned readValue(Step step, int depth, boolean isKept, CausalReader in) {
+        var dot = in.readDot();
+        var kind = in.readVarint(step instanceof Step.Root ? WEAK : PART, "a kind of value");
+        var strength =
+                kind == WEAK ? Strength.WEAK : kind == PART ? Strength.PART : Strength.DIRECT;
+        var time = kind > WEAK ? Assigned.NO_TIME : in.readVarint(Long.MAX_VALUE, "a time");
+        var position = step instanceof Step.Member ? in.readVarint(OrderKey.MOST, "a position") : 0;
+        var folded = in.readVarint(OrderKey.MOST, "a rank");
+        var text = isKept ? in.readBytes() : JsonEffect.readValue(depth, in).bytes();
+        var value = new Assigned(dot, strength, time, position, text, folded, null);
+        if (folded > 0 && value.isContainer()) {
+            throw in.malformed(in.position(), "edits in a scalar", "some in a container");
+        }
+        return value;
+    }
+
+    /// Reads foreign bytes. They are valid if they are the bytes of the result.
+    static Node read(CausalReader outer) {
+        var start = outer.position();
+        var bytes = outer.readBytes();
+        var in = new CausalReader(bytes);
+        var root = read(Step.ROOT, Content.TOP, 0, in);
+        if (root.isEmpty() || root.isSettled() || write(root).compareTo(bytes) != 0) {
+            throw outer.malformed(start, "a document in its only form", "another form");
+        }
+        return root;
+    }
+
+    private static Node read(Step step, @Nullable Dot owner, int depth, CausalReader in) {
+        if (depth > JsonText.DEEPEST) {
+            throw in.malformed(in.position(), "a depth of at most " + JsonText.DEEPEST, "more");
+        }
+        var exists = step instanceof Step.Element && in.readBoolean();
+        var values = in.readAscending("values", _ -> readShallow(step, depth, in), Assigned::dot);
+        var node = Node.empty(step).with(exists, List.copyOf(values), readEdits(in), owner);
+        var children = new TreeMap<Step, Node>();
+        for (var kind = readKind(in); kind != END; kind = readKind(in)) {
+            if (kind == SETTLED) {
+                readSettled(node, depth, in).forEach(child -> children.put(child.step, child));
+            } else {
+                var child = Step.read(in);
+                children.put(child, read(child, node.ownerOf(child), depth + 1, in));
+            }
+        }
+        return node.withChildren(children.values());
+    }
+
+    private static long readKind(CausalReader in) {
+        return in.readVarint(NODE, "a kind of children");
+    }
+
+    private static Assigned readShallow(Step step, int depth, CausalReader in) {
+        var value = readValue(step, depth, false, in);
+        if (value.isContainer() && value.text().length() > 2) {
+            throw in.malformed(in.position(), "a container without children", "a full one");
+        }
+        return value;
+    }
+
+    private static Edits readEdits(CausalReader in) {
+        var edits =
+                in.readAscending(
+                        "edits",
+                        _ -> new Ranked(in.readCounter(), in.readDot(), Edit.read(in)),
+                        edit -> edit);
+        var first =
+                edits.stream().takeWhile(edit -> edit.rank() == edits.getFirst().rank()).count();
+        var known = (int) in.readVarint(first, "the stable edits of a rank");
+        return known == 0 ? Edits.of(edits) : new Edits(Edits.of(edits).rope(), known);
+    }
+
+    private static List<Node> readSettled(Node parent, int depth, CausalReader in) {
+        var start = in.position();
+        var text = JsonEffect.readValue(depth, in).value();
+        if (parent.shown == null
+                || !parent.shown.isContainer()
+                || parent.shown.text().at(0) != text.all().at(0)) {
+            throw in.malformed(start, "children of the value that is shown", "others");
+        }
+        return Slice.inside(text, Notes.read(text, in).list()).nodes(parent.shown.dot());
+    }
+}

@@ -1,0 +1,124 @@
+package io.minidote.crdt.json;
+
+import io.minidote.base.Bytes;
+import io.minidote.clock.Dot;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Drops the entries that an effect has seen. It leaves no tombstone, and reads no text of a run
+/// that it drops or keeps as a whole.
+record Removal(Seen seen) {
+
+    /// The elements of an array from one key to another, both included.
+    ///
+    /// @param array the dot of the assignment whose literal elements are meant
+    private record Range(OrderKey first, OrderKey last, Dot array) {
+        boolean has(OrderKey key) {
+            return first.compareTo(key) <= 0 && key.compareTo(last) <= 0;
+        }
+
+        boolean has(Step step) {
+            return step instanceof Step.Element(var key, var dot)
+                    && has(key)
+                    && (!key.isLiteral() || dot.equals(array));
+        }
+    }
+
+    /// Drops them at and below the path.
+    Node all(Node node, @Nullable Dot owner) {
+        var isGone = node.step instanceof Step.Element element && seen.has(element.dot());
+        return values(node, node.exists && !isGone, owner);
+    }
+
+    /// The same, but leaves the existence of an element to the caller.
+    Node values(Node node, boolean exists, @Nullable Dot owner) {
+        var rest = children(node, null);
+        var values =
+                rest.values.stream().anyMatch(value -> seen.has(value.dot()))
+                        ? rest.values.stream().filter(value -> !seen.has(value.dot())).toList()
+                        : rest.values;
+        return rest.with(exists, values, rest.edits.without(seen), owner);
+    }
+
+    /// Drops them only below the path.
+    Node below(Node node, @Nullable Dot owner) {
+        var values =
+                node.values.stream()
+                        .map(value -> seen.has(value.dot()) ? value.withParts(null) : value)
+                        .toList();
+        return children(node, null).with(node.exists, values, node.edits, owner);
+    }
+
+    /// Drops them at and below some elements.
+    Node range(Node node, OrderKey first, OrderKey last, Dot array) {
+        var isShown = node.shown != null && node.shown.dot().equals(array);
+        return children(isShown ? node : node.attached(), new Range(first, last, array));
+    }
+
+    /// @param range null for all children
+    private Node children(Node node, @Nullable Range range) {
+        var rest = node;
+        for (var child : node.hiddenNodes()) {
+            if (range == null || range.has(child.step)) {
+                rest = rest.updateChild(child.step, this::all);
+            }
+        }
+        var children = rest.children;
+        var pieces = children.pieces();
+        if (pieces == null || range != null && !rest.value().isArray()) {
+            return rest;
+        }
+        var from = range == null ? 0 : children.leafOf(range.first, Bytes.EMPTY);
+        var to = range == null ? pieces.leaves() : children.leafOf(range.last, Bytes.EMPTY) + 1;
+        var packer = children.begin(from);
+        var moved = new ArrayList<Node>();
+        var isChanged = false;
+        for (var at = from; at < to; at++) {
+            var isInside = range == null || at > from && at < to - 1;
+            isChanged |= sift(rest, Rope.leaf(pieces, at), range, isInside, packer, moved);
+        }
+        if (isChanged) {
+            rest = rest.with(children.end(packer, from, to, null), rest.hidden);
+        }
+        for (var child : moved) {
+            rest = rest.updateChild(child.step, (_, _) -> child);
+        }
+        return rest;
+    }
+
+    /// Adds the rest of a leaf to a packer, and the children that leave their place to a list.
+    ///
+    /// @return whether it has dropped anything
+    private boolean sift(
+            Node parent,
+            Piece leaf,
+            @Nullable Range range,
+            boolean isInside,
+            Packer packer,
+            List<Node> moved) {
+        var owner = parent.value().dot();
+        if (leaf instanceof Run run) {
+            var isMeant = isInside && (range == null || range.array.equals(owner));
+            if (isMeant && seen.has(owner) && run.notes().allDots(seen.has())) {
+                return true;
+            }
+            if (!seen.has(owner) && run.notes().allDots(seen.has().negate())) {
+                packer.add(run);
+                return false;
+            }
+        }
+        var isChanged = false;
+        for (var child : Children.nodes(leaf, owner)) {
+            var isMeant = range == null || range.has(child.step);
+            var rest = isMeant ? all(child, parent.ownerOf(child.step)) : child;
+            isChanged |= rest != child;
+            if (rest.shown != null && rest.firstKey().equals(child.firstKey())) {
+                packer.add(rest);
+            } else if (!rest.isEmpty()) {
+                moved.add(rest);
+            }
+        }
+        return isChanged;
+    }
+}

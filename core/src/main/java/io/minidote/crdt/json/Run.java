@@ -1,0 +1,68 @@
+package io.minidote.crdt.json;
+
+import io.minidote.base.ByteWriter;
+import io.minidote.base.Bytes;
+import io.minidote.base.Weighed;
+import io.minidote.clock.DotSet;
+import io.minidote.json.Texts;
+import java.util.List;
+
+/// Settled children as their compact text, without the brackets of their container.
+///
+/// @param notes empty also if the only note would be a literal `firstKey`
+record Run(Bytes text, int count, OrderKey firstKey, Notes notes, boolean areMembers)
+        implements Piece {
+
+    Slice slice() {
+        var list =
+                notes.isEmpty() && firstKey.offset > 0
+                        ? List.of(new Note(0, firstKey, null, 0, List.of()))
+                        : notes.list();
+        return new Slice(text, 0, text.length(), count, list, areMembers);
+    }
+
+    /// Whether all its values are parts of their container.
+    boolean hasOnlyParts() {
+        return notes.replicas().isEmpty();
+    }
+
+    @Override
+    public Bytes firstName() {
+        return areMembers ? text.slice(1, Texts.endOfString(text, 0) - 1) : Bytes.EMPTY;
+    }
+
+    @Override
+    public long length() {
+        return text.length() + 1L;
+    }
+
+    @Override
+    public long noteBytes() {
+        return notes.bytes().length();
+    }
+
+    @Override
+    public DotSet awaited() {
+        return DotSet.EMPTY;
+    }
+
+    @Override
+    public boolean isSettled() {
+        return true;
+    }
+
+    @Override
+    public boolean isContested() {
+        return false;
+    }
+
+    @Override
+    public void writeChildren(ByteWriter out) {
+        out.writeRaw(text);
+    }
+
+    @Override
+    public long weight() {
+        return Weighed.object(17) + text.weight() + firstKey.weight() + notes.weight();
+    }
+}

@@ -1,0 +1,97 @@
+package io.minidote.crdt.json;
+
+import io.minidote.clock.Dot;
+import io.minidote.clock.DotSet;
+import io.minidote.clock.VectorClock;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Drops the metadata of stable events. It visits only the nodes that wait for one.
+///
+/// A stable hidden entry is dropped: an effect that could reveal it has seen it, and drops it.
+/// Stable leading edits are folded into a stable value. A stable value without a rival loses its
+/// time. The root keeps its time, so the assignment of a whole document leaves nothing to do.
+final class Stabilization {
+
+    private Stabilization() {}
+
+    /// The first dot of each replica whose stability makes [#apply] change a node.
+    static DotSet awaited(Node node) {
+        var pieces = node.children.pieces();
+        var awaited = pieces == null ? DotSet.EMPTY : pieces.awaited();
+        if (node.hidden != null) {
+            awaited = Seen.firsts(awaited, node.hidden.awaited());
+        }
+        var shown = node.shown;
+        for (var i = 0; i < node.values.size(); i++) {
+            var value = node.values.get(i);
+            if (value != shown || mayLoseTime(node.step, value, node.values)) {
+                awaited = Seen.firsts(awaited, value.dot());
+            }
+        }
+        if (shown == null && node.exists && node.step instanceof Step.Element element) {
+            awaited = Seen.firsts(awaited, element.dot());
+        }
+        return Seen.firsts(
+                awaited,
+                shown == null || shown.isContainer()
+                        ? node.edits.tally().firsts()
+                        : node.edits.awaited(shown.dot()));
+    }
+
+    private static boolean mayLoseTime(Step step, Assigned shown, List<Assigned> values) {
+        if (shown.time() == Assigned.NO_TIME || step instanceof Step.Root) {
+            return false;
+        }
+        for (var value : values) {
+            if (value != shown && !value.isPart()) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    static Node apply(Node node, @Nullable Dot owner, VectorClock stable) {
+        if (!node.awaited().anyMatch(stable::contains)) {
+            return node;
+        }
+        var due = due(node.children.pieces(), stable);
+        due.addAll(due(node.hidden, stable));
+        var changed = node;
+        for (var child : due) {
+            changed =
+                    changed.updateChild(
+                            ((Node) child).step, (same, above) -> apply(same, above, stable));
+        }
+        return applyAtPath(changed, owner, stable);
+    }
+
+    private static List<Piece> due(@Nullable Piece pieces, VectorClock stable) {
+        return Rope.list(pieces, piece -> piece.awaited().anyMatch(stable::contains));
+    }
+
+    private static Node applyAtPath(Node node, @Nullable Dot owner, VectorClock stable) {
+        var shown = node.shown;
+        var values = new ArrayList<>(node.values);
+        values.removeIf(value -> value != shown && stable.contains(value.dot()));
+        Edits edits;
+        var kept = shown;
+        if (shown == null || shown.isContainer()) {
+            edits = node.edits.without(Seen.in(stable));
+        } else {
+            var folded = node.edits.fold(shown, stable);
+            kept = folded.value();
+            edits = folded.rest();
+        }
+        if (shown != null && kept != null) {
+            var losesTime = stable.contains(shown.dot()) && mayLoseTime(node.step, shown, values);
+            values.set(values.indexOf(shown), losesTime ? kept.withoutTime() : kept);
+        }
+        var exists =
+                node.exists
+                        && node.step instanceof Step.Element element
+                        && (shown != null || !stable.contains(element.dot()));
+        return node.with(exists, List.copyOf(values), edits, owner);
+    }
+}
