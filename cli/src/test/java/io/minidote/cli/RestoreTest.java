@@ -13,9 +13,10 @@ import io.minidote.crdt.DataType;
 import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Field;
 import io.minidote.crdt.LastWriterWinsRegister;
+import io.minidote.crdt.Pieces;
 import io.minidote.crdt.StringValue;
+import io.minidote.crdt.pieces.Piece;
 import io.minidote.doors.redis.backup.Part;
-import io.minidote.doors.redis.backup.Piece;
 import io.minidote.local.FreePorts;
 import io.minidote.migration.backup.BackupCommand;
 import io.minidote.migration.backup.BackupFile;
@@ -228,7 +229,7 @@ class RestoreTest {
         var piece =
                 new Piece(
                         List.of(new Field<>(Bytes.EMPTY, type)),
-                        Piece.Verb.ASSIGN,
+                        Pieces.Verb.ASSIGN,
                         List.of(Bytes.of(value)));
         return new BackupFile.Entry("0", key, 0, "").with(new Part(false, List.of(piece)));
     }

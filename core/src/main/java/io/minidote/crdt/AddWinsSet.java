@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -132,8 +133,22 @@ public final class AddWinsSet
     }
 
     @Override
-    public Optional<List<Operation>> anew() {
-        return Optional.of(List.of(new Operation.Add(List.copyOf(value()))));
+    public SortedSet<Bytes> value(int most) {
+        if (most >= size()) {
+            return value();
+        }
+        var first = new TreeSet<Bytes>();
+        members.forEach((member, _) -> {
+            if (first.add(member) && first.size() > most) {
+                first.pollLast();
+            }
+        });
+        return first;
+    }
+
+    @Override
+    public boolean readsSome() {
+        return true;
     }
 
     @Override
@@ -161,25 +176,20 @@ public final class AddWinsSet
         return members.toString();
     }
 
-    private static final class Type implements DataType<AddWinsSet, Operation, Operation> {
+    private static final class Type extends DeclaredType<AddWinsSet, Operation, Operation> {
 
         private static final int ADD = 1;
         private static final int REMOVE = 2;
         private static final int RESET = 3;
 
-        @Override
-        public String name() {
-            return "set_aw";
-        }
-
-        @Override
-        public String meaning() {
-            return "a set in which an add wins over a concurrent remove";
-        }
-
-        @Override
-        public AddWinsSet empty() {
-            return EMPTY;
+        Type() {
+            super(
+                    "set_aw",
+                    0,
+                    EMPTY,
+                    Pieces.elements(AddWinsSet::value, Operation.Add::new),
+                    Extent.packed(AddWinsSet::size, 3 * Extent.ELEMENT / 2),
+                    "a set in which an add wins over a concurrent remove");
         }
 
         @Override
@@ -261,11 +271,6 @@ public final class AddWinsSet
         @Override
         public int longestKept(AddWinsSet state) {
             return state.members.entries().isSmall() ? Integer.MAX_VALUE : 0;
-        }
-
-        @Override
-        public String toString() {
-            return name();
         }
     }
 }

@@ -13,7 +13,6 @@ import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -368,12 +367,6 @@ public record BoundedCounter(List<Holding> holdings)
             sum = Sums.plus(sum, holding.rights.sum());
         }
         return sum;
-    }
-
-    /// Empty, because rights belong to the replicas that hold them.
-    @Override
-    public Optional<List<Operation>> anew() {
-        return Optional.empty();
     }
 
     @Override

@@ -18,25 +18,20 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /// The operations and the codec of a [BoundedCounter].
-final class BoundedCounterType implements DataType<BoundedCounter, Operation, Effect> {
+final class BoundedCounterType extends DeclaredType<BoundedCounter, Operation, Effect> {
 
     private static final int GRANT = 1;
     private static final int SPEND = 2;
     private static final int MOVE = 3;
 
-    @Override
-    public String name() {
-        return "counter_b";
-    }
-
-    @Override
-    public String meaning() {
-        return "a counter that is never below zero: each replica spends only rights that it holds";
-    }
-
-    @Override
-    public BoundedCounter empty() {
-        return BoundedCounter.EMPTY;
+    BoundedCounterType() {
+        super(
+                "counter_b",
+                0,
+                BoundedCounter.EMPTY,
+                Pieces.sum(BoundedCounter::value, Operation.Increment::new, true),
+                Extent.scalar(),
+                "a counter that is never below zero: each replica spends only rights that it holds");
     }
 
     @Override
@@ -206,10 +201,5 @@ final class BoundedCounterType implements DataType<BoundedCounter, Operation, Ef
             throw in.malformed(start, "what was given to or taken from " + holder, "nothing");
         }
         return new Holding(holder, rights);
-    }
-
-    @Override
-    public String toString() {
-        return name();
     }
 }

@@ -91,20 +91,20 @@ public interface Crdt<S extends Crdt<S, O, E>, O, E> extends Weighed {
         return Prepared.refused("it takes something away");
     }
 
-    /// The operations that give an empty object the value of this one, which must exist, in one
-    /// transaction. They restore only the value, without its history. Empty if no operations can do
-    /// so.
-    Optional<List<O>> anew();
-
-    /// The same for a type that has cheaper operations at a higher format level.
-    default Optional<List<O>> anew(int level) {
-        return anew();
-    }
-
     /// The value for clients, without any metadata of replication: a [Boolean], [Long],
     /// [java.math.BigInteger], [Double], [io.minidote.base.Bytes], or a sorted set, a list or a
     /// sequenced map of those.
     Object value();
+
+    /// The same, perhaps without the elements behind the first `most`.
+    default Object value(int most) {
+        return value();
+    }
+
+    /// Whether [#value(int)] leaves out these elements.
+    default boolean readsSome() {
+        return false;
+    }
 
     /// Whether clients see an object here: it has an update that was not undone.
     boolean exists();

@@ -22,6 +22,10 @@ public interface DataType<S extends Crdt<S, O, E>, O, E> {
 
     S empty();
 
+    Pieces<S, O> pieces();
+
+    Extent<S> extent();
+
     /// The operations that clients can call by name.
     List<Syntax<O>> operations();
 
@@ -72,27 +76,12 @@ public interface DataType<S extends Crdt<S, O, E>, O, E> {
         return false;
     }
 
-    /// Whether the first release, which has format level 0, can read the effect.
-    default boolean isEarlierEffect(E effect) {
-        return true;
-    }
-
-    /// The same for a state. A type that the first release lacks returns true only for the empty
-    /// one.
-    default boolean isEarlierState(S state) {
-        return true;
-    }
-
     /// The lowest format level that has the effect. It is written only once every member accepts
-    /// that level. A type with effects above level 1 overrides this.
-    default int effectLevel(E effect) {
-        return isEarlierEffect(effect) ? 0 : 1;
-    }
+    /// that level.
+    int effectLevel(E effect);
 
-    /// The same for the bytes of [#writeState].
-    default int stateLevel(S state) {
-        return isEarlierState(state) ? 0 : 1;
-    }
+    /// The same for the bytes of [#writeState]. The empty state has level 0.
+    int stateLevel(S state);
 
     /// The greatest length at which a state is kept in memory as bytes, which each use decodes;
     /// longer ones are kept as objects. As objects a state takes up to thirty times as much memory.

@@ -82,11 +82,6 @@ public record Deletions(DotFun<HybridTime> made)
     }
 
     @Override
-    public Optional<List<Operation>> anew() {
-        return Optional.of(List.of());
-    }
-
-    @Override
     public long weight() {
         return Weighed.object(4) + made.weight();
     }
@@ -107,23 +102,22 @@ public record Deletions(DotFun<HybridTime> made)
         return DotSet.of(made.entries().stream().map(DotFun.Entry::dot).toList()).firsts();
     }
 
-    private static final class Type implements DataType<Deletions, Operation, Operation> {
+    private static final class Type extends DeclaredType<Deletions, Operation, Operation> {
 
         private static final int DELETE = 1;
 
-        @Override
-        public String name() {
-            return "deletions";
-        }
-
-        @Override
-        public String meaning() {
-            return "deletions of everything at the key that win over concurrent updates";
-        }
-
-        @Override
-        public Deletions empty() {
-            return NONE;
+        Type() {
+            super(
+                    "deletions",
+                    1,
+                    NONE,
+                    new Pieces<>(
+                            (_, _) -> {},
+                            (_, _, _) -> {
+                                throw new IllegalArgumentException("deletions have no value");
+                            }),
+                    Extent.scalar(),
+                    "deletions of everything at the key that win over concurrent updates");
         }
 
         @Override
@@ -153,16 +147,6 @@ public record Deletions(DotFun<HybridTime> made)
         }
 
         @Override
-        public boolean isEarlierEffect(Operation effect) {
-            return false;
-        }
-
-        @Override
-        public boolean isEarlierState(Deletions state) {
-            return !state.value();
-        }
-
-        @Override
         public void writeEffect(Operation effect, CausalWriter out) {
             out.writeByte(DELETE);
         }
@@ -181,11 +165,6 @@ public record Deletions(DotFun<HybridTime> made)
         @Override
         public Deletions readState(CausalReader in) {
             return new Deletions(DotFun.read(in, CausalReader::readTime));
-        }
-
-        @Override
-        public String toString() {
-            return name();
         }
     }
 }

@@ -12,7 +12,6 @@ import io.minidote.crdt.dots.Codes;
 import io.minidote.crdt.dots.RemoveWins;
 import io.minidote.crdt.dots.Stamp;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Predicate;
 
 /// A flag in which a disable wins over a concurrent enable.
@@ -71,11 +70,6 @@ public record DisableWinsFlag(RemoveWins enabled)
     }
 
     @Override
-    public Optional<List<Operation>> anew() {
-        return Optional.of(List.of(new Operation.Enable()));
-    }
-
-    @Override
     public long weight() {
         return Weighed.object(4) + enabled.weight();
     }
@@ -96,25 +90,20 @@ public record DisableWinsFlag(RemoveWins enabled)
         return enabled.awaitsStability().firsts();
     }
 
-    private static final class Type implements DataType<DisableWinsFlag, Operation, Operation> {
+    private static final class Type extends DeclaredType<DisableWinsFlag, Operation, Operation> {
 
         private static final int ENABLE = 1;
         private static final int DISABLE = 2;
         private static final int RESET = 3;
 
-        @Override
-        public String name() {
-            return "flag_dw";
-        }
-
-        @Override
-        public String meaning() {
-            return "a flag in which a disable wins over a concurrent enable";
-        }
-
-        @Override
-        public DisableWinsFlag empty() {
-            return EMPTY;
+        Type() {
+            super(
+                    "flag_dw",
+                    0,
+                    EMPTY,
+                    Pieces.flag(new Operation.Enable()),
+                    Extent.scalar(),
+                    "a flag in which a disable wins over a concurrent enable");
         }
 
         @Override
@@ -166,11 +155,6 @@ public record DisableWinsFlag(RemoveWins enabled)
         @Override
         public DisableWinsFlag readState(CausalReader in) {
             return new DisableWinsFlag(RemoveWins.read(in));
-        }
-
-        @Override
-        public String toString() {
-            return name();
         }
     }
 }

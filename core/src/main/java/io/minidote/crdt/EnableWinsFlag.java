@@ -11,7 +11,6 @@ import io.minidote.clock.VectorClock;
 import io.minidote.crdt.dots.Codes;
 import io.minidote.crdt.dots.Stamp;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Predicate;
 
 /// A flag in which an enable wins over a concurrent disable.
@@ -68,11 +67,6 @@ public record EnableWinsFlag(DotSet enabling)
     }
 
     @Override
-    public Optional<List<Operation>> anew() {
-        return Optional.of(List.of(new Operation.Enable()));
-    }
-
-    @Override
     public long weight() {
         return Weighed.object(4) + enabling.weight();
     }
@@ -83,25 +77,20 @@ public record EnableWinsFlag(DotSet enabling)
         return !enabling.isEmpty();
     }
 
-    private static final class Type implements DataType<EnableWinsFlag, Operation, Operation> {
+    private static final class Type extends DeclaredType<EnableWinsFlag, Operation, Operation> {
 
         private static final int ENABLE = 1;
         private static final int DISABLE = 2;
         private static final int RESET = 3;
 
-        @Override
-        public String name() {
-            return "flag_ew";
-        }
-
-        @Override
-        public String meaning() {
-            return "a flag in which an enable wins over a concurrent disable";
-        }
-
-        @Override
-        public EnableWinsFlag empty() {
-            return EMPTY;
+        Type() {
+            super(
+                    "flag_ew",
+                    0,
+                    EMPTY,
+                    Pieces.flag(new Operation.Enable()),
+                    Extent.scalar(),
+                    "a flag in which an enable wins over a concurrent disable");
         }
 
         @Override
@@ -147,11 +136,6 @@ public record EnableWinsFlag(DotSet enabling)
         @Override
         public EnableWinsFlag readState(CausalReader in) {
             return new EnableWinsFlag(in.readDots());
-        }
-
-        @Override
-        public String toString() {
-            return name();
         }
     }
 }

@@ -518,11 +518,6 @@ public record EntryStream(List<StreamLane> lanes, PersistentMap<Bytes, GroupCrea
                 .toList();
     }
 
-    @Override
-    public Optional<List<StreamOperation>> anew() {
-        return Optional.of(StreamCopy.of(this));
-    }
-
     /// The names of all groups, in their order.
     public List<Bytes> groupNames() {
         return groups.sorted(Comparator.naturalOrder()).stream().map(Map.Entry::getKey).toList();

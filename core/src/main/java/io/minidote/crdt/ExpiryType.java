@@ -1,5 +1,6 @@
 package io.minidote.crdt;
 
+import io.minidote.base.Bytes;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
 import io.minidote.clock.HybridTime;
@@ -12,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 
 /// The operations and the codec of an [Expiry].
-final class ExpiryType implements DataType<Expiry, Operation, Operation> {
+final class ExpiryType extends DeclaredType<Expiry, Operation, Operation> {
 
     private static final int EXPIRE_AT = 1;
     private static final int PERSIST = 2;
@@ -31,20 +32,17 @@ final class ExpiryType implements DataType<Expiry, Operation, Operation> {
 
     private static final int UNTIMED = 0;
 
-    @Override
-    public String name() {
-        return "expiry";
-    }
-
-    @Override
-    public String meaning() {
-        return "the expiry of the other objects at the key or, in a map, of the string in a field:"
-                + " of several concurrent ones the latest wins; none counts for a newer assignment";
-    }
-
-    @Override
-    public Expiry empty() {
-        return Expiry.EMPTY;
+    ExpiryType() {
+        super(
+                "expiry",
+                0,
+                Expiry.EMPTY,
+                Pieces.word(
+                        life -> Bytes.of(life.value()),
+                        due -> new Operation.ExpireAt(Pieces.natural(due))),
+                Extent.scalar(),
+                "the expiry of the other objects at the key or, in a map, of the string in a field:"
+                        + " of several concurrent ones the latest wins; none counts for a newer assignment");
     }
 
     @Override
@@ -119,7 +117,7 @@ final class ExpiryType implements DataType<Expiry, Operation, Operation> {
 
     @Override
     public void writeState(Expiry state, CausalWriter out) {
-        if (isEarlierState(state) && !state.lives().isEmpty()) {
+        if (stateLevel(state) == 0 && !state.lives().isEmpty()) {
             state.lives().write(out, (_, life) -> out.writeVarint(life.until()));
         } else {
             out.writeVarint(TIMED);
@@ -152,7 +150,7 @@ final class ExpiryType implements DataType<Expiry, Operation, Operation> {
         }
         var start = in.position();
         var state = new Expiry(DotFun.read(in, _ -> read(in)));
-        if (!state.lives().isEmpty() && isEarlierState(state)) {
+        if (!state.lives().isEmpty() && stateLevel(state) == 0) {
             throw in.malformed(start, "a life of which it is known when it was given", "none");
         }
         return state;
@@ -214,19 +212,16 @@ final class ExpiryType implements DataType<Expiry, Operation, Operation> {
     }
 
     @Override
-    public boolean isEarlierEffect(Operation effect) {
+    public int effectLevel(Operation effect) {
         return effect instanceof Operation.ExpireAt
-                || effect instanceof Operation.Persist
-                || effect instanceof Operation.Reset;
+                        || effect instanceof Operation.Persist
+                        || effect instanceof Operation.Reset
+                ? 0
+                : 1;
     }
 
     @Override
-    public boolean isEarlierState(Expiry state) {
-        return !state.lives().anyMatch(entry -> entry.value().isTimed());
-    }
-
-    @Override
-    public String toString() {
-        return name();
+    public int stateLevel(Expiry state) {
+        return state.lives().anyMatch(entry -> entry.value().isTimed()) ? 1 : 0;
     }
 }

@@ -38,6 +38,47 @@ public final class FieldAssignments {
                 : List.of(new Operation.Assign(strings));
     }
 
+    static void pieces(RecursiveResetMap map, Pieces.Sink sink) {
+        if (sink.takesAllVerbs() && map.onlyStrings()) {
+            var words = new ArrayList<Bytes>(2 * map.size());
+            map.forEach(
+                    StringValue.TYPE,
+                    (name, string) -> {
+                        words.add(name);
+                        words.add(string.value());
+                    });
+            sink.add(Pieces.Verb.FIELDS, words);
+        } else {
+            map.fields().pieces(sink);
+        }
+    }
+
+    static List<Operation> operations(Pieces.Verb verb, List<Bytes> all, Pieces.Target target) {
+        var words = all.iterator();
+        if (verb == Pieces.Verb.FIELDS) {
+            var strings = new ArrayList<Map.Entry<Bytes, Bytes>>(all.size() / 2);
+            while (words.hasNext()) {
+                strings.add(Map.entry(words.next(), words.next()));
+            }
+            return of(strings, target.level());
+        }
+        Pieces.require(verb == Pieces.Verb.EXPIRING_FIELDS);
+        var operations = new ArrayList<Operation>();
+        while (words.hasNext()) {
+            var string = Map.entry(words.next(), words.next());
+            var due = Math.min(Pieces.number(words.next()), Expiry.LATEST);
+            if (due == 0 || due > target.expired()) {
+                operations.add(single(string));
+            }
+            if (due != 0 && due > target.expired()) {
+                var life = new Field<>(string.getKey(), Expiry.TYPE);
+                operations.add(
+                        new Operation.Update(life.change(new Expiry.Operation.ExpireAt(due))));
+            }
+        }
+        return operations;
+    }
+
     private static Operation single(Map.Entry<Bytes, Bytes> string) {
         return new Operation.Update(
                 field(string).change(new StringValue.Operation.Assign(string.getValue())));

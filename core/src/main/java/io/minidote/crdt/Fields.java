@@ -28,6 +28,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -503,25 +504,32 @@ record Fields(
         return field.type() == Expiry.TYPE && !string(field.key()).exists();
     }
 
-    /// See [Crdt#anew].
-    Optional<List<Field.Change<?, ?, ?>>> anew() {
-        var changes = new ArrayList<Field.Change<?, ?, ?>>(shown);
-        for (var field : living()) {
-            var more = anew(field);
-            if (more.isEmpty()) {
-                return Optional.empty();
-            }
-            changes.addAll(more.get());
-        }
-        return Optional.of(changes);
+    void pieces(Pieces.Sink sink) {
+        living().forEach(field -> piece(field, sink));
     }
 
-    private <S extends Crdt<S, O, E>, O, E> Optional<List<Field.Change<S, O, E>>> anew(
-            Field<S, O, E> field) {
-        var object = seen(field);
-        return object.exists()
-                ? object.anew().map(operations -> operations.stream().map(field::change).toList())
-                : Optional.of(List.of());
+    private <S extends Crdt<S, O, E>, O, E> void piece(Field<S, O, E> field, Pieces.Sink sink) {
+        sink.add(field, seen(field));
+    }
+
+    static <M> Extent<M> extent(Function<M, Fields> fields) {
+        return new Extent<>(
+                map -> fields.apply(map).elements(),
+                map -> fields.apply(map).heap(),
+                map -> 2 * fields.apply(map).heap());
+    }
+
+    /// Expiries are elements of the value, but clients don't count them as fields.
+    private long elements() {
+        return shown + dues.running();
+    }
+
+    private long heap() {
+        var sum = new long[] {weight() + 3L * Extent.ELEMENT * objects.living().size()};
+        if (shown > strings) {
+            objects.forEachLiving((_, object) -> sum[0] += Extent.ofValue(object));
+        }
+        return sum[0];
     }
 
     @Override

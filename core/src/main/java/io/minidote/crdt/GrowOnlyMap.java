@@ -92,11 +92,6 @@ public record GrowOnlyMap(Fields fields)
     }
 
     @Override
-    public Optional<List<Field.Change<?, ?, ?>>> anew() {
-        return fields.anew();
-    }
-
-    @Override
     public long weight() {
         return Weighed.object(4) + fields.weight();
     }
@@ -117,23 +112,22 @@ public record GrowOnlyMap(Fields fields)
     }
 
     private static final class Type
-            implements DataType<GrowOnlyMap, Field.Change<?, ?, ?>, Field.Effect<?, ?, ?>> {
+            extends DeclaredType<GrowOnlyMap, Field.Change<?, ?, ?>, Field.Effect<?, ?, ?>> {
 
         private static final int UPDATE = 1;
 
-        @Override
-        public String name() {
-            return "map_go";
-        }
-
-        @Override
-        public String meaning() {
-            return "a map of objects from which no field is removed";
-        }
-
-        @Override
-        public GrowOnlyMap empty() {
-            return EMPTY;
+        Type() {
+            super(
+                    "map_go",
+                    0,
+                    EMPTY,
+                    new Pieces<>(
+                            (map, sink) -> map.fields.pieces(sink),
+                            (_, _, _) -> {
+                                throw new IllegalArgumentException("only fields have pieces");
+                            }),
+                    Fields.extent(GrowOnlyMap::fields),
+                    "a map of objects from which no field is removed");
         }
 
         @Override
@@ -147,18 +141,8 @@ public record GrowOnlyMap(Fields fields)
         }
 
         @Override
-        public boolean isEarlierEffect(Field.Effect<?, ?, ?> effect) {
-            return effectLevel(effect) == 0;
-        }
-
-        @Override
         public int effectLevel(Field.Effect<?, ?, ?> effect) {
             return Fields.level(effect);
-        }
-
-        @Override
-        public boolean isEarlierState(GrowOnlyMap state) {
-            return stateLevel(state) == 0;
         }
 
         @Override
@@ -201,11 +185,6 @@ public record GrowOnlyMap(Fields fields)
         @Override
         public GrowOnlyMap readKept(CausalReader in) {
             return new GrowOnlyMap(Fields.readKept(in));
-        }
-
-        @Override
-        public String toString() {
-            return name();
         }
     }
 }

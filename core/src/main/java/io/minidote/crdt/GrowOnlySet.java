@@ -13,7 +13,6 @@ import io.minidote.crdt.dots.Codes;
 import io.minidote.crdt.dots.Stamp;
 import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -77,11 +76,6 @@ public record GrowOnlySet(PersistentSortedSet<Bytes> elements)
     }
 
     @Override
-    public Optional<List<Operation>> anew() {
-        return Optional.of(List.of(new Operation.Add(List.copyOf(value()))));
-    }
-
-    @Override
     public long weight() {
         return Weighed.object(4) + elements.weight();
     }
@@ -91,23 +85,18 @@ public record GrowOnlySet(PersistentSortedSet<Bytes> elements)
         return !elements.isEmpty();
     }
 
-    private static final class Type implements DataType<GrowOnlySet, Operation, Operation> {
+    private static final class Type extends DeclaredType<GrowOnlySet, Operation, Operation> {
 
         private static final int ADD = 1;
 
-        @Override
-        public String name() {
-            return "set_go";
-        }
-
-        @Override
-        public String meaning() {
-            return "a set that only grows";
-        }
-
-        @Override
-        public GrowOnlySet empty() {
-            return EMPTY;
+        Type() {
+            super(
+                    "set_go",
+                    0,
+                    EMPTY,
+                    Pieces.elements(GrowOnlySet::value, Operation.Add::new),
+                    Extent.shared(set -> set.elements.size()),
+                    "a set that only grows");
         }
 
         @Override
@@ -148,11 +137,6 @@ public record GrowOnlySet(PersistentSortedSet<Bytes> elements)
                                             "elements",
                                             CausalReader::readBytes,
                                             element -> element)));
-        }
-
-        @Override
-        public String toString() {
-            return name();
         }
     }
 }

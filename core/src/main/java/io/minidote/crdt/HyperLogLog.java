@@ -180,11 +180,6 @@ public record HyperLogLog(OriginTotals adds, Registers registers, Claims open)
     }
 
     @Override
-    public Optional<List<Operation>> anew() {
-        return Optional.of(List.of(new Operation.Merge(registers())));
-    }
-
-    @Override
     public long weight() {
         return Weighed.object(12) + adds.weight() + registers.weight() + open.weight();
     }

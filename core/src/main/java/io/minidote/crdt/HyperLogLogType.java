@@ -1,5 +1,6 @@
 package io.minidote.crdt;
 
+import io.minidote.base.Bytes;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
 import io.minidote.crdt.HyperLogLog.Effect;
@@ -7,27 +8,29 @@ import io.minidote.crdt.HyperLogLog.Operation;
 import io.minidote.crdt.dots.Codes;
 import io.minidote.crdt.dots.OriginTotals;
 import io.minidote.crdt.registers.Claims;
+import io.minidote.crdt.registers.Ranks;
 import java.util.List;
 
 /// The operations and the codec of a [HyperLogLog].
-final class HyperLogLogType implements DataType<HyperLogLog, Operation, Effect> {
+final class HyperLogLogType extends DeclaredType<HyperLogLog, Operation, Effect> {
 
     private static final int ADD = 1;
     private static final int RESET = 2;
 
-    @Override
-    public String name() {
-        return "hyperloglog";
-    }
-
-    @Override
-    public String meaning() {
-        return "the approximate number of different elements, in little memory";
-    }
-
-    @Override
-    public HyperLogLog empty() {
-        return HyperLogLog.EMPTY;
+    HyperLogLogType() {
+        super(
+                "hyperloglog",
+                0,
+                HyperLogLog.EMPTY,
+                Pieces.one(
+                        Pieces.Verb.ADD,
+                        log -> log.registers().claims().mapToObj(Bytes::of).toList(),
+                        words ->
+                                new Operation.Merge(
+                                        Registers.of(
+                                                words.stream().mapToInt(HyperLogLogType::claim)))),
+                Extent.scalar(),
+                "the approximate number of different elements, in little memory");
     }
 
     @Override
@@ -91,8 +94,9 @@ final class HyperLogLogType implements DataType<HyperLogLog, Operation, Effect> 
         return state.open() == Claims.NONE && state.registers().weight() <= 512 ? 1_024 : 0;
     }
 
-    @Override
-    public String toString() {
-        return name();
+    private static int claim(Bytes word) {
+        var claim = Pieces.natural(word);
+        Pieces.require(claim <= Integer.MAX_VALUE && Ranks.isClaim((int) claim));
+        return (int) claim;
     }
 }

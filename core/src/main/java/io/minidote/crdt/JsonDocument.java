@@ -14,8 +14,6 @@ import io.minidote.crdt.json.Content;
 import io.minidote.crdt.json.JsonEffect;
 import io.minidote.crdt.json.JsonOperation;
 import io.minidote.crdt.json.Preparation;
-import io.minidote.json.JsonPlace;
-import io.minidote.json.JsonText;
 import io.minidote.json.JsonValue;
 import java.util.List;
 import java.util.Optional;
@@ -92,12 +90,6 @@ public record JsonDocument(Content content)
         var out = new CausalWriter();
         effect.write(out);
         return new JsonOperation.Repeat(out.toBytes());
-    }
-
-    @Override
-    public Optional<List<JsonOperation>> anew() {
-        return Optional.ofNullable(root())
-                .map(root -> List.of(new JsonOperation.Assign(JsonPlace.ROOT, JsonText.of(root))));
     }
 
     /// The compact text; empty bytes if there is no document.

@@ -1,29 +1,34 @@
 package io.minidote.crdt;
 
+import io.minidote.base.Bytes;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
 import io.minidote.crdt.json.Content;
 import io.minidote.crdt.json.JsonEffect;
 import io.minidote.crdt.json.JsonOperation;
+import io.minidote.json.JsonPlace;
+import io.minidote.json.JsonText;
 import java.util.List;
 import java.util.function.Supplier;
 
 /// The operations and the codec of a [JsonDocument].
-final class JsonDocumentType implements DataType<JsonDocument, JsonOperation, JsonEffect> {
+final class JsonDocumentType extends DeclaredType<JsonDocument, JsonOperation, JsonEffect> {
 
-    @Override
-    public String name() {
-        return "json";
+    JsonDocumentType() {
+        super(
+                "json",
+                JsonDocument.LEVEL,
+                JsonDocument.EMPTY,
+                Pieces.word(JsonDocument::value, JsonDocumentType::assign),
+                new Extent<>(_ -> 0, JsonDocument::weight, document -> 3 * document.weight()),
+                "a JSON document where concurrent changes of different parts all stay");
     }
 
-    @Override
-    public String meaning() {
-        return "a JSON document where concurrent changes of different parts all stay";
-    }
-
-    @Override
-    public JsonDocument empty() {
-        return JsonDocument.EMPTY;
+    private static JsonOperation assign(Bytes text) {
+        if (JsonText.parse(text) instanceof JsonText document) {
+            return new JsonOperation.Assign(JsonPlace.ROOT, document);
+        }
+        throw new IllegalArgumentException("the piece of a document is no JSON");
     }
 
     @Override
@@ -46,26 +51,6 @@ final class JsonDocumentType implements DataType<JsonDocument, JsonOperation, Js
         return operation instanceof JsonOperation.Assign(var place, var value) && place.isRoot()
                 ? value.bytes().length()
                 : state.get().content().reach(operation, limit);
-    }
-
-    @Override
-    public boolean isEarlierEffect(JsonEffect effect) {
-        return false;
-    }
-
-    @Override
-    public boolean isEarlierState(JsonDocument state) {
-        return state.content().isEmpty();
-    }
-
-    @Override
-    public int effectLevel(JsonEffect effect) {
-        return JsonDocument.LEVEL;
-    }
-
-    @Override
-    public int stateLevel(JsonDocument state) {
-        return state.content().isEmpty() ? 0 : JsonDocument.LEVEL;
     }
 
     @Override
@@ -96,10 +81,5 @@ final class JsonDocumentType implements DataType<JsonDocument, JsonOperation, Js
     @Override
     public JsonDocument readKept(CausalReader in) {
         return new JsonDocument(Content.readKept(in));
-    }
-
-    @Override
-    public String toString() {
-        return name();
     }
 }

@@ -89,11 +89,6 @@ public record LastWriterWinsRegister(DotFun<LastWriterWinsRegister.Assigned> ass
     }
 
     @Override
-    public Optional<List<Operation>> anew() {
-        return Optional.of(List.of(new Operation.Assign(value())));
-    }
-
-    @Override
     public long weight() {
         return Weighed.object(4) + assigned.weight();
     }
@@ -125,24 +120,19 @@ public record LastWriterWinsRegister(DotFun<LastWriterWinsRegister.Assigned> ass
     }
 
     private static final class Type
-            implements DataType<LastWriterWinsRegister, Operation, Operation> {
+            extends DeclaredType<LastWriterWinsRegister, Operation, Operation> {
 
         private static final int ASSIGN = 1;
         private static final int RESET = 2;
 
-        @Override
-        public String name() {
-            return "register_lww";
-        }
-
-        @Override
-        public String meaning() {
-            return "a register where the newest of several concurrent assignments wins";
-        }
-
-        @Override
-        public LastWriterWinsRegister empty() {
-            return EMPTY;
+        Type() {
+            super(
+                    "register_lww",
+                    0,
+                    EMPTY,
+                    Pieces.word(LastWriterWinsRegister::value, Operation.Assign::new),
+                    Extent.scalar(),
+                    "a register where the newest of several concurrent assignments wins");
         }
 
         @Override
@@ -193,11 +183,6 @@ public record LastWriterWinsRegister(DotFun<LastWriterWinsRegister.Assigned> ass
         public LastWriterWinsRegister readState(CausalReader in) {
             return new LastWriterWinsRegister(
                     DotFun.read(in, _ -> new Assigned(in.readTime(), in.readBytes())));
-        }
-
-        @Override
-        public String toString() {
-            return name();
         }
     }
 }

@@ -12,7 +12,6 @@ import io.minidote.crdt.dots.Codes;
 import io.minidote.crdt.dots.DotFun;
 import io.minidote.crdt.dots.Stamp;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Predicate;
 
 /// A register that shows every assignment that no other has seen: several, if they were concurrent.
@@ -72,15 +71,6 @@ public record MultiValueRegister(DotFun<Bytes> assigned)
         return assigned.entries().stream().map(DotFun.Entry::value).sorted().distinct().toList();
     }
 
-    /// An assignment can restore only a single value.
-    @Override
-    public Optional<List<Operation>> anew() {
-        var values = value();
-        return values.size() == 1
-                ? Optional.of(List.of(new Operation.Assign(values.getFirst())))
-                : Optional.empty();
-    }
-
     @Override
     public long weight() {
         return Weighed.object(4) + assigned.weight();
@@ -91,24 +81,34 @@ public record MultiValueRegister(DotFun<Bytes> assigned)
         return !assigned.isEmpty();
     }
 
-    private static final class Type implements DataType<MultiValueRegister, Operation, Operation> {
+    private static final class Type extends DeclaredType<MultiValueRegister, Operation, Operation> {
 
         private static final int ASSIGN = 1;
         private static final int RESET = 2;
 
-        @Override
-        public String name() {
-            return "register_mv";
+        Type() {
+            super(
+                    "register_mv",
+                    0,
+                    EMPTY,
+                    new Pieces<>(Type::pieces, Type::operations),
+                    Extent.shared(register -> register.value().size()),
+                    "a register that keeps every one of several concurrent assignments");
         }
 
-        @Override
-        public String meaning() {
-            return "a register that keeps every one of several concurrent assignments";
+        /// An assignment can restore only a single value.
+        private static void pieces(MultiValueRegister register, Pieces.Sink sink) {
+            var values = register.value();
+            if (values.size() > 1) {
+                sink.refuseCopy();
+            }
+            sink.add(Pieces.Verb.ASSIGN, values);
         }
 
-        @Override
-        public MultiValueRegister empty() {
-            return EMPTY;
+        private static List<Operation> operations(
+                Pieces.Verb verb, List<Bytes> words, Pieces.Target target) {
+            Pieces.require(verb == Pieces.Verb.ASSIGN);
+            return List.of(new Operation.Assign(words.getFirst()));
         }
 
         @Override
@@ -153,11 +153,6 @@ public record MultiValueRegister(DotFun<Bytes> assigned)
         @Override
         public MultiValueRegister readState(CausalReader in) {
             return new MultiValueRegister(DotFun.read(in, CausalReader::readBytes));
-        }
-
-        @Override
-        public String toString() {
-            return name();
         }
     }
 }

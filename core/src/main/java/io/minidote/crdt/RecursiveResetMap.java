@@ -574,22 +574,6 @@ public record RecursiveResetMap(Fields fields)
     }
 
     @Override
-    public Optional<List<Operation>> anew() {
-        return fields.anew()
-                .map(changes -> changes.stream().<Operation>map(Operation.Update::new).toList());
-    }
-
-    @Override
-    public Optional<List<Operation>> anew(int level) {
-        if (!onlyStrings() || !exists()) {
-            return anew();
-        }
-        var strings = new ArrayList<Map.Entry<Bytes, Bytes>>(size());
-        forEach(StringValue.TYPE, (name, string) -> strings.add(Map.entry(name, string.value())));
-        return Optional.of(FieldAssignments.of(strings, level));
-    }
-
-    @Override
     public long weight() {
         return Weighed.object(4) + fields.weight();
     }

@@ -9,26 +9,21 @@ import java.util.List;
 import java.util.Optional;
 
 /// The operations and the codec of a [RecursiveResetMap].
-final class RecursiveResetMapType implements DataType<RecursiveResetMap, Operation, Effect> {
+final class RecursiveResetMapType extends DeclaredType<RecursiveResetMap, Operation, Effect> {
 
     private static final int UPDATE = 1;
     private static final int REMOVE = 2;
     private static final int CLEAR = 3;
     private static final int ASSIGN = 4;
 
-    @Override
-    public String name() {
-        return "map_rr";
-    }
-
-    @Override
-    public String meaning() {
-        return "a map of objects, in which removing a field resets the object in it";
-    }
-
-    @Override
-    public RecursiveResetMap empty() {
-        return RecursiveResetMap.EMPTY;
+    RecursiveResetMapType() {
+        super(
+                "map_rr",
+                0,
+                RecursiveResetMap.EMPTY,
+                new Pieces<>(FieldAssignments::pieces, FieldAssignments::operations),
+                Fields.extent(RecursiveResetMap::fields),
+                "a map of objects, in which removing a field resets the object in it");
     }
 
     @Override
@@ -66,11 +61,6 @@ final class RecursiveResetMapType implements DataType<RecursiveResetMap, Operati
     }
 
     @Override
-    public boolean isEarlierEffect(Effect effect) {
-        return effectLevel(effect) == 0;
-    }
-
-    @Override
     public int effectLevel(Effect effect) {
         return switch (effect) {
             case Effect.Update(var update) -> Fields.level(update);
@@ -79,11 +69,6 @@ final class RecursiveResetMapType implements DataType<RecursiveResetMap, Operati
             case Effect.Remove(var resets) ->
                     resets.stream().mapToInt(Fields::level).max().orElse(0);
         };
-    }
-
-    @Override
-    public boolean isEarlierState(RecursiveResetMap state) {
-        return stateLevel(state) == 0;
     }
 
     @Override
@@ -150,10 +135,5 @@ final class RecursiveResetMapType implements DataType<RecursiveResetMap, Operati
     @Override
     public RecursiveResetMap readKept(CausalReader in) {
         return new RecursiveResetMap(Fields.readKept(in));
-    }
-
-    @Override
-    public String toString() {
-        return name();
     }
 }

@@ -18,7 +18,6 @@ import io.minidote.crdt.dots.Waits;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
@@ -145,11 +144,6 @@ public record RemoveWinsSet(
     }
 
     @Override
-    public Optional<List<Operation>> anew() {
-        return Optional.of(List.of(new Operation.Add(List.copyOf(value()))));
-    }
-
-    @Override
     public long weight() {
         return Weighed.object(12) + live.weight() + removed.weight() + waits.weight();
     }
@@ -169,25 +163,20 @@ public record RemoveWinsSet(
         return waits.firsts();
     }
 
-    private static final class Type implements DataType<RemoveWinsSet, Operation, Operation> {
+    private static final class Type extends DeclaredType<RemoveWinsSet, Operation, Operation> {
 
         private static final int ADD = 1;
         private static final int REMOVE = 2;
         private static final int RESET = 3;
 
-        @Override
-        public String name() {
-            return "set_rw";
-        }
-
-        @Override
-        public String meaning() {
-            return "a set in which a remove wins over a concurrent add";
-        }
-
-        @Override
-        public RemoveWinsSet empty() {
-            return EMPTY;
+        Type() {
+            super(
+                    "set_rw",
+                    0,
+                    EMPTY,
+                    Pieces.elements(RemoveWinsSet::value, Operation.Add::new),
+                    Extent.shared(set -> set.live.size()),
+                    "a set in which a remove wins over a concurrent add");
         }
 
         @Override
@@ -262,11 +251,6 @@ public record RemoveWinsSet(
                 state = state.with(entry.getKey(), RemoveWins.NOTHING, entry.getValue());
             }
             return state;
-        }
-
-        @Override
-        public String toString() {
-            return name();
         }
     }
 }

@@ -100,14 +100,6 @@ public record ResettableCounter(OriginTotals totals)
         return totals.sum();
     }
 
-    /// No operation adds more than 64 bits.
-    @Override
-    public Optional<List<Operation>> anew() {
-        return value() instanceof Long sum
-                ? Optional.of(List.of(new Operation.Increment(sum)))
-                : Optional.empty();
-    }
-
     @Override
     public long weight() {
         return Weighed.object(4) + totals.weight();
@@ -140,24 +132,19 @@ public record ResettableCounter(OriginTotals totals)
         return totals.awaitsStability().firsts();
     }
 
-    private static final class Type implements DataType<ResettableCounter, Operation, Effect> {
+    private static final class Type extends DeclaredType<ResettableCounter, Operation, Effect> {
 
         private static final int INCREMENT = 1;
         private static final int RESET = 2;
 
-        @Override
-        public String name() {
-            return "counter_pn";
-        }
-
-        @Override
-        public String meaning() {
-            return "a counter whose reset undoes the increments it has seen";
-        }
-
-        @Override
-        public ResettableCounter empty() {
-            return EMPTY;
+        Type() {
+            super(
+                    "counter_pn",
+                    0,
+                    EMPTY,
+                    Pieces.sum(ResettableCounter::value, Operation.Increment::new, false),
+                    Extent.scalar(),
+                    "a counter whose reset undoes the increments it has seen");
         }
 
         @Override
@@ -212,11 +199,6 @@ public record ResettableCounter(OriginTotals totals)
         @Override
         public ResettableCounter readState(CausalReader in) {
             return new ResettableCounter(OriginTotals.read(in, Codes.Sum.WHOLE));
-        }
-
-        @Override
-        public String toString() {
-            return name();
         }
     }
 }

@@ -559,13 +559,6 @@ public final class ScoredSet implements Crdt<ScoredSet, ScoredSet.Operation, Sco
     }
 
     @Override
-    public Optional<List<Operation>> anew() {
-        var scores = new TreeMap<Bytes, Score>();
-        ranking().forEach(scored -> scores.put(scored.member(), new Score(scored.score())));
-        return Optional.of(List.of(new Operation.Add(scores)));
-    }
-
-    @Override
     public long weight() {
         return Weighed.object(8) + members.weight() + ranks.weight();
     }

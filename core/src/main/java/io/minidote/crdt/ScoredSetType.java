@@ -16,6 +16,8 @@ import io.minidote.crdt.ScoredSet.Seen;
 import io.minidote.crdt.dots.Codes;
 import io.minidote.crdt.dots.OriginTotals;
 import io.minidote.crdt.entries.EntryMap;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,7 +25,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /// The operations and the codec of a [ScoredSet].
-final class ScoredSetType implements DataType<ScoredSet, Operation, Effect> {
+final class ScoredSetType extends DeclaredType<ScoredSet, Operation, Effect> {
 
     /// A condition is encoded as its index in this list.
     private static final List<Condition> CONDITIONS =
@@ -42,20 +44,40 @@ final class ScoredSetType implements DataType<ScoredSet, Operation, Effect> {
     /// it. These bits are a NaN, and no score is a NaN.
     private static final long CONDITIONAL = 0x7FF8_0000_0000_0001L;
 
-    @Override
-    public String name() {
-        return "sorted_set";
+    ScoredSetType() {
+        super(
+                "sorted_set",
+                0,
+                ScoredSet.EMPTY,
+                new Pieces<>(ScoredSetType::pieces, ScoredSetType::operations),
+                Extent.packed(ScoredSet::size, 2 * Extent.ELEMENT),
+                "members in the order of their scores, in which an add wins over a concurrent remove"
+                        + " and increases add to every score that has not seen them");
     }
 
-    @Override
-    public String meaning() {
-        return "members in the order of their scores, in which an add wins over a concurrent remove"
-                + " and increases add to every score that has not seen them";
+    /// Each word is a score followed by its member.
+    private static void pieces(ScoredSet set, Pieces.Sink sink) {
+        var words = new ArrayList<Bytes>(set.size());
+        set.ranking()
+                .forEach(scored -> {
+                    var word = ByteBuffer.allocate(Double.BYTES + scored.member().length());
+                    word.putDouble(scored.score()).put(scored.member().asBuffer());
+                    words.add(Bytes.owning(word.array()));
+                });
+        sink.add(Pieces.Verb.ADD, words);
     }
 
-    @Override
-    public ScoredSet empty() {
-        return ScoredSet.EMPTY;
+    private static List<Operation> operations(
+            Pieces.Verb verb, List<Bytes> words, Pieces.Target target) {
+        var isJoined = verb == Pieces.Verb.ADD;
+        Pieces.require(isJoined || verb == Pieces.Verb.SCORES);
+        var scores = new TreeMap<Bytes, Score>();
+        for (var each = Pieces.some(words).iterator(); each.hasNext(); ) {
+            var word = each.next();
+            var score = new Score((isJoined ? word : each.next()).asBuffer().getDouble(0));
+            scores.put(isJoined ? word.slice(Double.BYTES, word.length()) : word, score);
+        }
+        return List.of(new Operation.Add(scores));
     }
 
     @Override
@@ -154,11 +176,6 @@ final class ScoredSetType implements DataType<ScoredSet, Operation, Effect> {
     }
 
     @Override
-    public boolean isEarlierEffect(Effect effect) {
-        return effectLevel(effect) == 0;
-    }
-
-    @Override
     public int effectLevel(Effect effect) {
         return effect instanceof Effect.Retain
                 ? RETAIN_LEVEL
@@ -166,7 +183,7 @@ final class ScoredSetType implements DataType<ScoredSet, Operation, Effect> {
     }
 
     @Override
-    public boolean isEarlierState(ScoredSet state) {
+    public int stateLevel(ScoredSet state) {
         var earlier = new boolean[] {true};
         state.members()
                 .forEach((_, score) ->
@@ -175,7 +192,7 @@ final class ScoredSetType implements DataType<ScoredSet, Operation, Effect> {
                                         .assigned()
                                         .anyMatch(entry ->
                                                 entry.value().value() instanceof Conditional));
-        return earlier[0];
+        return earlier[0] ? 0 : 1;
     }
 
     @Override
@@ -354,10 +371,5 @@ final class ScoredSetType implements DataType<ScoredSet, Operation, Effect> {
                 in,
                 (member, score) -> all.put(member, MemberScore.NONE, score));
         return all.build();
-    }
-
-    @Override
-    public String toString() {
-        return name();
     }
 }

@@ -498,6 +498,16 @@ public final class Sequence implements Crdt<Sequence, Sequence.Operation, Sequen
     }
 
     @Override
+    public List<Bytes> value(int most) {
+        return slice(0, Math.min(most, size()));
+    }
+
+    @Override
+    public boolean readsSome() {
+        return true;
+    }
+
+    @Override
     public boolean exists() {
         return size() > 0;
     }
@@ -516,14 +526,6 @@ public final class Sequence implements Crdt<Sequence, Sequence.Operation, Sequen
     @Override
     public boolean isUnstable() {
         return !runs.isStable();
-    }
-
-    @Override
-    public Optional<List<Operation>> anew() {
-        return Optional.of(
-                List.of(
-                        Operation.Insert.elements(
-                                0, runs.elements().view(0, Math.toIntExact(size())))));
     }
 
     @Override

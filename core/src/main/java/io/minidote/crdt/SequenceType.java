@@ -25,7 +25,7 @@ import java.util.function.BiFunction;
 import java.util.function.LongFunction;
 
 /// The operations and the codec of a [Sequence].
-final class SequenceType implements DataType<Sequence, Operation, Effect> {
+final class SequenceType extends DeclaredType<Sequence, Operation, Effect> {
 
     private static final int INSERT_FIRST = 1;
     private static final int INSERT_LEFT = 2;
@@ -44,20 +44,21 @@ final class SequenceType implements DataType<Sequence, Operation, Effect> {
 
     private static final int LONGEST_KEPT = 2_048;
 
-    @Override
-    public String name() {
-        return "sequence";
-    }
-
-    @Override
-    public String meaning() {
-        return "a list of elements, or a text of characters, in which concurrent inserts at the"
-                + " same place do not mix";
-    }
-
-    @Override
-    public Sequence empty() {
-        return Sequence.EMPTY;
+    SequenceType() {
+        super(
+                "sequence",
+                0,
+                Sequence.EMPTY,
+                Pieces.one(
+                        Pieces.Verb.ADD,
+                        list -> list.runs().elements().view(0, Math.toIntExact(list.size())),
+                        words -> Operation.Insert.elements(-1, words)),
+                new Extent<>(
+                        Sequence::size,
+                        list -> list.weight() + Extent.ELEMENT * list.size(),
+                        list -> 2 * list.weight() + Extent.ELEMENT * list.size()),
+                "a list of elements, or a text of characters, in which concurrent inserts at the"
+                        + " same place do not mix");
     }
 
     @Override
@@ -182,11 +183,6 @@ final class SequenceType implements DataType<Sequence, Operation, Effect> {
                 || effect instanceof Effect.Reset
                 || effect instanceof Effect.DeleteRanges
                 || effect instanceof Effect.Clear;
-    }
-
-    @Override
-    public boolean isEarlierEffect(Effect effect) {
-        return effectLevel(effect) == 0;
     }
 
     @Override
@@ -333,10 +329,5 @@ final class SequenceType implements DataType<Sequence, Operation, Effect> {
     @Override
     public Sequence readKept(CausalReader in) {
         return Sequence.of(Runs.readLeaves(in));
-    }
-
-    @Override
-    public String toString() {
-        return name();
     }
 }

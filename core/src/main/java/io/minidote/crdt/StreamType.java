@@ -19,7 +19,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /// The operations and the codec of an [EntryStream].
-final class StreamType implements DataType<EntryStream, StreamOperation, StreamEffect> {
+final class StreamType extends DeclaredType<EntryStream, StreamOperation, StreamEffect> {
 
     /// Maximum number of entries of a stream that is kept as bytes. Each use decodes them all.
     private static final int MOST_KEPT = 10;
@@ -38,19 +38,14 @@ final class StreamType implements DataType<EntryStream, StreamOperation, StreamE
     private static final int ACKNOWLEDGE = 12;
     private static final int CLAIM = 13;
 
-    @Override
-    public String name() {
-        return "stream";
-    }
-
-    @Override
-    public String meaning() {
-        return "entries in the order of their ids, for readers and consumer groups";
-    }
-
-    @Override
-    public EntryStream empty() {
-        return EntryStream.EMPTY;
+    StreamType() {
+        super(
+                "stream",
+                1,
+                EntryStream.EMPTY,
+                new Pieces<>(StreamPieces::write, StreamPieces::read),
+                Extent.shared(EntryStream::size),
+                "entries in the order of their ids, for readers and consumer groups");
     }
 
     // --- operations
@@ -196,7 +191,7 @@ final class StreamType implements DataType<EntryStream, StreamOperation, StreamE
     /// A stream with consumers is kept as objects: its bytes lack [StreamGroup.Seen#active].
     @Override
     public int longestKept(EntryStream state) {
-        var longest = state.size() > MOST_KEPT ? 0 : DataType.super.longestKept(state);
+        var longest = state.size() > MOST_KEPT ? 0 : super.longestKept(state);
         return longest > 0 && hasConsumers(state) ? 0 : longest;
     }
 
@@ -210,16 +205,6 @@ final class StreamType implements DataType<EntryStream, StreamOperation, StreamE
     }
 
     // --- compatibility with the previous release
-
-    @Override
-    public boolean isEarlierEffect(StreamEffect effect) {
-        return false;
-    }
-
-    @Override
-    public boolean isEarlierState(EntryStream state) {
-        return state.equals(EntryStream.EMPTY);
-    }
 
     @Override
     public boolean removes(StreamEffect effect) {
@@ -537,10 +522,5 @@ final class StreamType implements DataType<EntryStream, StreamOperation, StreamE
     static StreamGroup.Delivery readDelivery(CausalReader in) {
         return new StreamGroup.Delivery(
                 in.readBytes(), readNumber(in), readNumber(in), in.readTime());
-    }
-
-    @Override
-    public String toString() {
-        return name();
     }
 }

@@ -385,11 +385,6 @@ public record StringValue(Adjusted<Bytes> adjusted, Edits edits)
                 : value().integer();
     }
 
-    @Override
-    public Optional<List<Operation>> anew() {
-        return Optional.of(List.of(new Operation.Assign(value())));
-    }
-
     /// Includes the bytes by which edits will extend the string once they are folded.
     @Override
     public long weight() {

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Optional;
 
 /// The operations and the codec of a [StringValue].
-final class StringValueType implements DataType<StringValue, Operation, Effect> {
+final class StringValueType extends DeclaredType<StringValue, Operation, Effect> {
 
     private static final Optional<Operation> UNDOING = Optional.of(new Operation.Reset());
 
@@ -28,20 +28,28 @@ final class StringValueType implements DataType<StringValue, Operation, Effect> 
     private static final int EDITED = 4;
     private static final int INCREMENT_DECIMAL = 5;
 
-    @Override
-    public String name() {
-        return "string";
+    StringValueType() {
+        super(
+                "string",
+                0,
+                StringValue.EMPTY,
+                new Pieces<>(
+                        (string, sink) -> sink.add(Pieces.Verb.ASSIGN, List.of(string.value())),
+                        StringValueType::operations),
+                new Extent<>(
+                        _ -> 0,
+                        string -> string.edits().isEmpty() ? 0 : 2 * string.weight(),
+                        string -> 2 * string.weight()),
+                "bytes where the newest assignment wins, increments that add to every"
+                        + " assignment that has not seen them, and edits of a part, which are not lost");
     }
 
-    @Override
-    public String meaning() {
-        return "bytes where the newest assignment wins, increments that add to every"
-                + " assignment that has not seen them, and edits of a part, which are not lost";
-    }
-
-    @Override
-    public StringValue empty() {
-        return StringValue.EMPTY;
+    private static List<Operation> operations(
+            Pieces.Verb verb, List<Bytes> words, Pieces.Target target) {
+        Pieces.require(verb == Pieces.Verb.ASSIGN || verb == Pieces.Verb.APPEND);
+        var text = Pieces.only(words);
+        return List.of(
+                verb == Pieces.Verb.ASSIGN ? new Operation.Assign(text) : new Edit.Append(text));
     }
 
     @Override
@@ -206,15 +214,17 @@ final class StringValueType implements DataType<StringValue, Operation, Effect> 
     }
 
     @Override
-    public boolean isEarlierEffect(Effect effect) {
-        return switch (effect) {
-            case Effect.Assign(_, var seen) -> areWhole(seen);
-            case Effect.Reset(var seen) -> areWhole(seen);
-            case Effect.Edited(var edit, _, var seen) ->
-                    edit.isEarlier() && OriginTotals.areWhole(seen);
-            case Effect.Increment _ -> true;
-            case Effect.IncrementDecimal _ -> false;
-        };
+    public int effectLevel(Effect effect) {
+        var isEarlier =
+                switch (effect) {
+                    case Effect.Assign(_, var seen) -> areWhole(seen);
+                    case Effect.Reset(var seen) -> areWhole(seen);
+                    case Effect.Edited(var edit, _, var seen) ->
+                            edit.isEarlier() && OriginTotals.areWhole(seen);
+                    case Effect.Increment _ -> true;
+                    case Effect.IncrementDecimal _ -> false;
+                };
+        return isEarlier ? 0 : 1;
     }
 
     private static boolean areWhole(List<OriginTotals.Seen> seen) {
@@ -222,10 +232,12 @@ final class StringValueType implements DataType<StringValue, Operation, Effect> 
     }
 
     @Override
-    public boolean isEarlierState(StringValue state) {
+    public int stateLevel(StringValue state) {
         return state.adjusted().areWhole()
-                && state.edits().areWhole()
-                && state.edits().furthest() <= Edit.EARLIER_LONGEST;
+                        && state.edits().areWhole()
+                        && state.edits().furthest() <= Edit.EARLIER_LONGEST
+                ? 0
+                : 1;
     }
 
     /// Strings of any length are kept as bytes, because these cost little to copy. A long string
@@ -405,10 +417,5 @@ final class StringValueType implements DataType<StringValue, Operation, Effect> 
             }
         }
         return true;
-    }
-
-    @Override
-    public String toString() {
-        return name();
     }
 }

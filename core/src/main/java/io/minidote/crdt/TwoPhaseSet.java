@@ -15,7 +15,6 @@ import io.minidote.crdt.dots.Stamp;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
 import java.util.SortedSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -174,11 +173,6 @@ public record TwoPhaseSet(DotMap<Bytes> live, PersistentMap<Bytes, TwoPhaseSet.R
     }
 
     @Override
-    public Optional<List<Operation>> anew() {
-        return Optional.of(List.of(new Operation.Add(List.copyOf(value()))));
-    }
-
-    @Override
     public long weight() {
         return Weighed.object(8) + live.weight() + removed.weight();
     }
@@ -188,25 +182,20 @@ public record TwoPhaseSet(DotMap<Bytes> live, PersistentMap<Bytes, TwoPhaseSet.R
         return !live.isEmpty();
     }
 
-    private static final class Type implements DataType<TwoPhaseSet, Operation, Operation> {
+    private static final class Type extends DeclaredType<TwoPhaseSet, Operation, Operation> {
 
         private static final int ADD = 1;
         private static final int REMOVE = 2;
         private static final int RESET = 3;
 
-        @Override
-        public String name() {
-            return "set_2p";
-        }
-
-        @Override
-        public String meaning() {
-            return "a set in which a removed element never comes back";
-        }
-
-        @Override
-        public TwoPhaseSet empty() {
-            return EMPTY;
+        Type() {
+            super(
+                    "set_2p",
+                    0,
+                    EMPTY,
+                    Pieces.elements(TwoPhaseSet::value, Operation.Add::new),
+                    Extent.shared(set -> set.live.size()),
+                    "a set in which a removed element never comes back");
         }
 
         @Override
@@ -265,11 +254,6 @@ public record TwoPhaseSet(DotMap<Bytes> live, PersistentMap<Bytes, TwoPhaseSet.R
                 removed.put(element, Removed.FOR_EVER);
             }
             return new TwoPhaseSet(live, removed.build());
-        }
-
-        @Override
-        public String toString() {
-            return name();
         }
     }
 }

@@ -122,10 +122,10 @@ abstract class CrdtContract<S extends Crdt<S, O, E>, O, E> implements Trial.Mean
     /// While there are members of the first release, nothing is written that they can't read.
     @Test
     void formatsOfTheFirstReleaseAreRecognized() {
-        assertThat(effects()).allMatch(type()::isEarlierEffect);
-        assertThat(laterEffects()).noneMatch(type()::isEarlierEffect);
-        assertThat(type().isEarlierState(state(effects()))).isTrue();
-        assertThat(type().isEarlierState(state(allEffects()))).isEqualTo(!hasLaterStates());
+        assertThat(effects()).allMatch(effect -> type().effectLevel(effect) == 0);
+        assertThat(laterEffects()).noneMatch(effect -> type().effectLevel(effect) == 0);
+        assertThat(type().stateLevel(state(effects())) == 0).isTrue();
+        assertThat(type().stateLevel(state(allEffects())) == 0).isEqualTo(!hasLaterStates());
     }
 
     @Test

@@ -222,10 +222,11 @@ class StringReplicasTest {
     void editsOfLongStringsNeedTheNewFormat() {
         var far = new Edit.SetRange(Edit.EARLIER_LONGEST - 1, Bytes.of("z"));
         var further = new Edit.SetRange(Edit.EARLIER_LONGEST, Bytes.of("z"));
-        assertThat(StringValue.TYPE.isEarlierState(at(far).state)).isTrue();
-        assertThat(StringValue.TYPE.isEarlierState(at(further).state)).isFalse();
-        assertThat(StringValue.TYPE.isEarlierEffect(new Effect.Edited(far, 1, List.of()))).isTrue();
-        assertThat(StringValue.TYPE.isEarlierEffect(new Effect.Edited(further, 1, List.of())))
+        assertThat(StringValue.TYPE.stateLevel(at(far).state) == 0).isTrue();
+        assertThat(StringValue.TYPE.stateLevel(at(further).state) == 0).isFalse();
+        assertThat(StringValue.TYPE.effectLevel(new Effect.Edited(far, 1, List.of())) == 0)
+                .isTrue();
+        assertThat(StringValue.TYPE.effectLevel(new Effect.Edited(further, 1, List.of())) == 0)
                 .isFalse();
     }
 

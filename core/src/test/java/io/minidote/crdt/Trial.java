@@ -10,6 +10,7 @@ import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.dots.Stamp;
+import io.minidote.crdt.pieces.Description;
 import io.minidote.execution.Draft;
 import java.time.Duration;
 import java.time.Instant;
@@ -377,7 +378,8 @@ final class Trial<S extends Crdt<S, O, E>, O, E> {
                 offset ->
                         new Stamp(first.plus(offset), first, VectorClock.EMPTY, new HybridTime(1));
         var draft = new Draft<>(type.empty(), type.empty(), self, stamps::apply);
-        var operations = state.exists() ? state.anew() : Optional.<List<O>>empty();
+        var operations =
+                state.exists() ? Description.copy(type, state, 0) : Optional.<List<O>>empty();
         if (operations.isPresent()) {
             var offset = 0;
             for (var operation : operations.get()) {

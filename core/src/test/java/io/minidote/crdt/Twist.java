@@ -121,11 +121,6 @@ interface Twist<S extends Crdt<S, O, E>, O, E> {
         }
 
         @Override
-        public Optional<List<O>> anew() {
-            return state.anew();
-        }
-
-        @Override
         public Object value() {
             return state.value();
         }
@@ -147,6 +142,29 @@ interface Twist<S extends Crdt<S, O, E>, O, E> {
         @Override
         public String name() {
             return type.name();
+        }
+
+        @Override
+        public Pieces<Twisted<S, O, E>, O> pieces() {
+            var pieces = type.pieces();
+            return new Pieces<>(
+                    (twisted, sink) -> pieces.writer().accept(twisted.state(), sink),
+                    pieces.reader());
+        }
+
+        @Override
+        public Extent<Twisted<S, O, E>> extent() {
+            return Extent.scalar();
+        }
+
+        @Override
+        public int effectLevel(E effect) {
+            return type.effectLevel(effect);
+        }
+
+        @Override
+        public int stateLevel(Twisted<S, O, E> state) {
+            return type.stateLevel(state.state());
         }
 
         @Override

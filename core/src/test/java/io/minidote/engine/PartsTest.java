@@ -9,6 +9,7 @@ import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Field;
 import io.minidote.crdt.RecursiveResetMap;
 import io.minidote.crdt.StringValue;
+import io.minidote.crdt.pieces.Description;
 import io.minidote.engine.Cluster.Machine;
 import io.minidote.execution.PointInTimeReplay;
 import io.minidote.membership.Release;
@@ -84,7 +85,9 @@ class PartsTest {
                     if (weight > 0) {
                         writing.copies(weight);
                     }
-                    for (var operation : writing.read(FROM.map()).anew().orElseThrow()) {
+                    for (var operation :
+                            Description.copy(FROM.map().type(), writing.read(FROM.map()), 0)
+                                    .orElseThrow()) {
                         var _ = writing.update(TO.map(), operation);
                     }
                     var _ = writing.update(FROM.map(), new RecursiveResetMap.Operation.Reset());

@@ -5,8 +5,8 @@ import io.minidote.base.Excerpt;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.DataTypes;
+import io.minidote.crdt.Extent;
 import io.minidote.crdt.Key;
-import io.minidote.crdt.PartialValue;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
 import java.util.stream.Collectors;
@@ -98,7 +98,7 @@ final class ObjectName {
         var json = json();
         json.set("value", Values.of(state, most));
         if (most != Values.ALL) {
-            json.put("size", PartialValue.size(state));
+            json.put("size", Extent.elements(state));
         }
         return json;
     }

@@ -2,8 +2,8 @@ package io.minidote.http;
 
 import io.minidote.base.Bytes;
 import io.minidote.crdt.Crdt;
+import io.minidote.crdt.Extent;
 import io.minidote.crdt.Field;
-import io.minidote.crdt.PartialValue;
 import java.math.BigInteger;
 import java.util.Collection;
 import java.util.Map;
@@ -26,8 +26,8 @@ final class Values {
     ///
     /// @param most the maximum number of elements of a set, list or map
     static JsonNode of(Crdt<?, ?, ?> state, int most) {
-        RequestMemory.takeForReply(Json.OBJECT + PartialValue.heap(state, most));
-        var value = PartialValue.of(state, most);
+        RequestMemory.takeForReply(Json.OBJECT + Extent.ofValue(state, most));
+        var value = state.value(most);
         return value instanceof Bytes && !state.exists()
                 ? Json.MAPPER.getNodeFactory().nullNode()
                 : of(value, most);

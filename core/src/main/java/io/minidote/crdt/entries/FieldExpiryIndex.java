@@ -48,6 +48,11 @@ public record FieldExpiryIndex(ByteTree dues, long hidden) implements Weighed {
         return count(millis) - count(LEFT_OVER);
     }
 
+    /// Number of strings with an expiry that are not hidden.
+    public int running() {
+        return count(Long.MAX_VALUE - 1) - count(Math.max(hidden, LEFT_OVER));
+    }
+
     /// The same index, hiding the fields that have expired by then.
     public FieldExpiryIndex hiding(long millis) {
         return new FieldExpiryIndex(dues, millis);

@@ -17,7 +17,7 @@ final class DistinctNames {
 
     private final Map<ReplicaId, Ranges> ranges = new TreeMap<>();
 
-    /// EntryUndo of inserts of several elements.
+    /// Ranges of inserts of several elements.
     private final List<Names> parts = new ArrayList<>();
 
     void add(Names names) {

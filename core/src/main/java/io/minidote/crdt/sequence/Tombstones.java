@@ -24,7 +24,7 @@ final class Tombstones extends RunNode {
     /// next. The changed run lies in the middle of a leaf.
     static final int OPENED = RunLeaf.MOST_RUNS * 3 / 2;
 
-    /// EntryUndo that were compressed on their own: each is a number of runs and their code.
+    /// Blocks that were compressed on their own: each is a number of runs and their code.
     private final Bytes parts;
 
     private final ReplicaNumbers numbers;

@@ -1,8 +1,8 @@
 package io.minidote.migration.backup;
 
 import io.minidote.client.SlotOwner;
+import io.minidote.crdt.pieces.Piece;
 import io.minidote.doors.redis.backup.Part;
-import io.minidote.doors.redis.backup.Piece;
 import io.minidote.migration.load.NeededRoom;
 import java.io.IOException;
 import java.math.BigInteger;

@@ -2,8 +2,8 @@ package io.minidote.migration.backup;
 
 import io.minidote.client.RespConnection;
 import io.minidote.client.Target;
+import io.minidote.crdt.pieces.Piece;
 import io.minidote.doors.redis.backup.Part;
-import io.minidote.doors.redis.backup.Piece;
 import io.minidote.migration.load.Capacity;
 import java.io.IOException;
 import java.util.ArrayList;

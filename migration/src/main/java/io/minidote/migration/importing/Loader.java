@@ -1,8 +1,8 @@
 package io.minidote.migration.importing;
 
+import io.minidote.crdt.Pieces;
 import io.minidote.doors.redis.rdb.Item;
 import io.minidote.doors.redis.rdb.RdbValue;
-import io.minidote.doors.redis.rdb.Slice;
 import io.minidote.migration.importing.Load.Existing;
 import io.minidote.migration.importing.Position.Phase;
 import io.minidote.migration.load.Progress;
@@ -221,7 +221,7 @@ final class Loader extends Destination {
             }
         }
         if (item instanceof Item.Data data
-                ? data.slice().kind() != Slice.Kind.SKIPPED && !owned.get(Slots.of(data.key()))
+                ? data.piece().verb() != Pieces.Verb.SKIPPED && !owned.get(Slots.of(data.key()))
                 : command(item).equals("RESTORE-ASKING")) {
             throw Sources.resharded(load.sources.servers().get(source));
         }

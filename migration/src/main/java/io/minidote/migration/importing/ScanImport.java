@@ -8,7 +8,6 @@ import io.minidote.doors.redis.rdb.CommandReader;
 import io.minidote.doors.redis.rdb.Item;
 import io.minidote.doors.redis.rdb.RdbInput;
 import io.minidote.doors.redis.rdb.RedisPayload;
-import io.minidote.doors.redis.rdb.Slice;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -101,7 +100,7 @@ final class ScanImport {
             var time = CommandReader.line(in);
             var length = CommandReader.line(in);
             var millis = time.startsWith("-") ? Item.NEVER : number(in, time);
-            var slices =
+            var pieces =
                     Item.ofKey(
                             at.database(),
                             bytes(key),
@@ -111,8 +110,8 @@ final class ScanImport {
             var error = length.startsWith("-") ? length : time;
             var isRefused = error.startsWith("-");
             if (isRefused) {
-                slices.accept(
-                        Slice.skipped(
+                pieces.accept(
+                        Item.reason(
                                 String.valueOf(
                                         source.refusal("the key", error.substring(1))
                                                 .getMessage())));
@@ -122,8 +121,8 @@ final class ScanImport {
             }
             if (isRefused || millis < Item.NEVER) { // or deleted since the SCAN, and created again
                 in.skip(size);
-            } else if (!RedisPayload.read(in, size, destination.capacity.sizes(), slices)) {
-                slices.accept(Slice.skipped("Minidote lacks its type"));
+            } else if (!RedisPayload.read(in, size, destination.capacity.sizes(), pieces)) {
+                pieces.accept(Item.reason("Minidote lacks its type"));
             }
             in.skip(2);
         }

@@ -8,9 +8,13 @@ import io.minidote.crdt.Deletions;
 import io.minidote.crdt.Field;
 import io.minidote.crdt.GrowOnlyMap;
 import io.minidote.crdt.Key;
+import io.minidote.crdt.Pieces;
 import io.minidote.crdt.Prepared;
 import io.minidote.crdt.RecursiveResetMap;
 import io.minidote.crdt.TwoPhaseSet;
+import io.minidote.crdt.dots.Sums;
+import io.minidote.crdt.pieces.Piece;
+import io.minidote.doors.redis.data.Arrivals;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.replica.RefusalCode;
 import io.minidote.replica.Writing;
@@ -56,7 +60,7 @@ final class Clearing {
                             new Key<>(bucket, key, Deletions.TYPE), Deletions.Operation.DELETE);
         }
         for (var type : writing.types(bucket, key)) {
-            empty(List.of(new Field<>(Bytes.EMPTY, type)), read(type));
+            empty(Piece.root(type), read(type));
         }
         return outcome;
     }
@@ -67,7 +71,7 @@ final class Clearing {
 
     /// A refused decrement makes the replica request the missing rights from the others.
     private Answer adjust(BigInteger value) {
-        var difference = value.subtract(Pieces.wide(read(BoundedCounter.TYPE).value()));
+        var difference = value.subtract(Sums.wide(read(BoundedCounter.TYPE).value()));
         if (difference.signum() == 0) {
             return Answer.OK;
         }
@@ -105,9 +109,9 @@ final class Clearing {
         switch (state) {
             case TwoPhaseSet _ -> {}
             case GrowOnlyMap map ->
-                    map.names().forEach(field -> empty(Pieces.inside(path, field), map.get(field)));
+                    map.names().forEach(field -> empty(Piece.inside(path, field), map.get(field)));
             case RecursiveResetMap map when path.size() > 1 || bans(map) ->
-                    map.names().forEach(field -> empty(Pieces.inside(path, field), map.get(field)));
+                    map.names().forEach(field -> empty(Piece.inside(path, field), map.get(field)));
             default -> path.getLast().type().reset().ifPresent(reset -> reset(path, reset));
         }
     }
@@ -115,7 +119,7 @@ final class Clearing {
     private void reset(List<Field<?, ?, ?>> path, Object reset) {
         outcome =
                 room > 0
-                        ? Operations.run(writing, bucket, key, Operations.along(path, reset))
+                        ? Arrivals.run(writing, bucket, key, Piece.along(path, reset))
                         : Imports.MORE;
         room -= bucket.length() + key.length() + Piece.bytes(path);
     }

@@ -6,15 +6,15 @@ import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Crdt;
-import io.minidote.crdt.DataType;
 import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Field;
 import io.minidote.crdt.Key;
+import io.minidote.crdt.Pieces;
 import io.minidote.crdt.Prepared;
 import io.minidote.crdt.dots.Stamp;
-import io.minidote.doors.redis.data.Slices;
+import io.minidote.doors.redis.data.Arrivals;
 import io.minidote.doors.redis.rdb.Item;
-import io.minidote.doors.redis.rdb.Slice;
+import io.minidote.doors.redis.rdb.RdbValue;
 import io.minidote.membership.Upgrade;
 import io.minidote.state.Objects;
 import io.minidote.state.ObjectsBuilder;
@@ -57,15 +57,18 @@ public final class ImportSize {
             endKey();
         }
         for (var piece : part.pieces()) {
-            for (var change : Operations.of(piece)) {
+            for (var change : piece.changes(Pieces.Target.ANY)) {
                 if (!apply(bucket, key, change)) {
                     return false;
                 }
             }
         }
+        return expires == 0 || expire(bucket, key, expires);
+    }
+
+    private boolean expire(Bytes bucket, Bytes key, long expires) {
         var life = new Expiry.Operation.ExpireAt(Math.min(expires, Expiry.LATEST));
-        return expires == 0
-                || apply(bucket, key, new Field<>(Bytes.EMPTY, Expiry.TYPE).change(life));
+        return apply(bucket, key, new Field<>(Bytes.EMPTY, Expiry.TYPE).change(life));
     }
 
     /// Adds an item of an import, unless it is a command or has expired by `now`. A large key is
@@ -73,34 +76,25 @@ public final class ImportSize {
     public void add(Item item, long now) {
         if (!(item
                         instanceof
-                        Item.Data(var database, var key, var expires, var continues, var slice))
+                        Item.Data(var database, var key, var expires, var continues, var piece))
+                || piece.verb() == Pieces.Verb.SKIPPED
                 || (expires != Item.NEVER && expires <= now)) {
             return;
         }
         if (!continues) {
             endKey();
-        } else if (slice.kind().compareTo(Slice.Kind.ENTRIES) <= 0) {
+        } else if (RdbValue.Kind.of(piece).compareTo(RdbValue.Kind.ENTRIES) <= 0) {
             var weight = open.values().stream().mapToLong(Crdt::weight).sum();
             if (weight >= BATCH_BYTES) {
                 endKey();
                 endBatch();
             }
         }
-        var sink =
-                new Slices.Sink() {
-                    @Override
-                    public <S extends Crdt<S, O, E>, O, E> void update(
-                            DataType<S, O, E> type, O operation) {
-                        apply(
-                                Bytes.of(database),
-                                key,
-                                new Field<>(Bytes.EMPTY, type).change(operation));
-                    }
-                };
-        Slices.operations(slice, now, Upgrade.LEVEL, sink);
+        var bucket = Bytes.of(database);
+        Arrivals.fromRedis(piece, new Pieces.Target(Upgrade.LEVEL, now))
+                .forEach(change -> apply(bucket, key, change));
         if (expires != Item.NEVER && !continues) {
-            sink.update(
-                    Expiry.TYPE, new Expiry.Operation.ExpireAt(Math.min(expires, Expiry.LATEST)));
+            expire(bucket, key, expires);
         }
     }
 

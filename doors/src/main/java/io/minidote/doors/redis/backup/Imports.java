@@ -5,13 +5,16 @@ import static io.minidote.doors.redis.command.CommandGroup.MINIDOTE;
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
 import io.minidote.crdt.BoundedCounter;
+import io.minidote.crdt.Pieces;
 import io.minidote.crdt.TwoPhaseSet;
+import io.minidote.crdt.pieces.Piece;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.command.Fact;
 import io.minidote.doors.redis.command.KeyAccess;
 import io.minidote.doors.redis.command.Keys;
 import io.minidote.doors.redis.command.Request;
+import io.minidote.doors.redis.data.Arrivals;
 import io.minidote.doors.redis.data.Lifetimes;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.replica.Writing;
@@ -134,11 +137,6 @@ public final class Imports {
                                     piece.words().size(),
                                     Errors.shortened(piece.words().toString())));
         }
-        for (var change : Operations.of(piece)) {
-            if (Operations.run(writing, bucket, key, change) instanceof Answer.Failure failure) {
-                return failure;
-            }
-        }
-        return Answer.OK;
+        return Arrivals.run(writing, bucket, key, piece.changes(Pieces.Target.ANY));
     }
 }

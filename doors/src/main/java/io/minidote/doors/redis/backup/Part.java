@@ -5,10 +5,13 @@ import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
 import io.minidote.codec.Seal;
+import io.minidote.crdt.BoundedCounter;
 import io.minidote.crdt.StringValue;
+import io.minidote.crdt.pieces.Piece;
 import io.minidote.doors.redis.data.Payload;
 import java.math.BigInteger;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
@@ -26,9 +29,13 @@ public record Part(boolean continues, List<Piece> pieces) {
     /// The writer carries out a part of this size in a few milliseconds.
     private static final long USUAL_BYTES = 1 << 20;
 
-    /// The whole value of a key.
+    /// The whole value of a key. A `counter_b` comes first, because the start of a key decides its
+    /// value.
     public static Part of(List<Payload.Item<?, ?, ?>> items) {
-        return new Part(false, Pieces.of(items));
+        var pieces = new ArrayList<Piece>();
+        items.forEach(item -> item.describe(pieces::add));
+        pieces.sort(Comparator.comparing(piece -> piece.type() != BoundedCounter.TYPE));
+        return new Part(false, pieces);
     }
 
     /// Whether data is that of [#write], so that further parts of its key may follow.
@@ -54,7 +61,7 @@ public record Part(boolean continues, List<Piece> pieces) {
                         && Payload.read(data)
                                 instanceof Decoded.Value<List<Payload.Item<?, ?, ?>>>(var items)
                 ? Optional.of(of(items))
-                        .filter(part -> part.pieces.stream().allMatch(Operations::isValid))
+                        .filter(part -> part.pieces.stream().allMatch(Piece::isValid))
                 : Optional.empty();
     }
 

@@ -5,10 +5,11 @@ import static io.minidote.doors.redis.command.CommandGroup.GENERIC;
 import io.minidote.base.Bytes;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
+import io.minidote.crdt.Extent;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.Prepared;
+import io.minidote.crdt.pieces.Description;
 import io.minidote.doors.heap.FreeHeap;
-import io.minidote.doors.heap.ObjectSize;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Command.Manner;
 import io.minidote.doors.redis.command.Databases;
@@ -154,8 +155,8 @@ public final class Copies {
     /// @param from the key of the other object
     public static <S extends Crdt<S, O, E>, O, E> Answer make(
             Writing writing, S value, Key<S, O, E> copy, Bytes from) {
-        FreeHeap.require(ObjectSize.ofCopy(value));
-        var operations = value.anew(writing.level());
+        FreeHeap.require(Extent.ofCopy(value));
+        var operations = Description.copy(copy.type(), value, writing.level());
         if (operations.isEmpty()) {
             return notCopied(copy.type(), from);
         }

@@ -5,9 +5,11 @@ import static io.minidote.doors.redis.command.CommandGroup.GENERIC;
 import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
 import io.minidote.crdt.Crdt;
+import io.minidote.crdt.Extent;
 import io.minidote.crdt.Key;
+import io.minidote.crdt.Pieces;
+import io.minidote.crdt.pieces.Piece;
 import io.minidote.doors.heap.FreeHeap;
-import io.minidote.doors.heap.ObjectSize;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Command.Manner;
 import io.minidote.doors.redis.command.Errors;
@@ -19,7 +21,6 @@ import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.rdb.RedisPayload;
-import io.minidote.doors.redis.rdb.Slice;
 import io.minidote.replica.Writing;
 import java.util.ArrayList;
 import java.util.List;
@@ -74,7 +75,7 @@ public final class Dumps {
     private static <S extends Crdt<S, O, E>, O, E> Payload.Item<S, O, E> item(
             ReadContext context, Key<S, O, E> key) {
         var object = context.read(key);
-        FreeHeap.require(2 * ObjectSize.ofCopy(object));
+        FreeHeap.require(2 * Extent.ofCopy(object));
         return new Payload.Item<>(key.type(), object);
     }
 
@@ -173,14 +174,14 @@ public final class Dumps {
 
     /// Restores a payload of Redis.
     private static Answer restore(
-            Writing writing, Request request, List<Slice> slices, Lifetimes.Life life) {
-        if (slices.getLast().kind() == Slice.Kind.SKIPPED) {
-            return Answer.error("Bad data format: " + slices.getLast().words().getFirst());
+            Writing writing, Request request, List<Piece> pieces, Lifetimes.Life life) {
+        if (pieces.getLast().verb() == Pieces.Verb.SKIPPED) {
+            return Answer.error("Bad data format: " + pieces.getLast().words().getFirst());
         }
         var bucket = request.bucket();
         var key = request.word(1);
-        for (var i = 0; i < slices.size(); i++) {
-            if (Slices.write(writing, bucket, key, slices.get(i), i > 0)
+        for (var i = 0; i < pieces.size(); i++) {
+            if (Arrivals.fromRedis(writing, bucket, key, pieces.get(i), i > 0)
                     instanceof Answer.Failure failure) {
                 return failure;
             }

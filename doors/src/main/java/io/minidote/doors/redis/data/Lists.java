@@ -8,7 +8,6 @@ import io.minidote.crdt.Sequence;
 import io.minidote.crdt.Sequence.Effect;
 import io.minidote.crdt.Sequence.Operation;
 import io.minidote.doors.heap.FreeHeap;
-import io.minidote.doors.heap.ObjectSize;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Command.Manner;
 import io.minidote.doors.redis.command.Errors;
@@ -231,7 +230,12 @@ public final class Lists {
     }
 
     static List<Bytes> slice(Sequence list, long from, long to) {
-        FreeHeap.require(ObjectSize.ofElements(list, to - from));
+        FreeHeap.require(
+                to - from < 2
+                        ? 0
+                        : Sequence.TYPE.extent().value().applyAsLong(list)
+                                / list.size()
+                                * (to - from));
         return list.slice(from, to);
     }
 

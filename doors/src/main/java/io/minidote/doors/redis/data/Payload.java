@@ -15,10 +15,13 @@ import io.minidote.crdt.DataTypes;
 import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Prepared;
 import io.minidote.crdt.dots.Stamp;
+import io.minidote.crdt.pieces.Description;
+import io.minidote.crdt.pieces.Piece;
 import io.minidote.doors.heap.FreeHeap;
 import io.minidote.execution.Draft;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /// The content of a key as bytes for a client: a checksum, the version, and each object in its
 /// usual encoding. Each object is created anew from its value, so equal values give equal bytes at
@@ -69,7 +72,11 @@ public final class Payload {
 
         /// A new object with the same value; empty if the type has no operations for that.
         public Optional<Item<S, O, E>> anew() {
-            return state.anew().flatMap(operations -> of(type, operations));
+            return Description.copy(type, state, 0).flatMap(operations -> of(type, operations));
+        }
+
+        public void describe(Consumer<Piece> pieces) {
+            Description.of(type, state, pieces);
         }
 
         private void write(CausalWriter out) {

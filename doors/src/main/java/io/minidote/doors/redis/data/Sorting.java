@@ -4,13 +4,13 @@ import io.minidote.base.Bytes;
 import io.minidote.crdt.AddWinsSet;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
+import io.minidote.crdt.Extent;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.ScoredSet;
 import io.minidote.crdt.ScoredSet.Scored;
 import io.minidote.crdt.Sequence;
 import io.minidote.doors.heap.FreeHeap;
 import io.minidote.doors.heap.HeapMeter;
-import io.minidote.doors.heap.ObjectSize;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Command.Manner;
 import io.minidote.doors.redis.command.CommandGroup;
@@ -326,7 +326,7 @@ public final class Sorting {
             return Optional.of(List.of());
         }
         DataType<?, ?, ?> type = shown.get();
-        FreeHeap.require(ObjectSize.ofValue(object(context, request, type)));
+        FreeHeap.require(Extent.ofValue(object(context, request, type)));
         if (type == Sequence.TYPE) {
             return Optional.of(
                     context.read(new Key<>(request.bucket(), key, Sequence.TYPE)).value());

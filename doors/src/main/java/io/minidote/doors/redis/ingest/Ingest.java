@@ -19,8 +19,8 @@ import io.minidote.doors.redis.command.Fact;
 import io.minidote.doors.redis.command.Keys;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
+import io.minidote.doors.redis.data.Arrivals;
 import io.minidote.doors.redis.data.Lifetimes;
-import io.minidote.doors.redis.data.Slices;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.rdb.Item;
 import io.minidote.replica.Writing;
@@ -261,14 +261,15 @@ public final class Ingest {
         skipped.add(Items.name(item) + ": " + why);
     }
 
-    /// Each slice sets the expiry, so a key that expires between two slices leaves no rest.
+    /// Each piece sets the expiry, so a key that expires between two pieces leaves no rest.
     private static Answer write(Writing writing, Item.Data data) {
         var expires = data.expires() != Item.NEVER;
         if (expires && data.expires() <= writing.expiredUpTo()) {
             return Answer.OK;
         }
         var bucket = Databases.bucket(data.database());
-        var answer = Slices.write(writing, bucket, data.key(), data.slice(), data.continues());
+        var answer =
+                Arrivals.fromRedis(writing, bucket, data.key(), data.piece(), data.continues());
         return answer instanceof Answer.Failure
                 ? answer
                 : Lifetimes.give(

@@ -3,12 +3,13 @@ package io.minidote.doors.redis.ingest;
 import io.minidote.base.ByteReader;
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
+import io.minidote.crdt.Pieces;
 import io.minidote.doors.heap.FreeHeap;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.CommandTable;
 import io.minidote.doors.redis.command.Trait;
 import io.minidote.doors.redis.rdb.Item;
-import io.minidote.doors.redis.rdb.Slice;
+import io.minidote.doors.redis.rdb.RdbValue.Kind;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -16,17 +17,15 @@ import java.util.Optional;
 /// Items as the bytes of MINIDOTE.INGEST APPLY, and in messages.
 public final class Items {
 
-    /// Each item begins with this tag, or with the number of its slice's kind.
+    /// Each item begins with this tag, or with the number of its piece's kind.
     private static final int CALL = 255;
-
-    private static final List<Slice.Kind> KINDS = List.of(Slice.Kind.values());
 
     private static final int SHOWN_BYTES = 128;
 
     private Items() {}
 
     public static void write(Item item, ByteWriter out) {
-        out.writeByte(item instanceof Item.Data data ? KINDS.indexOf(data.slice().kind()) : CALL);
+        out.writeByte(item instanceof Item.Data data ? Kind.of(data.piece()).ordinal() : CALL);
         out.writeSigned(item.database());
         out.writeVarint(item.words().size());
         for (var word : item.words()) {
@@ -43,7 +42,7 @@ public final class Items {
         var tag = in.readByte() & 0xff;
         var database = in.readSigned();
         var count = in.readCount("words");
-        if (count == 0 || (tag != CALL && tag >= KINDS.size())) {
+        if (count == 0 || (tag != CALL && tag >= Kind.ALL.size())) {
             throw in.malformed(in.position(), "an item", "no words or an unknown tag");
         }
         FreeHeap.toList(count);
@@ -58,7 +57,7 @@ public final class Items {
                         in.readBytes(),
                         in.readSigned(),
                         in.readBoolean(),
-                        new Slice(KINDS.get(tag), List.of(words)));
+                        Kind.ALL.get(tag).piece(List.of(words)));
     }
 
     /// The reason why no node with these commands and databases takes an item.
@@ -68,7 +67,7 @@ public final class Items {
                     "the node has %d databases; raise the setting databases".formatted(databases));
         }
         if (item instanceof Item.Data data) {
-            return data.slice().kind() == Slice.Kind.SKIPPED
+            return data.piece().verb() == Pieces.Verb.SKIPPED
                     ? Optional.of(item.words().getFirst().text())
                     : Optional.empty();
         }

@@ -10,6 +10,7 @@ import io.minidote.crdt.StreamEffect;
 import io.minidote.crdt.StreamGroup;
 import io.minidote.crdt.StreamId;
 import io.minidote.crdt.StreamOperation;
+import io.minidote.crdt.pieces.Description;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
@@ -84,7 +85,7 @@ final class Replay {
         }
         var due = Lifetimes.due(ReadContext.of(writing), request.bucket(), request.word(1));
         var copy = new ArrayList<StreamOperation>(List.of(new StreamOperation.Reset()));
-        for (var operation : stream.anew().orElseThrow()) {
+        for (var operation : Description.copy(EntryStream.TYPE, stream, 0).orElseThrow()) {
             copy.add(
                     operation instanceof StreamOperation.SetLast(var last, var added)
                                     && last.compareTo(id) > 0

@@ -1,10 +1,10 @@
 package io.minidote.doors.redis.protocol;
 
 import io.minidote.base.Bytes;
+import io.minidote.crdt.Extent;
 import io.minidote.crdt.Field;
 import io.minidote.crdt.StringValue;
 import io.minidote.doors.heap.FreeHeap;
-import io.minidote.doors.heap.ObjectSize;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.math.BigInteger;
@@ -130,7 +130,7 @@ public final class RespWriter {
             case Answer.Tuples(var tuples) -> writeTuples(tuples, protocol);
             case Answer.Value(var state) -> {
                 if (!(state instanceof StringValue)) {
-                    FreeHeap.require(ObjectSize.ofValue(state));
+                    FreeHeap.require(Extent.ofValue(state));
                 }
                 var value = state.value();
                 if (value instanceof Bytes && !state.exists()) {

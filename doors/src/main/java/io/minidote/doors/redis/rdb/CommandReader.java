@@ -70,8 +70,8 @@ public final class CommandReader {
                         database,
                         words.size() > 1 ? words.get(1) : Bytes.EMPTY,
                         total - longest < LONGEST_LINE
-                                ? Slice.tooLong("a value", longest)
-                                : Slice.tooLong("a command", total));
+                                ? RdbValue.tooLong("a value", longest)
+                                : RdbValue.tooLong("a command", total));
     }
 
     private @Nullable Item interpret(List<Bytes> words) {

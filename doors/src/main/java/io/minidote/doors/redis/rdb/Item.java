@@ -1,10 +1,11 @@
 package io.minidote.doors.redis.rdb;
 
 import io.minidote.base.Bytes;
+import io.minidote.crdt.pieces.Piece;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// A unit of the data of a Redis: a slice of a key, or a command that changes data.
+/// A unit of the data of a Redis: a piece of a key, or a command that changes data.
 public sealed interface Item {
 
     /// The value of `expires` for a key without an expiry.
@@ -20,11 +21,11 @@ public sealed interface Item {
     }
 
     /// @param expires in milliseconds since 1970
-    record Data(long database, Bytes key, long expires, boolean continues, Slice slice)
+    record Data(long database, Bytes key, long expires, boolean continues, Piece piece)
             implements Item {
         @Override
         public List<Bytes> words() {
-            return slice.words();
+            return piece.words();
         }
     }
 
@@ -37,17 +38,22 @@ public sealed interface Item {
 
     /// Reports data that is not imported.
     static Item skipped(long database, Bytes key, String why) {
-        return new Data(database, key, NEVER, false, Slice.skipped(why));
+        return new Data(database, key, NEVER, false, reason(why));
     }
 
-    /// Turns the slices of one key into items.
-    static Consumer<Slice> ofKey(long database, Bytes key, long expires, Consumer<Item> items) {
+    /// Ends the pieces of a value that is not imported.
+    static Piece reason(String why) {
+        return RdbValue.Kind.SKIPPED.piece(List.of(Bytes.of(why)));
+    }
+
+    /// Turns the pieces of one key into items.
+    static Consumer<Piece> ofKey(long database, Bytes key, long expires, Consumer<Item> items) {
         return new Consumer<>() {
             private boolean continues;
 
             @Override
-            public void accept(Slice slice) {
-                items.accept(new Data(database, key, expires, continues, slice));
+            public void accept(Piece piece) {
+                items.accept(new Data(database, key, expires, continues, piece));
                 continues = true;
             }
         };

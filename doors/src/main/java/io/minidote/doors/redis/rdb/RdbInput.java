@@ -192,7 +192,7 @@ public final class RdbInput {
     Bytes string(int longest) throws IOException {
         var string = stringUpTo(longest);
         if (string == null) {
-            throw bad(Slice.tooLong("a name or a packed collection", skippedLength));
+            throw bad(RdbValue.tooLong("a name or a packed collection", skippedLength));
         }
         return string;
     }

@@ -5,7 +5,7 @@ import io.minidote.crdt.StreamId;
 import io.minidote.crdt.stream.StreamProducers;
 import io.minidote.crdt.stream.StreamProducers.Figure;
 import io.minidote.doors.heap.FreeHeap;
-import io.minidote.doors.redis.rdb.Slice.Kind;
+import io.minidote.doors.redis.rdb.RdbValue.Kind;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;

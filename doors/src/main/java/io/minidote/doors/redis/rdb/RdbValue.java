@@ -1,25 +1,75 @@
 package io.minidote.doors.redis.rdb;
 
 import io.minidote.base.Bytes;
-import io.minidote.doors.redis.rdb.Slice.Kind;
+import io.minidote.crdt.AddWinsSet;
+import io.minidote.crdt.DataType;
+import io.minidote.crdt.EntryStream;
+import io.minidote.crdt.Field;
+import io.minidote.crdt.Pieces.Verb;
+import io.minidote.crdt.RecursiveResetMap;
+import io.minidote.crdt.ScoredSet;
+import io.minidote.crdt.Sequence;
+import io.minidote.crdt.StringValue;
+import io.minidote.crdt.pieces.Piece;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the value of one key, and passes it on in slices.
+/// Reads the value of one key, and passes it on in pieces.
 public final class RdbValue {
 
     /// @param word maximum bytes of a string or element; a value with a longer one is skipped
-    /// @param slice the weight at which a slice ends: the bytes of its words, and [#WORD_WEIGHT]
+    /// @param piece the weight at which a piece ends: the bytes of its words, and [#WORD_WEIGHT]
     ///   for each
-    public record Sizes(int word, long slice) {
+    public record Sizes(int word, long piece) {
 
         /// Maximum bytes of a name or a packed collection.
         int structure() {
             return Math.max(word, 64 << 20);
+        }
+    }
+
+    /// The pieces that values of Redis become. MINIDOTE.INGEST names them by their ordinals, so new
+    /// ones go to the end.
+    public enum Kind {
+        STRING(StringValue.TYPE, Verb.ASSIGN),
+        LIST(Sequence.TYPE, Verb.ADD),
+        SET(AddWinsSet.TYPE, Verb.ADD),
+        SORTED_SET(ScoredSet.TYPE, Verb.SCORES),
+        HASH(RecursiveResetMap.TYPE, Verb.FIELDS),
+        EXPIRING_HASH(RecursiveResetMap.TYPE, Verb.EXPIRING_FIELDS),
+        ENTRIES(EntryStream.TYPE, Verb.ENTRIES),
+        LAST_ID(EntryStream.TYPE, Verb.LAST_ID),
+        GROUP(EntryStream.TYPE, Verb.GROUPS),
+        CONSUMER(EntryStream.TYPE, Verb.CONSUMERS),
+        PENDING(EntryStream.TYPE, Verb.PENDING),
+        SKIPPED(StringValue.TYPE, Verb.SKIPPED);
+
+        public static final List<Kind> ALL = List.of(values());
+
+        private final List<Field<?, ?, ?>> path;
+        private final Verb verb;
+
+        Kind(DataType<?, ?, ?> type, Verb verb) {
+            path = Piece.root(type);
+            this.verb = verb;
+        }
+
+        public Piece piece(List<Bytes> words) {
+            return new Piece(path, verb, words);
+        }
+
+        public static Kind of(Piece piece) {
+            for (var kind : ALL) {
+                if (kind.verb == piece.verb() && kind.path.getFirst().type() == piece.type()) {
+                    return kind;
+                }
+            }
+            throw new IllegalArgumentException("no value of Redis has the piece " + piece);
         }
     }
 
@@ -30,7 +80,7 @@ public final class RdbValue {
 
     private final RdbInput in;
     private final Sizes sizes;
-    private final Consumer<Slice> slices;
+    private final Consumer<Piece> pieces;
 
     private Kind kind = Kind.STRING;
     private List<Bytes> words = new ArrayList<>();
@@ -42,22 +92,22 @@ public final class RdbValue {
     /// The length of the longest word beyond the limit.
     private long longest;
 
-    private RdbValue(RdbInput in, Sizes sizes, Consumer<Slice> slices) {
+    private RdbValue(RdbInput in, Sizes sizes, Consumer<Piece> pieces) {
         this.in = in;
         this.sizes = sizes;
-        this.slices = slices;
+        this.pieces = pieces;
     }
 
-    /// An empty collection has no slices.
+    /// An empty collection has no pieces.
     ///
     /// @return false if the type is unknown; then nothing was read
-    static boolean read(RdbInput in, int type, Sizes sizes, Consumer<Slice> slices)
+    static boolean read(RdbInput in, int type, Sizes sizes, Consumer<Piece> pieces)
             throws IOException {
-        var value = new RdbValue(in, sizes, slices);
+        var value = new RdbValue(in, sizes, pieces);
         var isKnown = value.read(type);
-        value.endSlice();
+        value.endPiece();
         if (value.unfit != null) {
-            slices.accept(Slice.skipped(value.unfit));
+            pieces.accept(Item.reason(value.unfit));
         }
         return isKnown;
     }
@@ -196,7 +246,7 @@ public final class RdbValue {
         }
     }
 
-    // --- words and slices
+    // --- words and pieces
 
     Bytes word() throws IOException {
         var word = in.stringUpTo(sizes.word());
@@ -207,9 +257,22 @@ public final class RdbValue {
         return word;
     }
 
+    /// The reason for skipping something of `length` bytes, with the setting that admits it.
+    static String tooLong(String what, long length) {
+        return String.format(
+                Locale.ROOT,
+                "%s has %,d bytes; %s",
+                what,
+                length,
+                length > RdbInput.LONGEST
+                        ? "limit.value can't admit more than 512 MiB"
+                        : "it needs limit.value = \"%d MiB\" at every node, and 16 times that as heap"
+                                .formatted(Math.ceilDiv(length, 1 << 20)));
+    }
+
     private void exceed(long length) {
         longest = Math.max(longest, length);
-        unfit = Slice.tooLong("a value", longest);
+        unfit = tooLong("a value", longest);
     }
 
     List<Bytes> unpack(Packing packing) throws IOException {
@@ -226,7 +289,7 @@ public final class RdbValue {
         }
     }
 
-    /// Adds words that must be in one slice.
+    /// Adds words that must be in one piece.
     void add(Kind next, Bytes... element) {
         beginElement(next);
         for (var word : element) {
@@ -235,8 +298,8 @@ public final class RdbValue {
     }
 
     private void beginElement(Kind next) {
-        if (next != kind || weight >= sizes.slice()) {
-            endSlice();
+        if (next != kind || weight >= sizes.piece()) {
+            endPiece();
             kind = next;
         }
     }
@@ -250,10 +313,10 @@ public final class RdbValue {
         weight += word.length() + WORD_WEIGHT;
     }
 
-    private void endSlice() {
+    private void endPiece() {
         if (!words.isEmpty()) {
             if (unfit == null) {
-                slices.accept(new Slice(kind, words));
+                pieces.accept(kind.piece(words));
             }
             words = new ArrayList<>();
             weight = 0;

@@ -1,6 +1,7 @@
 package io.minidote.doors.redis.rdb;
 
 import io.minidote.base.Bytes;
+import io.minidote.crdt.pieces.Piece;
 import io.minidote.doors.heap.FreeHeap;
 import io.minidote.doors.heap.HeapMeter;
 import java.io.ByteArrayInputStream;
@@ -91,12 +92,12 @@ public final class RedisPayload {
     ///
     /// @return false if its type is unknown
     public static boolean read(
-            RdbInput in, long length, RdbValue.Sizes sizes, Consumer<Slice> slices)
+            RdbInput in, long length, RdbValue.Sizes sizes, Consumer<Piece> pieces)
             throws IOException {
         var footer = in.position() + length - FOOTER;
         in.beginChecksum();
         var type = in.octet();
-        if (!RdbValue.read(in, type, sizes, slices)) {
+        if (!RdbValue.read(in, type, sizes, pieces)) {
             in.skip(length - 1);
             return false;
         }
@@ -110,9 +111,9 @@ public final class RedisPayload {
         return RdbFile.hasType(version, type);
     }
 
-    /// All slices of the value; empty if the payload is invalid or has an unknown type.
-    public static Optional<List<Slice>> readValue(Bytes payload) {
-        var slices = new ArrayList<Slice>();
+    /// All pieces of the value; empty if the payload is invalid or has an unknown type.
+    public static Optional<List<Piece>> readValue(Bytes payload) {
+        var pieces = new ArrayList<Piece>();
         var meter = new HeapMeter();
         try {
             var isKnown =
@@ -120,34 +121,34 @@ public final class RedisPayload {
                             input(payload),
                             payload.length(),
                             SIZES,
-                            slice -> {
+                            piece -> {
                                 meter.check();
-                                slices.add(slice);
+                                pieces.add(piece);
                             });
-            return isKnown && isPossible(slices) ? Optional.of(slices) : Optional.empty();
+            return isKnown && isPossible(pieces) ? Optional.of(pieces) : Optional.empty();
         } catch (BadInput | IOException _) {
             return Optional.empty();
         }
     }
 
     /// Redis has no empty collections, and no repeated members.
-    private static boolean isPossible(List<Slice> slices) {
+    private static boolean isPossible(List<Piece> pieces) {
         var members = new HashSet<Bytes>();
-        for (var slice : slices) {
+        for (var piece : pieces) {
             var width =
-                    switch (slice.kind()) {
+                    switch (RdbValue.Kind.of(piece)) {
                         case SET -> 1;
                         case SORTED_SET, HASH -> 2;
                         case EXPIRING_HASH -> 3;
                         default -> 0;
                     };
-            for (var i = 0; width > 0 && i < slice.words().size(); i += width) {
+            for (var i = 0; width > 0 && i < piece.words().size(); i += width) {
                 FreeHeap.toGrow(members.size());
-                if (!members.add(slice.words().get(i))) {
+                if (!members.add(piece.words().get(i))) {
                     return false;
                 }
             }
         }
-        return !slices.isEmpty();
+        return !pieces.isEmpty();
     }
 }

@@ -3,6 +3,7 @@ package io.minidote.doors.redis.rdb;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
+import io.minidote.crdt.pieces.Piece;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.List;
@@ -13,7 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// A value of Redis whose bytes contradict each other is refused, not shortened.
 class RedisEncodingsTest {
 
-    private static Optional<List<Slice>> read(String hex) {
+    private static Optional<List<Piece>> read(String hex) {
         var bytes = HexFormat.of().parseHex(hex.replace(" ", "") + "0e00");
         var sum = new Crc64();
         sum.update(bytes);

@@ -1,21 +1,28 @@
-package io.minidote.doors.redis.backup;
+package io.minidote.crdt.pieces;
 
 import io.minidote.base.ByteReader;
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
 import io.minidote.clock.CausalReader;
 import io.minidote.crdt.BoundedCounter;
+import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.DataTypes;
+import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Field;
+import io.minidote.crdt.GrowOnlyMap;
 import io.minidote.crdt.MultiValueRegister;
+import io.minidote.crdt.Pieces;
+import io.minidote.crdt.Pieces.Verb;
+import io.minidote.crdt.RecursiveResetMap;
 import io.minidote.crdt.StringValue;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NoSuchElementException;
 import java.util.Optional;
 
-/// A piece of the value of a key: one operation, in a form that can be written and divided.
+/// A piece of the value of a key, as [Pieces] describes it. It can be written and divided.
 ///
 /// @param path the object at the key, with an empty name, then the fields of nested maps
 public record Piece(List<Field<?, ?, ?>> path, Verb verb, List<Bytes> words) {
@@ -25,26 +32,68 @@ public record Piece(List<Field<?, ?, ?>> path, Verb verb, List<Bytes> words) {
 
     private static final int PER_WORD = 5;
 
-    /// Backups contain the ordinals, so new verbs go to the end.
-    public enum Verb {
-        ADD,
-        ASSIGN,
-        APPEND,
-        ENTRY,
-        LAST_ID,
-        GROUP,
-        DELIVERED,
-        DELETE_CONSUMER,
-        CLAIM
+    /// The path of the object at a key.
+    public static List<Field<?, ?, ?>> root(DataType<?, ?, ?> type) {
+        return List.of(new Field<>(Bytes.EMPTY, type));
+    }
+
+    public static List<Field<?, ?, ?>> inside(List<Field<?, ?, ?>> path, Field<?, ?, ?> field) {
+        var longer = new ArrayList<Field<?, ?, ?>>(path.size() + 1);
+        longer.addAll(path);
+        longer.add(field);
+        return longer;
+    }
+
+    /// Whether its path, verb and words belong together.
+    public boolean isValid() {
+        try {
+            var _ = changes(Pieces.Target.ANY);
+            return path.getFirst().type() != Expiry.TYPE;
+        } catch (IllegalArgumentException | IndexOutOfBoundsException | NoSuchElementException _) {
+            return false;
+        }
+    }
+
+    /// The operations on the object at the key.
+    public List<Field.Change<?, ?, ?>> changes(Pieces.Target target) {
+        var operations = type().pieces().reader().read(verb, words, target);
+        var changes = new ArrayList<Field.Change<?, ?, ?>>(operations.size());
+        for (var operation : operations) {
+            changes.add(along(path, operation));
+        }
+        return changes;
+    }
+
+    /// Wraps an operation on the last object of a path in updates of the maps around it.
+    public static Field.Change<?, ?, ?> along(List<Field<?, ?, ?>> path, Object operation) {
+        Field.Change<?, ?, ?> change = change(path.getLast(), operation);
+        for (var i = path.size() - 2; i >= 0; i--) {
+            var map = path.get(i);
+            var isGrowing = map.type() == GrowOnlyMap.TYPE;
+            Pieces.require(
+                    change.field().type().inMaps()
+                            && (isGrowing || map.type() == RecursiveResetMap.TYPE));
+            change =
+                    change(
+                            map,
+                            isGrowing ? change : new RecursiveResetMap.Operation.Update(change));
+        }
+        return change;
+    }
+
+    @SuppressWarnings("unchecked") // the callers choose the operation by the field's type
+    private static <S extends Crdt<S, O, E>, O, E> Field.Change<S, O, E> change(
+            Field<S, O, E> field, Object operation) {
+        return field.change((O) operation);
     }
 
     /// The type of the object that it changes.
-    DataType<?, ?, ?> type() {
+    public DataType<?, ?, ?> type() {
         return path.getLast().type();
     }
 
     /// Upper bound of its size in a part or a transaction, without bucket and key.
-    long bytes() {
+    public long bytes() {
         var bytes = bytes(path);
         for (var word : words) {
             bytes += word.length() + PER_WORD;
@@ -53,7 +102,7 @@ public record Piece(List<Field<?, ?, ?>> path, Verb verb, List<Bytes> words) {
     }
 
     /// The same for an operation without words.
-    static long bytes(List<Field<?, ?, ?>> path) {
+    public static long bytes(List<Field<?, ?, ?>> path) {
         long bytes = PER_PIECE;
         for (var field : path) {
             bytes += field.key().length() + 2 * PER_WORD;
@@ -82,29 +131,29 @@ public record Piece(List<Field<?, ?, ?>> path, Verb verb, List<Bytes> words) {
     }
 
     /// The value that it gives to a `counter_b`; empty for other types.
-    Optional<BigInteger> boundedValue() {
+    public Optional<BigInteger> boundedValue() {
         return type() == BoundedCounter.TYPE
                 ? Optional.of(new BigInteger(words.getFirst().toArray()))
                 : Optional.empty();
     }
 
     /// Pieces with the same result, of at most `most` bytes as far as its elements allow.
-    List<Piece> divided(long most) {
+    public List<Piece> divided(long most) {
         if (bytes() <= most) {
             return List.of(this);
         }
         var room = (int) Math.max(PER_PIECE, most - bytes(path) - PER_WORD);
         if (type() == StringValue.TYPE && words.getFirst().length() > room) {
-            return slices(words.getFirst(), room);
+            return stretches(words.getFirst(), room);
         }
         return verb == Verb.ADD ? groups(room) : List.of(this);
     }
 
-    private List<Piece> slices(Bytes text, int room) {
+    private List<Piece> stretches(Bytes text, int room) {
         var pieces = new ArrayList<Piece>();
         for (var from = 0; from < text.length(); from += room) {
-            var slice = text.slice(from, Math.min(text.length(), from + room));
-            pieces.add(new Piece(path, from == 0 ? verb : Verb.APPEND, List.of(slice)));
+            var stretch = text.slice(from, Math.min(text.length(), from + room));
+            pieces.add(new Piece(path, from == 0 ? verb : Verb.APPEND, List.of(stretch)));
         }
         return pieces;
     }
@@ -130,7 +179,7 @@ public record Piece(List<Field<?, ?, ?>> path, Verb verb, List<Bytes> words) {
         return new Piece(path, verb, others);
     }
 
-    void write(ByteWriter out) {
+    public void write(ByteWriter out) {
         out.writeVarint(path.size());
         for (var field : path) {
             out.writeBytes(field.key());
@@ -141,7 +190,7 @@ public record Piece(List<Field<?, ?, ?>> path, Verb verb, List<Bytes> words) {
         words.forEach(out::writeBytes);
     }
 
-    static Piece read(ByteReader in) {
+    public static Piece read(ByteReader in) {
         var start = in.position();
         var path = new ArrayList<Field<?, ?, ?>>();
         for (var left = in.readVarint(CausalReader.DEEPEST + 1, "a depth"); left > 0; left--) {
@@ -153,13 +202,13 @@ public record Piece(List<Field<?, ?, ?>> path, Verb verb, List<Bytes> words) {
                                     in.malformed(start, "a data type", Integer.toString(number)));
             path.add(new Field<>(name, type));
         }
-        var verb = Verb.values()[(int) in.readVarint(Verb.values().length - 1, "a verb")];
+        var verb = Verb.values()[(int) in.readVarint(Verb.CLAIM.ordinal(), "a verb")];
         var words = new ArrayList<Bytes>();
         for (var left = in.readCount("words"); left > 0; left--) {
             words.add(in.readBytes());
         }
         var piece = new Piece(path, verb, words);
-        if (!Operations.isValid(piece)) {
+        if (!piece.isValid()) {
             throw in.malformed(start, "an operation of its type", verb.name());
         }
         return piece;

@@ -1,0 +1,68 @@
+package io.minidote.crdt;
+
+/// The facts that every data type states. A subclass adds its operations and codecs.
+abstract class DeclaredType<S extends Crdt<S, O, E>, O, E> implements DataType<S, O, E> {
+
+    private final String name;
+    private final int level;
+    private final S empty;
+    private final Pieces<S, O> pieces;
+    private final Extent<S> extent;
+    private final String meaning;
+
+    /// @param level the format level of the release that added the type
+    DeclaredType(
+            String name,
+            int level,
+            S empty,
+            Pieces<S, O> pieces,
+            Extent<S> extent,
+            String meaning) {
+        this.name = name;
+        this.level = level;
+        this.empty = empty;
+        this.pieces = pieces;
+        this.extent = extent;
+        this.meaning = meaning;
+    }
+
+    @Override
+    public final String name() {
+        return name;
+    }
+
+    @Override
+    public final String meaning() {
+        return meaning;
+    }
+
+    @Override
+    public final S empty() {
+        return empty;
+    }
+
+    @Override
+    public final Pieces<S, O> pieces() {
+        return pieces;
+    }
+
+    @Override
+    public final Extent<S> extent() {
+        return extent;
+    }
+
+    @Override
+    public int effectLevel(E effect) {
+        return level;
+    }
+
+    @Override
+    public int stateLevel(S state) {
+        return level == 0 || state.equals(empty) ? 0 : level;
+    }
+
+    @Override
+    public final String toString() {
+        return name;
+    }
+}
