@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.minidote.client.ExitCode;
 import io.minidote.node.Configuration;
 import io.minidote.node.OpenPorts;
+import io.minidote.node.PortWarnings;
 import io.minidote.node.Setting;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -101,8 +102,8 @@ class DeploymentTest {
                 .contains("VOLUME " + image().get("MINIDOTE_DATA_DIR"));
         assertThat(load(Map.of()).get(Setting.UNPROTECTED_PORTS))
                 .isEqualTo(OpenPorts.Policy.REFUSE);
-        assertThat(OpenPorts.of(load(Map.of()))).hasSize(2);
-        assertThat(OpenPorts.of(load(Map.of("MINIDOTE_REDIS_PASSWORD", "s3cret")))).isEmpty();
+        assertThat(PortWarnings.of(load(Map.of()))).hasSize(2);
+        assertThat(PortWarnings.of(load(Map.of("MINIDOTE_REDIS_PASSWORD", "s3cret")))).isEmpty();
     }
 
     @Test
@@ -116,7 +117,7 @@ class DeploymentTest {
             assertThat(configuration.get(Setting.NODES))
                     .hasSize(3)
                     .allSatisfy(node -> assertThat(services).containsKey(node.host()));
-            assertThat(OpenPorts.of(configuration)).isEmpty();
+            assertThat(PortWarnings.of(configuration)).isEmpty();
             checkSecrets(configuration, "/secrets");
             List<String> volumes = at(service.getValue(), "volumes");
             assertThat(volumes)
@@ -171,7 +172,7 @@ class DeploymentTest {
                             .replace("$(NAMESPACE)", "shop"));
         }
         var configuration = load(environment);
-        assertThat(OpenPorts.of(configuration)).isEmpty();
+        assertThat(PortWarnings.of(configuration)).isEmpty();
         assertThat(configuration.get(Setting.JOIN_EXPECT)).isEqualTo(at(set, "spec", "replicas"));
         assertThat(configuration.text(Setting.JOIN))
                 .isEqualTo(at(set, "spec", "serviceName") + ":" + Setting.PEER_PORT.byDefault());
@@ -203,7 +204,7 @@ class DeploymentTest {
         var lines = read("conf/minidote.toml").replaceAll("(?m)^# ([a-z.-]+ = )", "$1");
         var file = Files.writeString(folder.resolve("some.toml"), lines);
         var configuration = Configuration.load(folder, Optional.of(file), Map.of(), Map.of());
-        assertThat(OpenPorts.of(configuration)).isEmpty();
+        assertThat(PortWarnings.of(configuration)).isEmpty();
         assertThat(configuration.get(Setting.UNPROTECTED_PORTS)).isEqualTo(OpenPorts.Policy.REFUSE);
     }
 

@@ -6,7 +6,7 @@ import io.minidote.client.ExitCode;
 import io.minidote.link.TlsFiles;
 import io.minidote.link.tls.Tls;
 import io.minidote.node.Configuration;
-import io.minidote.node.OpenPorts;
+import io.minidote.node.PortWarnings;
 import io.minidote.node.Setting;
 import io.minidote.programs.Program;
 import java.io.IOException;
@@ -72,7 +72,7 @@ class InitTest {
     /// Also checks that the node is protected, and that its certificate is for its name.
     private Configuration load(String node) throws IOException {
         var settings = Configuration.load(folder.resolve(node).resolve("minidote.toml"));
-        assertThat(OpenPorts.of(settings)).isEmpty();
+        assertThat(PortWarnings.of(settings)).isEmpty();
         assertThat(settings.get(Setting.REDIS_PASSWORD_FILE).orElseThrow())
                 .hasSameBinaryContentAs(folder.resolve("password"));
         var tls =

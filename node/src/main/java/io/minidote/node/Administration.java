@@ -128,7 +128,7 @@ public final class Administration {
         node.ask(
                 response -> {
                     if (response instanceof Response.Inspected(var status)) {
-                        var report = StatusReport.of(node, status);
+                        var report = Reports.status(node, status);
                         answer.accept(
                                 new Answer.Told((more.isEmpty() ? text : json).apply(report)));
                     } else {
@@ -178,7 +178,7 @@ public final class Administration {
         if (!words.isEmpty()) {
             return refused("save takes nothing more, not '%s'", said(words));
         }
-        node.save();
+        node.loop().tell(new Input.Capture());
         return new Answer.Told("a snapshot is being written");
     }
 
@@ -193,8 +193,7 @@ public final class Administration {
         }
         var before = node.storage().replica();
         var deadline = Instant.now().plus(timeout.get());
-        node.rebuild(
-                deadline,
+        node.ask(
                 response -> {
                     if (response instanceof Response.Left()) {
                         Thread.ofVirtual()
@@ -203,7 +202,8 @@ public final class Administration {
                     } else {
                         answer.accept(failed("rebuild", response));
                     }
-                });
+                },
+                id -> new Input.Rebuild(id, node.started().deadline(timeout.get())));
     }
 
     private Answer awaitSuccessor(ReplicaId before, Instant deadline) {
@@ -274,7 +274,7 @@ public final class Administration {
                             FORCE, said(words)));
             return;
         }
-        var caveat = FaultsReport.caveat(node).map(text -> "\nwarning: " + text).orElse("");
+        var caveat = Reports.caveat(node).map(text -> "\nwarning: " + text).orElse("");
         node.ask(
                 response ->
                         answer.accept(
@@ -397,7 +397,7 @@ public final class Administration {
         if (name.equals("cluster")) {
             return node.shard()
                     .flatMap(_ -> node.status())
-                    .map(status -> ShardReport.state(node, status))
+                    .map(status -> ShardReport.state(node.view(), node.serving(), status))
                     .orElse(lines);
         }
         if (name.equals("minidote")) {
@@ -405,8 +405,7 @@ public final class Administration {
                     "data_dir",
                     node.storage().folder().map(each -> each.toString()).orElse("in memory"));
         }
-        node.status()
-                .ifPresent(status -> lines.putAll(StatusReport.of(node, status).section(name)));
+        node.status().ifPresent(status -> lines.putAll(Reports.status(node, status).section(name)));
         return lines;
     }
 

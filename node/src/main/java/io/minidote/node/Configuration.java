@@ -43,9 +43,6 @@ public final class Configuration {
     /// The file that is read where no other is named.
     public static final String FILE = "minidote.toml";
 
-    /// Stands for a password wherever settings are shown.
-    static final String NOT_SHOWN = "(not shown)";
-
     private static final String DEFAULT = "default";
     private static final String PREFIX = "MINIDOTE_";
 
@@ -224,7 +221,7 @@ public final class Configuration {
     /// A setting's value as text, but for passwords.
     public <T> String text(Setting<T> setting) {
         var text = setting.print(get(setting));
-        return setting.isSecret() && !text.isEmpty() ? NOT_SHOWN : text;
+        return setting.isSecret() && !text.isEmpty() ? Setting.NOT_SHOWN : text;
     }
 
     /// Every setting in force, as `serve --print-config` shows it: TOML, with where each came from.
@@ -233,7 +230,7 @@ public final class Configuration {
         for (var setting : Setting.ALL) {
             if (!setting.once()) {
                 // A password that is not shown must not be read as one.
-                lines.append(text(setting).equals(NOT_SHOWN) ? "# " : "")
+                lines.append(text(setting).equals(Setting.NOT_SHOWN) ? "# " : "")
                         .append(
                                 "%-50s # %s%n"
                                         .formatted(
@@ -269,7 +266,11 @@ public final class Configuration {
 
     /// The map of `shard.name` and `shard.map`; empty without shards.
     public Optional<ShardMap> shards() {
-        return ShardList.of(this);
+        return ShardList.of(
+                get(Setting.SHARD_NAME),
+                source(Setting.SHARD_NAME),
+                get(Setting.SHARD_MAP),
+                source(Setting.SHARD_MAP));
     }
 
     /// The other nodes.
@@ -301,7 +302,8 @@ public final class Configuration {
         try {
             limits();
             logOptions(0);
-            PatternText.check(this);
+            PatternText.check(
+                    get(Setting.STRONG_KEYS), source(Setting.STRONG_KEYS), get(Setting.DATABASES));
         } catch (IllegalArgumentException wrong) {
             throw new WrongConfiguration(String.valueOf(wrong.getMessage()));
         }

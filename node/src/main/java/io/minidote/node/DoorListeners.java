@@ -2,6 +2,7 @@ package io.minidote.node;
 
 import io.minidote.replica.Input;
 import io.minidote.replica.KeyChange;
+import io.minidote.runtime.Loop;
 import io.minidote.transaction.Announcement;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,28 +16,28 @@ final class DoorListeners {
     private final List<Consumer<Announcement>> earlyListeners = new ArrayList<>();
     private final List<Consumer<KeyChange>> earlyNoticing = new ArrayList<>();
     private Optional<Input.Evaluate> evaluation = Optional.empty();
-    private @Nullable NodeRuntime runtime;
+    private @Nullable Loop loop;
 
-    synchronized void start(NodeRuntime started) {
-        earlyListeners.forEach(started.loop().gateway()::listen);
+    synchronized void start(Loop started) {
+        earlyListeners.forEach(started.gateway()::listen);
         earlyNoticing.forEach(listener -> notice(started, listener));
-        evaluation.ifPresent(started.loop()::evaluateWith);
+        evaluation.ifPresent(started::evaluateWith);
         earlyListeners.clear();
         earlyNoticing.clear();
-        runtime = started;
+        loop = started;
     }
 
     synchronized void listen(Consumer<Announcement> listener) {
-        var here = runtime;
+        var here = loop;
         if (here == null) {
             earlyListeners.add(listener);
         } else {
-            here.loop().gateway().listen(listener);
+            here.gateway().listen(listener);
         }
     }
 
     synchronized Runnable notice(Consumer<KeyChange> listener) {
-        var here = runtime;
+        var here = loop;
         if (here == null) {
             earlyNoticing.add(listener);
         } else {
@@ -45,26 +46,26 @@ final class DoorListeners {
         return () -> ignore(listener);
     }
 
-    private static void notice(NodeRuntime here, Consumer<KeyChange> listener) {
-        here.loop().gateway().notice(listener);
-        here.loop().tell(new Input.Notify(true));
+    private static void notice(Loop here, Consumer<KeyChange> listener) {
+        here.gateway().notice(listener);
+        here.tell(new Input.Notify(true));
     }
 
     private synchronized void ignore(Consumer<KeyChange> listener) {
-        var here = runtime;
+        var here = loop;
         if (here == null) {
             earlyNoticing.remove(listener);
         } else {
-            var gateway = here.loop().gateway();
+            var gateway = here.gateway();
             gateway.ignore(listener);
-            here.loop().tell(new Input.Notify(gateway.isNoticing()));
+            here.tell(new Input.Notify(gateway.isNoticing()));
         }
     }
 
     synchronized void evaluateWith(Input.Evaluate intents) {
         evaluation = Optional.of(intents);
-        if (runtime != null) {
-            runtime.loop().evaluateWith(intents);
+        if (loop != null) {
+            loop.evaluateWith(intents);
         }
     }
 }

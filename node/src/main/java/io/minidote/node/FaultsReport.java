@@ -1,7 +1,6 @@
 package io.minidote.node;
 
 import io.minidote.clock.ReplicaId;
-import io.minidote.link.Link;
 import io.minidote.replica.Faults;
 import io.minidote.replica.Status;
 import java.util.ArrayList;
@@ -18,18 +17,8 @@ record FaultsReport(Status replica, List<String> unnamed) {
     /// @param about the origin of the updates, or the sender of the claim
     private record Finding(String kind, ReplicaId about, String text) {}
 
-    static List<String> unnamed(Node node) {
-        return node.started().link().map(Link::unnamedCertificates).orElse(List.of());
-    }
-
-    /// Why a ban does not keep a hostile node out.
-    static Optional<String> caveat(Node node) {
-        return node.configuration().get(Setting.PEER_TLS_CERTIFICATE).isEmpty()
-                ? Optional.of("without peer.tls.* an expelled node can return under another name")
-                : caveat(unnamed(node));
-    }
-
-    private static Optional<String> caveat(List<String> unnamed) {
+    /// Why a ban does not keep out a node with such a certificate.
+    public static Optional<String> caveat(List<String> unnamed) {
         return unnamed.isEmpty()
                 ? Optional.empty()
                 : Optional.of(

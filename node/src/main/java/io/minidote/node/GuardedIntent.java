@@ -1,5 +1,7 @@
 package io.minidote.node;
 
+import static io.minidote.node.NodeLog.LOG;
+
 import io.minidote.base.Bytes;
 import io.minidote.base.Invariant.InvariantBroken;
 import io.minidote.execution.TransactionBuilder;
@@ -9,14 +11,10 @@ import io.minidote.shard.ShardMap;
 import io.minidote.shard.Slots;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// An intent that can throw without harm to the replica: then nothing has happened. It is refused
 /// if it uses a key of another shard.
 record GuardedIntent(Intent intent, @Nullable ShardMap shards) implements Intent {
-
-    private static final Logger LOG = LoggerFactory.getLogger(Node.class);
 
     /// The intent of a forwarded command, or a refusal if the command can't be read.
     static Intent decode(Function<Bytes, Intent> intents, Bytes command) {

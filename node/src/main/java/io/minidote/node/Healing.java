@@ -1,6 +1,7 @@
 package io.minidote.node;
 
 import io.minidote.clock.VectorClock;
+import io.minidote.replica.Input;
 import io.minidote.replica.Response;
 import io.minidote.replica.Status;
 import io.minidote.runtime.Readable;
@@ -68,7 +69,7 @@ final class Healing {
 
     private Response inspect() {
         var answer = new CompletableFuture<Response>();
-        node.inquire(answer::complete);
+        node.ask(answer::complete, Input.Inspect::new);
         return answer.join();
     }
 

@@ -1,5 +1,7 @@
 package io.minidote.node;
 
+import static io.minidote.node.NodeLog.LOG;
+
 import io.minidote.link.PeerAddress;
 import io.minidote.storage.FileDisk;
 import java.io.IOException;
@@ -12,16 +14,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// The addresses a node has learnt, kept in the file `peers` of its data directory, a line each.
 ///
 /// So a node that once joined by an address finds its cluster again even if that address is gone.
 /// The file is optional: a missing or malformed one counts as empty.
 final class KnownPeers {
-
-    private static final Logger LOG = LoggerFactory.getLogger(Node.class);
 
     private static final String FILE = "peers";
     private static final String NEW_FILE = "peers.new";

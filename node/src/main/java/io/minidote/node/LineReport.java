@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.stream.Collectors;
 
-/// The line to one peer, as a part of a [StatusReport].
+/// The line to one peer, as a section of a [StatusReport].
 record LineReport(String name, LineStatus line, Backlog backlog) {
 
     static LineReport of(Status replica, String name, LinkStatus.Peer link) {

@@ -21,7 +21,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
-/// The replicas and nodes of a cluster as one node sees them: a part of its [StatusReport].
+/// The replicas and nodes of a cluster as one node sees them: a section of its [StatusReport].
 ///
 /// @param lags the lag of each peer, by its replica
 /// @param cuts the peers that were cut off for a test

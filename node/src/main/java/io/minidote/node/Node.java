@@ -1,9 +1,9 @@
 package io.minidote.node;
 
+import static io.minidote.node.NodeLog.LOG;
+
 import io.minidote.base.Bytes;
 import io.minidote.base.Weighed;
-import io.minidote.broadcast.PeerMessage;
-import io.minidote.broadcast.Tagged;
 import io.minidote.broadcast.Topic;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
@@ -35,7 +35,6 @@ import io.minidote.state.PointInTime;
 import io.minidote.state.Scope;
 import io.minidote.state.View;
 import io.minidote.transaction.Announcement;
-import io.minidote.transaction.Transaction;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -48,8 +47,6 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// One running replica, with its data, its peers and the loop that steps it.
 ///
@@ -62,8 +59,6 @@ import org.slf4j.LoggerFactory;
 /// answered [Response.Loading], and the methods for operators throw an [IllegalStateException].
 public final class Node implements ReplicaAccess, AutoCloseable {
 
-    private static final Logger LOG = LoggerFactory.getLogger(Node.class);
-
     /// A time that is ahead by less counts as now: it may be the end of the current second, or come
     /// from another clock.
     private static final Duration PRESENT = Duration.ofSeconds(1);
@@ -71,7 +66,10 @@ public final class Node implements ReplicaAccess, AutoCloseable {
     private final SteadyClock clock = new SteadyClock();
     private final Eviction eviction = new Eviction();
     private final Instant opened = clock.now();
-    private final Subscribers subscribers = new Subscribers(Incarnation.nonZero(), this::send);
+    private final Subscribers subscribers =
+            new Subscribers(
+                    Incarnation.nonZero(),
+                    (peer, message) -> ifStarted(here -> here.send(peer, message)));
 
     private final DoorListeners listeners = new DoorListeners();
 
@@ -152,9 +150,17 @@ public final class Node implements ReplicaAccess, AutoCloseable {
     private void start(
             Configuration configuration, NodeStorage storage, Function<LinkOptions, Link> links)
             throws IOException {
-        var started = new NodeRuntime(configuration, storage, links, clock, subscribers, this);
+        var started =
+                new NodeRuntime(
+                        configuration,
+                        storage,
+                        links,
+                        clock,
+                        subscribers,
+                        eviction,
+                        getsShardReports);
         started.begin();
-        listeners.start(started);
+        listeners.start(started.loop());
         runtime = started;
         started.beginReissuing();
         var _ = started.loop().ended().whenComplete((_, _) -> subscribers.close());
@@ -166,7 +172,7 @@ public final class Node implements ReplicaAccess, AutoCloseable {
         return runtime != null;
     }
 
-    /// The parts that exist once the data has been read.
+    /// The components that exist once the data has been read.
     NodeRuntime started() {
         var here = runtime;
         if (here == null) {
@@ -179,10 +185,6 @@ public final class Node implements ReplicaAccess, AutoCloseable {
     /// [#shard].
     public void expectShardReports() {
         getsShardReports = true;
-    }
-
-    boolean getsShardReports() {
-        return getsShardReports;
     }
 
     /// Lets the status show whether the Redis door refuses writes.
@@ -206,10 +208,6 @@ public final class Node implements ReplicaAccess, AutoCloseable {
         return shard.isPresent() ? shard.get().map() : null;
     }
 
-    Instant deadline(Duration patience) {
-        return clock.now().plus(patience);
-    }
-
     // --- what clients ask
 
     @Override
@@ -229,27 +227,10 @@ public final class Node implements ReplicaAccess, AutoCloseable {
         return here == null ? Instant.now() : here.loop().timeOfDay();
     }
 
-    /// The progress includes the peers that refuse this node: that may be the reason.
     @Override
     public Serving serving() {
         var here = runtime;
-        if (here == null) {
-            return new Serving.NotYet(RequestQueue.LOADING);
-        }
-        var serving = here.loop().gateway().serving();
-        if (serving instanceof Serving.NotYet(var progress) && here.link().isPresent()) {
-            var refusals = new StringBuilder(progress);
-            here.link()
-                    .get()
-                    .status()
-                    .refusals()
-                    .forEach((place, why) ->
-                            refusals.append("; not welcome at %s: %s".formatted(place, why)));
-            return new Serving.NotYet(refusals.toString());
-        }
-        return serving instanceof Serving.Yes && here.awaitsShards()
-                ? new Serving.NotYet(here.shard().orElseThrow().progress())
-                : serving;
+        return here == null ? new Serving.NotYet(RequestQueue.LOADING) : here.serving();
     }
 
     @Override
@@ -296,31 +277,17 @@ public final class Node implements ReplicaAccess, AutoCloseable {
     public void update(
             VectorClock atLeast, Instant deadline, Intent intent, Consumer<Response> answer) {
         var call = new PendingCall(answer, intent.facts().bytes(), System.nanoTime());
-        RequestQueue.update(
-                runtime,
-                call,
-                answer,
-                new Input.Update(
-                        call,
-                        atLeast,
-                        clock.deadline(deadline),
-                        new GuardedIntent(intent, shards())));
+        var input = new Input.Update(call, atLeast, clock.deadline(deadline), guarded(intent));
+        RequestQueue.update(runtime, call, answer, input);
     }
 
     @Override
     public Runnable expect(
             VectorClock atLeast, Instant deadline, Intent intent, Consumer<Response> answer) {
         var call = new PendingCall(answer, intent.facts().bytes(), 0, true);
-        RequestQueue.update(
-                runtime,
-                call,
-                answer,
-                new Input.Update(
-                        call,
-                        atLeast,
-                        clock.deadline(deadline),
-                        new GuardedIntent(intent, shards())));
-        return () -> tell(new Input.GiveUp(call));
+        var input = new Input.Update(call, atLeast, clock.deadline(deadline), guarded(intent));
+        RequestQueue.update(runtime, call, answer, input);
+        return () -> ifStarted(here -> here.loop().tell(new Input.GiveUp(call)));
     }
 
     @Override
@@ -330,26 +297,18 @@ public final class Node implements ReplicaAccess, AutoCloseable {
             List<Bytes> commands,
             Consumer<Response> answer) {
         var call = new PendingCall(answer, Weighed.list(commands), System.nanoTime());
-        RequestQueue.update(
-                runtime,
-                call,
-                answer,
-                new Input.Strong(call, atLeast, clock.deadline(deadline), commands));
+        var input = new Input.Strong(call, atLeast, clock.deadline(deadline), commands);
+        RequestQueue.update(runtime, call, answer, input);
     }
 
     @Override
     public void evaluateWith(Function<Bytes, Intent> intents) {
         listeners.evaluateWith(
-                new Input.Evaluate(command ->
-                        new GuardedIntent(GuardedIntent.decode(intents, command), shards())));
+                new Input.Evaluate(command -> guarded(GuardedIntent.decode(intents, command))));
     }
 
-    /// Passes on an input that has no response.
-    private void tell(Input input) {
-        var here = runtime;
-        if (here != null) {
-            here.loop().tell(input);
-        }
+    private Intent guarded(Intent intent) {
+        return new GuardedIntent(intent, shards());
     }
 
     @Override
@@ -367,10 +326,10 @@ public final class Node implements ReplicaAccess, AutoCloseable {
         subscribers.listen(listener);
     }
 
-    private void send(String peer, PeerMessage message) {
+    private void ifStarted(Consumer<NodeRuntime> action) {
         var here = runtime;
         if (here != null) {
-            here.send(peer, message);
+            action.accept(here);
         }
     }
 
@@ -381,18 +340,12 @@ public final class Node implements ReplicaAccess, AutoCloseable {
 
     @Override
     public void flush() {
-        var here = runtime;
-        if (here != null) {
-            here.mailbox().nudge();
-        }
+        ifStarted(here -> here.mailbox().nudge());
     }
 
     @Override
     public void flushHere() {
-        var here = runtime;
-        if (here != null) {
-            here.loop().turnHere();
-        }
+        ifStarted(here -> here.loop().turnHere());
     }
 
     @Override
@@ -407,12 +360,8 @@ public final class Node implements ReplicaAccess, AutoCloseable {
             Intent intent,
             Consumer<Response> answer) {
         var call = new PendingCall(answer, intent.facts().bytes(), System.nanoTime());
-        RequestQueue.update(
-                runtime,
-                call,
-                answer,
-                new Input.Commit(
-                        call, transaction, unchanged, new GuardedIntent(intent, shards())));
+        var input = new Input.Commit(call, transaction, unchanged, guarded(intent));
+        RequestQueue.update(runtime, call, answer, input);
         flush();
     }
 
@@ -447,53 +396,30 @@ public final class Node implements ReplicaAccess, AutoCloseable {
         }
     }
 
-    /// Starts a snapshot of the present state.
-    void save() {
-        loop().tell(new Input.Capture());
-    }
-
     @Override
     public void updateEach(
             VectorClock atLeast, Instant deadline, Batch batch, Consumer<Response> answer) {
         var call = new PendingCall(answer, batch.bytes(), System.nanoTime());
         var guarded = new GuardedBatch(batch, shards());
-        RequestQueue.update(
-                runtime,
-                call,
-                answer,
-                new Input.Updates(call, atLeast, clock.deadline(deadline), guarded));
+        var input = new Input.Updates(call, atLeast, clock.deadline(deadline), guarded);
+        RequestQueue.update(runtime, call, answer, input);
     }
 
     void ask(Consumer<Response> answer, Function<CallId, Input.Request> request) {
         RequestQueue.ask(runtime, answer, request);
     }
 
-    /// Reissues an update of a forgotten predecessor. Answers [Response.Updated] or
-    /// [Response.NotReissued].
-    ///
-    /// @param since the replicas between that one and this one
-    void reissue(Tagged<Transaction> update, List<ReplicaId> since, Consumer<Response> answer) {
-        ask(answer, id -> new Input.Reissue(id, update, since));
-    }
-
-    UpdateReissuer reissuer() {
-        return started().reissuer();
-    }
-
     // --- what operators ask
 
     /// Requests the present status. Never calls back if the node has stopped.
     public void inspect(Consumer<Status> answer) {
-        inquire(response -> {
-            if (response instanceof Response.Inspected(var status)) {
-                answer.accept(status);
-            }
-        });
-    }
-
-    /// The same, but always answered: [Response.Inspected], or the reason of the failure.
-    void inquire(Consumer<Response> answer) {
-        ask(answer, Input.Inspect::new);
+        ask(
+                response -> {
+                    if (response instanceof Response.Inspected(var status)) {
+                        answer.accept(status);
+                    }
+                },
+                Input.Inspect::new);
     }
 
     /// The latest known status; empty right after the start.
@@ -526,11 +452,6 @@ public final class Node implements ReplicaAccess, AutoCloseable {
         ask(answer, id -> new Input.Leave(id, clock.deadline(deadline)));
     }
 
-    /// Leaves like [#leave], and then starts over with the state of another member.
-    void rebuild(Instant deadline, Consumer<Response> answer) {
-        ask(answer, id -> new Input.Rebuild(id, clock.deadline(deadline)));
-    }
-
     /// The earliest end in each file of certificates for peers, by its setting.
     public Map<String, Instant> certificateEnds() {
         return started().link().map(Link::certificateEnds).orElse(Map.of());
@@ -538,7 +459,7 @@ public final class Node implements ReplicaAccess, AutoCloseable {
 
     /// Measurements for monitoring; empty right after the start.
     public Optional<NodeStatistics> statistics() {
-        return status().map(status -> NodeStatistics.of(this, status));
+        return status().map(status -> NodeStatistics.of(Reports.status(this, status), loop()));
     }
 
     public Administration administration() {

@@ -1,5 +1,7 @@
 package io.minidote.node;
 
+import static io.minidote.node.NodeLog.LOG;
+
 import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.codec.PeerCodec;
@@ -9,6 +11,10 @@ import io.minidote.link.CuttableLink;
 import io.minidote.link.Link;
 import io.minidote.link.LinkOptions;
 import io.minidote.link.Priority;
+import io.minidote.replica.CallId;
+import io.minidote.replica.Input;
+import io.minidote.replica.ReplicaAccess.Serving;
+import io.minidote.replica.Response;
 import io.minidote.runtime.EarlierViews;
 import io.minidote.runtime.Incarnation;
 import io.minidote.runtime.Loop;
@@ -20,16 +26,15 @@ import io.minidote.runtime.Subscribers;
 import io.minidote.state.View;
 import io.minidote.storage.UnusableDirectory;
 import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/// The parts of a node that exist once its data has been read: storage, link, mailbox, and the loop
-/// with its thread.
-final class NodeRuntime implements AutoCloseable {
-
-    private static final Logger LOG = LoggerFactory.getLogger(Node.class);
+/// The components of a node that exist once its data has been read: storage, link, mailbox, and the
+/// loop with its thread.
+final class NodeRuntime implements RunningReplica, AutoCloseable {
 
     /// Scripts run on the thread that writes, and may call functions 20,000 deep. Only what is used
     /// takes memory.
@@ -37,6 +42,7 @@ final class NodeRuntime implements AutoCloseable {
 
     private final Configuration configuration;
     private final NodeStorage storage;
+    private final SteadyClock clock;
     private final Optional<Link> link;
 
     /// The same link, where `test.faults` allows cutting it.
@@ -56,19 +62,21 @@ final class NodeRuntime implements AutoCloseable {
 
     /// Reads the data; nothing runs before [#begin].
     ///
-    /// @param node reissues the updates that only a forgotten replica had
+    /// @param getsShardReports see [Node#expectShardReports]
     NodeRuntime(
             Configuration configuration,
             NodeStorage storage,
             Function<LinkOptions, Link> links,
             SteadyClock clock,
             Subscribers subscribers,
-            Node node)
+            Eviction eviction,
+            boolean getsShardReports)
             throws IOException {
         this.configuration = configuration;
         this.storage = storage;
+        this.clock = clock;
         this.subscribers = subscribers;
-        shard = configuration.shards().map(map -> new OwnShard(map, node, node.getsShardReports()));
+        shard = configuration.shards().map(map -> new OwnShard(map, this, getsShardReports));
         var knownPeers = new KnownPeers(storage.folder());
         var network =
                 configuration.linked()
@@ -81,7 +89,7 @@ final class NodeRuntime implements AutoCloseable {
                 new Mailbox(
                         configuration.get(Setting.LIMIT_QUEUE),
                         configuration.get(Setting.LIMIT_INBOX));
-        var eviction = node.eviction();
+
         eviction.policy(
                 EvictionPolicy.of(configuration.get(Setting.MAXMEMORY_POLICY)).orElseThrow());
         eviction.cover(Eviction.databases(configuration.get(Setting.DATABASES)));
@@ -93,7 +101,7 @@ final class NodeRuntime implements AutoCloseable {
             storage.stoppedCleanly();
             throw new UnusableDirectory(configuration.get(Setting.DATA_DIR), refusal.get());
         }
-        reissuer = new UpdateReissuer(storage, node);
+        reissuer = new UpdateReissuer(storage, this);
         loop = new Loop(options, storage, link, clock, mailbox, first, reissuer::begin);
         earlierViews = new EarlierViews(options, loop);
         receiver = new PeerReceiver(this, knownPeers);
@@ -174,8 +182,41 @@ final class NodeRuntime implements AutoCloseable {
         return reissuer;
     }
 
-    View view() {
+    @Override
+    public View view() {
         return loop.gateway().view();
+    }
+
+    @Override
+    public boolean isComplete() {
+        return loop.gateway().serving() instanceof Serving.Yes;
+    }
+
+    /// The progress includes the peers that refuse this node: that may be the reason.
+    Serving serving() {
+        var serving = loop.gateway().serving();
+        if (serving instanceof Serving.NotYet(var progress) && link.isPresent()) {
+            var refusals = new StringBuilder(progress);
+            link.get()
+                    .status()
+                    .refusals()
+                    .forEach((place, why) ->
+                            refusals.append("; not welcome at %s: %s".formatted(place, why)));
+            return new Serving.NotYet(refusals.toString());
+        }
+        return serving instanceof Serving.Yes && awaitsShards()
+                ? new Serving.NotYet(shard.orElseThrow().progress())
+                : serving;
+    }
+
+    @Override
+    public Instant deadline(Duration patience) {
+        return clock.now().plus(patience);
+    }
+
+    @Override
+    public void ask(Consumer<Response> answer, Function<CallId, Input.Request> request) {
+        RequestQueue.ask(this, answer, request);
     }
 
     /// Number of malformed messages from peers.

@@ -6,6 +6,7 @@ import io.minidote.replica.ReplicaAccess.Serving;
 import io.minidote.replica.Status;
 import io.minidote.runtime.LagTracker;
 import io.minidote.runtime.LatencyHistogram;
+import io.minidote.runtime.Loop;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -80,12 +81,11 @@ public record NodeStatistics(
         refusals = Collections.unmodifiableSortedMap(new TreeMap<>(refusals));
     }
 
-    static NodeStatistics of(Node node, Status replica) {
-        var report = StatusReport.of(node, replica);
+    static NodeStatistics of(StatusReport report, Loop loop) {
         var disk = report.disk();
-        var gateway = node.loop().gateway();
+        var gateway = loop.gateway();
         return new NodeStatistics(
-                replica,
+                report.replica(),
                 report.serving(),
                 report.up(),
                 lags(report.lags()),
@@ -105,7 +105,7 @@ public record NodeStatistics(
                 report.malformed(),
                 report.link(),
                 latencies(gateway.updates()),
-                latencies(node.loop().writer().syncs()),
+                latencies(loop.writer().syncs()),
                 gateway.refusals().counts());
     }
 

@@ -1,5 +1,7 @@
 package io.minidote.node;
 
+import static io.minidote.node.NodeLog.LOG;
+
 import io.minidote.base.Bytes;
 import io.minidote.base.Excerpt;
 import io.minidote.clock.HybridTime;
@@ -10,7 +12,6 @@ import io.minidote.execution.TransactionBuilder;
 import io.minidote.membership.Upgrade;
 import io.minidote.replica.Input;
 import io.minidote.replica.Intent;
-import io.minidote.replica.ReplicaAccess;
 import io.minidote.shard.Shard;
 import io.minidote.shard.ShardMap;
 import io.minidote.shard.Slots;
@@ -24,8 +25,6 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// A node's part in a database with shards: it keeps to its slots, and knows the latest reports of
 /// the other shards.
@@ -34,8 +33,6 @@ import org.slf4j.LoggerFactory;
 /// identity in its replicated data. From then on it needs no other shard, and neither do nodes that
 /// join it.
 public final class OwnShard {
-
-    private static final Logger LOG = LoggerFactory.getLogger(Node.class);
 
     private static final Key<
                     LastWriterWinsRegister,
@@ -47,7 +44,7 @@ public final class OwnShard {
 
     private final ShardMap map;
     private final String identity;
-    private final Node node;
+    private final RunningReplica replica;
 
     /// By the names of the other shards.
     private final Map<String, ShardReport> reports = new ConcurrentHashMap<>();
@@ -57,9 +54,9 @@ public final class OwnShard {
 
     /// @param getsReports false for an embedded node, which does not compare its map with other
     ///   shards
-    OwnShard(ShardMap map, Node node, boolean getsReports) {
+    OwnShard(ShardMap map, RunningReplica replica, boolean getsReports) {
         this.map = map;
-        this.node = node;
+        this.replica = replica;
         identity = map.identity(map.own());
         isConfirmed = !getsReports;
     }
@@ -153,7 +150,10 @@ public final class OwnShard {
     /// Records the identity if that is still missing, and all other shards have the same map.
     /// Called from time to time.
     public void confirm() {
-        if (!isComplete() || isRecorded() || !troubles().isEmpty() || isRecording.getAndSet(true)) {
+        if (!replica.isComplete()
+                || isRecorded()
+                || !troubles().isEmpty()
+                || isRecording.getAndSet(true)) {
             return;
         }
         var assign = new LastWriterWinsRegister.Operation.Assign(Bytes.of(identity));
@@ -161,17 +161,13 @@ public final class OwnShard {
                 writing ->
                         new Intent.Outcome.Done(
                                 ((TransactionBuilder) writing).updateReserved(RECORD, assign));
-        node.ask(
+        replica.ask(
                 _ -> isRecording.set(false),
-                id -> new Input.Update(id, VectorClock.EMPTY, node.deadline(PATIENCE), record));
+                id -> new Input.Update(id, VectorClock.EMPTY, replica.deadline(PATIENCE), record));
     }
 
     private boolean isRecorded() {
-        return node.view().read(RECORD).exists();
-    }
-
-    private boolean isComplete() {
-        return node.loop().gateway().serving() instanceof ReplicaAccess.Serving.Yes;
+        return replica.view().read(RECORD).exists();
     }
 
     /// Whether the shard has ever found its map at all others.
@@ -185,7 +181,9 @@ public final class OwnShard {
     /// Whether this node lacks only the answers of other shards. Load balancers must admit it then:
     /// new shards reach each other through them.
     public boolean onlyAwaitsOthers() {
-        return !isConfirmed() && isComplete() && map.others().stream().noneMatch(this::differs);
+        return !isConfirmed()
+                && replica.isComplete()
+                && map.others().stream().noneMatch(this::differs);
     }
 
     /// The reason why an unconfirmed shard does not serve.

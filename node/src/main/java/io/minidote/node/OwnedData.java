@@ -1,18 +1,16 @@
 package io.minidote.node;
 
+import static io.minidote.node.NodeLog.LOG;
+
 import io.minidote.runtime.Incarnation;
 import io.minidote.runtime.NodeStorage;
 import io.minidote.storage.DataDirectory;
 import io.minidote.storage.SyncMode;
 import java.io.IOException;
 import java.util.Optional;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Opens the data directory, and decides which replica its data belongs to.
 final class OwnedData {
-
-    private static final Logger LOG = LoggerFactory.getLogger(Node.class);
 
     private OwnedData() {}
 

@@ -3,6 +3,7 @@ package io.minidote.node;
 import io.minidote.base.Bytes;
 import io.minidote.state.StrongRule;
 import io.minidote.strong.Rules;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
@@ -32,9 +33,7 @@ final class PatternText {
     }
 
     /// Checks `strong.keys` as a whole.
-    static void check(Configuration configuration) {
-        var rules = configuration.get(Setting.STRONG_KEYS);
-        var source = configuration.source(Setting.STRONG_KEYS);
+    static void check(List<StrongRule> rules, String source, int databases) {
         var count = Set.copyOf(rules).size();
         if (count > Rules.MOST) {
             throw wrong(
@@ -44,7 +43,7 @@ final class PatternText {
         }
         for (var rule : rules) {
             demand(
-                    noDatabase(rule.bucket().text(), configuration.get(Setting.DATABASES))
+                    noDatabase(rule.bucket().text(), databases)
                             .map(why ->
                                     "strong.keys (%s) has %s: %s".formatted(source, rule, why)));
         }

@@ -1,5 +1,7 @@
 package io.minidote.node;
 
+import static io.minidote.node.NodeLog.LOG;
+
 import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
 import io.minidote.broadcast.Envelope;
@@ -19,14 +21,10 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Puts messages from peers, and changes of their connections, into the mailbox of the loop.
 /// Messages that no data depends on are handled here.
 final class PeerReceiver implements Link.Receiver {
-
-    private static final Logger LOG = LoggerFactory.getLogger(Node.class);
 
     private final NodeRuntime node;
     private final KnownPeers knownPeers;

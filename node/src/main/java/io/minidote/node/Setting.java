@@ -27,6 +27,9 @@ public final class Setting<T> implements AllSettings {
         JSON
     }
 
+    /// Stands for a password wherever settings are shown.
+    static final String NOT_SHOWN = "(not shown)";
+
     private final String key;
     private final SettingType<T> kind;
     private final T byDefault;
@@ -110,7 +113,7 @@ public final class Setting<T> implements AllSettings {
                     "%s is '%s' (%s), but must be %s%s"
                             .formatted(
                                     key,
-                                    isSecret() ? Configuration.NOT_SHOWN : Excerpt.of(text),
+                                    isSecret() ? NOT_SHOWN : Excerpt.of(text),
                                     source,
                                     kind.right(),
                                     SettingsText.overlooked(text)

@@ -69,17 +69,16 @@ final class ShardList {
     }
 
     /// @throws WrongConfiguration if `shard.name` and `shard.map` don't fit together
-    static Optional<ShardMap> of(Configuration configuration) {
-        var name = configuration.get(Setting.SHARD_NAME);
-        var all = configuration.get(Setting.SHARD_MAP);
+    static Optional<ShardMap> of(
+            String name, String nameSource, List<Shard> all, String mapSource) {
         var own = all.stream().filter(shard -> shard.name().equals(name)).findFirst();
         if (own.isEmpty() && !(name.isEmpty() && all.isEmpty())) {
             throw new WrongConfiguration(
                     "shard.name is '%s' (%s), but must be one of shard.map (%s), which has %s"
                             .formatted(
                                     Excerpt.of(name),
-                                    configuration.source(Setting.SHARD_NAME),
-                                    configuration.source(Setting.SHARD_MAP),
+                                    nameSource,
+                                    mapSource,
                                     all.isEmpty()
                                             ? "no shards"
                                             : all.stream()

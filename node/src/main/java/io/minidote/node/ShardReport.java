@@ -2,10 +2,11 @@ package io.minidote.node;
 
 import io.minidote.base.Bytes;
 import io.minidote.membership.Member;
-import io.minidote.replica.ReplicaAccess;
+import io.minidote.replica.ReplicaAccess.Serving;
 import io.minidote.replica.Status;
 import io.minidote.shard.ShardMap;
 import io.minidote.shard.Slots;
+import io.minidote.state.View;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -46,8 +47,7 @@ public record ShardReport(Map<String, String> fields, Optional<String> failure) 
     }
 
     /// The fields about a running node.
-    static SequencedMap<String, String> state(Node node, Status status) {
-        var view = node.view();
+    public static SequencedMap<String, String> state(View view, Serving serving, Status status) {
         var members =
                 status.members().stream()
                         .filter(each -> each.standing() == Member.Standing.MEMBER)
@@ -56,7 +56,7 @@ public record ShardReport(Map<String, String> fields, Optional<String> failure) 
         BiConsumer<String, Object> put =
                 (name, value) -> fields.put(PREFIX + name, value.toString());
         put.accept("node", status.self().name());
-        put.accept("serving", node.serving() instanceof ReplicaAccess.Serving.Yes ? 1 : 0);
+        put.accept("serving", serving instanceof Serving.Yes ? 1 : 0);
         put.accept("members", members.size());
         put.accept(
                 "reachable",

@@ -1,9 +1,7 @@
 package io.minidote.node;
 
-import io.minidote.replica.Status;
 import io.minidote.runtime.Readable;
 import io.minidote.shard.Shard;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
@@ -13,26 +11,6 @@ import java.util.SequencedMap;
 ///
 /// @param trouble why it is down, or how its map differs
 record ShardStatus(Shard shard, boolean isOwn, ShardReport report, Optional<String> trouble) {
-
-    /// All shards; none in a database without shards.
-    static List<ShardStatus> of(Node node, Status status) {
-        var all = new ArrayList<ShardStatus>();
-        node.shard()
-                .ifPresent(own -> {
-                    var here = new ShardReport(ShardReport.state(node, status), Optional.empty());
-                    for (var shard : own.map().all()) {
-                        all.add(
-                                shard.equals(own.map().own())
-                                        ? new ShardStatus(shard, true, here, Optional.empty())
-                                        : new ShardStatus(
-                                                shard,
-                                                false,
-                                                own.report(shard),
-                                                own.trouble(shard)));
-                    }
-                });
-        return all;
-    }
 
     private String state() {
         if (trouble.isPresent()) {

@@ -8,7 +8,6 @@ import io.minidote.membership.Member;
 import io.minidote.replica.ReplicaAccess.Serving;
 import io.minidote.replica.Status;
 import io.minidote.runtime.LagTracker;
-import io.minidote.runtime.Loop;
 import io.minidote.runtime.Readable;
 import java.time.Duration;
 import java.time.Instant;
@@ -22,8 +21,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SequencedMap;
 import java.util.SortedSet;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
@@ -67,48 +64,8 @@ record StatusReport(
         Optional<LinkStatus> link,
         SortedSet<String> cuts,
         Map<String, Capacity> capacities,
-        List<UpdateReissuer.Progress> aside,
+        List<ReissueProgress> aside,
         List<String> unprotected) {
-
-    static StatusReport of(Node node, Status replica) {
-        var parts = node.started();
-        var loop = parts.loop();
-        var lags = new TreeMap<ReplicaId, LagTracker.Lag>();
-        for (var peer : replica.peers()) {
-            lags.put(peer.replica(), loop.statusReader().behind(replica.persisted(), peer.clock()));
-        }
-        return new StatusReport(
-                replica,
-                node.serving(),
-                node.refusesRedisWrites(),
-                ShardStatus.of(node, replica),
-                StrongReport.of(node, replica),
-                node.age(),
-                loop.statusReader().peakMemory(),
-                lags,
-                parts.storage().log().path(""),
-                loop.writer().appendedBytes(),
-                disk(loop),
-                loop.writer().diskFull(),
-                parts.mailbox().requests(),
-                parts.mailbox().bytes(),
-                parts.mailbox().dropped(),
-                parts.malformed(),
-                new FaultsReport(replica, FaultsReport.unnamed(node)),
-                parts.link().map(here -> here.status()),
-                parts.cuttable().map(here -> here.cuts()).orElseGet(TreeSet::new),
-                loop.capacities().reports(),
-                parts.reissuer().progress(),
-                parts.storage().folder().isPresent()
-                        ? unprotected(parts.configuration())
-                        : List.of()); // in memory there are no ports
-    }
-
-    private static List<String> unprotected(Configuration configuration) {
-        return configuration.get(Setting.UNPROTECTED_PORTS) == OpenPorts.Policy.ALLOW
-                ? List.of()
-                : OpenPorts.of(configuration);
-    }
 
     /// @param log bytes of the log's files
     /// @param oldest age of the oldest of them
@@ -127,18 +84,6 @@ record StatusReport(
             Optional<Instant> savedAt,
             long savedTransactions,
             boolean isSaving) {}
-
-    private static Disk disk(Loop loop) {
-        return new Disk(
-                loop.log().bytes(),
-                Duration.between(loop.log().begun(), Instant.now()),
-                loop.archive().heldBack(),
-                loop.archive().snapshotBytes(),
-                loop.archive().largestSnapshot(loop.log()),
-                loop.archive().savedAt(),
-                loop.archive().savedTransactions(),
-                loop.archive().isSaving());
-    }
 
     /// The replicas and nodes of the cluster.
     MembersReport cluster() {

@@ -302,7 +302,7 @@ final class StatusText {
         return words.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", words));
     }
 
-    private static String setAsideText(UpdateReissuer.Progress each) {
+    private static String setAsideText(ReissueProgress each) {
         return "%s: %s changes done again, %s put aside%s%s"
                 .formatted(
                         each.of(),

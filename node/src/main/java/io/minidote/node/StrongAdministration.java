@@ -167,11 +167,11 @@ final class StrongAdministration {
     }
 
     private String group(Status status) {
-        return StrongReport.of(node, status).group();
+        return Reports.strong(node, status).group();
     }
 
     private String list(boolean json) throws Refusal {
-        var report = StrongReport.of(node, status());
+        var report = Reports.strong(node, status());
         return json ? Json.write(report.values()) : report.list();
     }
 

@@ -16,10 +16,11 @@ import java.util.stream.Collectors;
 record StrongReport(StrongStatus strong, List<String> warnings) {
     private static final String NONE = "no key is strong";
 
-    static StrongReport of(Node node, Status status) {
+    /// @param options from `strong.voters`
+    public static StrongReport of(Status status, GroupOptions options) {
         var members = status.membership().remaining();
         var warnings = new ArrayList<String>();
-        var options = GroupOptions.of(node.configuration().get(Setting.STRONG_VOTERS));
+
         for (var name : options.unknown(members)) {
             warnings.add(
                     "strong.voters names %s, which is no member%s"

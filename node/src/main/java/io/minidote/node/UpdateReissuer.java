@@ -1,5 +1,7 @@
 package io.minidote.node;
 
+import static io.minidote.node.NodeLog.LOG;
+
 import io.minidote.base.Decoded;
 import io.minidote.broadcast.Frame;
 import io.minidote.broadcast.Head;
@@ -8,6 +10,7 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.codec.FrameCodec;
 import io.minidote.execution.Parts;
 import io.minidote.membership.Upgrade;
+import io.minidote.replica.Input;
 import io.minidote.replica.Response;
 import io.minidote.runtime.Divergence;
 import io.minidote.runtime.NodeStorage;
@@ -26,8 +29,6 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Reissues the updates of a forgotten replica that no other replica has.
 ///
@@ -43,43 +44,19 @@ import org.slf4j.LoggerFactory;
 /// It runs on a thread of its own until that is interrupted.
 final class UpdateReissuer implements Runnable {
 
-    private static final Logger LOG = LoggerFactory.getLogger(Node.class);
-
     private static final Duration LOOK_AGAIN = Duration.ofMillis(200);
 
-    /// The progress with one forgotten replica.
-    ///
-    /// @param reissued number of changes
-    /// @param putAside number of changes that are listed in the file instead
-    /// @param pruned number of events that were pruned from the old log and that no replica has
-    /// @param finished whether all its updates have been handled
-    record Progress(ReplicaId of, long reissued, long putAside, long pruned, boolean finished) {
-
-        Progress with(long reissued, long putAside) {
-            return new Progress(
-                    of, this.reissued + reissued, this.putAside + putAside, pruned, finished);
-        }
-
-        Progress withPruned(long dots) {
-            return new Progress(of, reissued, putAside, pruned + dots, finished);
-        }
-
-        Progress atEnd() {
-            return new Progress(of, reissued, putAside, pruned, true);
-        }
-    }
-
     private final NodeStorage storage;
-    private final Node node;
+    private final RunningReplica replica;
     private final BlockingQueue<ReplicaId> waiting = new LinkedBlockingQueue<>();
 
-    private volatile List<Progress> progress = List.of();
+    private volatile List<ReissueProgress> progress = List.of();
 
     /// Begins with the archived data, unless the newest archive is marked as finished: then all
     /// are.
-    UpdateReissuer(NodeStorage storage, Node node) throws IOException {
+    UpdateReissuer(NodeStorage storage, RunningReplica replica) throws IOException {
         this.storage = storage;
-        this.node = node;
+        this.replica = replica;
         var aside = storage.setAside();
         if (!aside.isEmpty()
                 && !storage.notesOn(aside.getLast()).list().contains(SkippedChangesFile.FILE)) {
@@ -90,17 +67,17 @@ final class UpdateReissuer implements Runnable {
     /// Begins again with all archived data.
     void begin() {
         for (var each : storage.setAside()) {
-            show(new Progress(each, 0, 0, 0, false));
+            show(new ReissueProgress(each, 0, 0, 0, false));
             waiting.add(each);
         }
     }
 
     /// The progress with each archived replica since the start.
-    List<Progress> progress() {
+    List<ReissueProgress> progress() {
         return progress;
     }
 
-    private synchronized void show(Progress news) {
+    private synchronized void show(ReissueProgress news) {
         var all = new ArrayList<>(progress);
         all.removeIf(each -> each.of().equals(news.of()));
         all.add(news);
@@ -143,11 +120,11 @@ final class UpdateReissuer implements Runnable {
     }
 
     /// Reissues the updates of one archived log. Begins again if the node starts over meanwhile.
-    private Progress reissueLog(Disk log, ReplicaId of, SkippedChangesFile notes)
+    private ReissueProgress reissueLog(Disk log, ReplicaId of, SkippedChangesFile notes)
             throws IOException, InterruptedException {
         while (true) {
             try {
-                var last = new Progress(of, 0, 0, 0, false);
+                var last = new ReissueProgress(of, 0, 0, 0, false);
                 for (var origin : origins(of)) {
                     last = reissueOrigin(log, origin, notes, last);
                 }
@@ -158,8 +135,8 @@ final class UpdateReissuer implements Runnable {
         }
     }
 
-    private Progress reissueOrigin(
-            Disk log, ReplicaId origin, SkippedChangesFile notes, Progress before)
+    private ReissueProgress reissueOrigin(
+            Disk log, ReplicaId origin, SkippedChangesFile notes, ReissueProgress before)
             throws IOException, InterruptedException {
         var by = storage.replica();
         var retired = awaitCut(origin);
@@ -211,13 +188,13 @@ final class UpdateReissuer implements Runnable {
     /// @return the cut
     private long awaitCut(ReplicaId of) throws InterruptedException {
         while (true) {
-            var membership = node.view().membership();
+            var membership = replica.view().membership();
             var retirement = membership.retired().get(of);
             if (retirement != null && membership.remains(storage.replica())) {
                 return retirement.at();
             }
             if (membership.remains(storage.replica()) && !membership.isForgotten(of)) {
-                node.forget(of.toString(), false, false, _ -> {});
+                replica.ask(_ -> {}, id -> new Input.Forget(id, of.toString(), false, false));
             }
             Thread.sleep(LOOK_AGAIN);
         }
@@ -242,7 +219,7 @@ final class UpdateReissuer implements Runnable {
         private final SkippedChangesFile notes;
         private final Parts.Collector collector = new Parts.Collector();
         private Head head = Head.START;
-        private Progress last;
+        private ReissueProgress last;
 
         /// @param by the replica that reissues its updates
         Reading(
@@ -251,7 +228,7 @@ final class UpdateReissuer implements Runnable {
                 long cut,
                 Optional<Divergence> divergence,
                 SkippedChangesFile notes,
-                Progress before) {
+                ReissueProgress before) {
             this.by = by;
             this.of = of;
             this.cut = cut;
@@ -354,7 +331,9 @@ final class UpdateReissuer implements Runnable {
                 throw new StartedOver(by);
             }
             var answer = new CompletableFuture<Response>();
-            node.reissue(update, since(update.last().replica()), answer::complete);
+            replica.ask(
+                    answer::complete,
+                    id -> new Input.Reissue(id, update, since(update.last().replica())));
             try {
                 switch (answer.get()) {
                     case Response.Updated done -> {

@@ -1,18 +1,16 @@
 package io.minidote.node;
 
+import static io.minidote.node.NodeLog.LOG;
+
 import io.minidote.runtime.Readable;
 import java.util.Optional;
 import java.util.stream.LongStream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// The limits that follow from `limit.value`, so that one setting is enough for larger values.
 ///
 /// What is set by hand stays as it is. Where `limit.value` itself is not set, it gives way to the
 /// limits that are.
 final class ValueLimits {
-
-    private static final Logger LOG = LoggerFactory.getLogger(Node.class);
 
     /// What a transaction may take beside a value: its key, its clocks, other small changes.
     private static final long BESIDES = 1 << 20;

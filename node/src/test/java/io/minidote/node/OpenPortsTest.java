@@ -15,23 +15,31 @@ class OpenPortsTest {
 
     @Test
     void loopbackNeedsNoProtection() {
-        assertThat(OpenPorts.of(USUAL)).isEmpty();
-        assertThat(OpenPorts.of(USUAL.with(Setting.REDIS_HOST, "127.0.0.1 -::1"))).isEmpty();
+        assertThat(PortWarnings.of(USUAL)).isEmpty();
+        assertThat(PortWarnings.of(USUAL.with(Setting.REDIS_HOST, "127.0.0.1 -::1"))).isEmpty();
     }
 
     @Test
     void aRedisPortForOthersNeedsAPassword() {
         var open = USUAL.with(Setting.REDIS_HOST, "127.0.0.1 10.0.0.1");
-        assertThat(OpenPorts.of(open)).singleElement().asString().contains("redis.password-file");
-        assertThat(OpenPorts.of(open.with(Setting.REDIS_PASSWORD, "secret"))).isEmpty();
-        assertThat(OpenPorts.of(open.with(Setting.REDIS_PASSWORD_FILE, Optional.of(Path.of("pw")))))
+        assertThat(PortWarnings.of(open))
+                .singleElement()
+                .asString()
+                .contains("redis.password-file");
+        assertThat(PortWarnings.of(open.with(Setting.REDIS_PASSWORD, "secret"))).isEmpty();
+        assertThat(
+                        PortWarnings.of(
+                                open.with(Setting.REDIS_PASSWORD_FILE, Optional.of(Path.of("pw")))))
                 .isEmpty();
     }
 
     @Test
     void aPeerPortForOthersNeedsTls() {
         var open = USUAL.with(Setting.PEER_HOST, "0.0.0.0");
-        assertThat(OpenPorts.of(open)).singleElement().asString().contains("peer.tls.certificate");
+        assertThat(PortWarnings.of(open))
+                .singleElement()
+                .asString()
+                .contains("peer.tls.certificate");
     }
 
     /// The node itself opens no Redis port.

@@ -85,12 +85,11 @@ class ReturnTest {
             var finished =
                     await().atMost(LONG)
                             .until(
-                                    () -> again.reissuer().progress(),
+                                    () -> again.started().reissuer().progress(),
                                     progress ->
-                                            progress.stream()
-                                                    .allMatch(UpdateReissuer.Progress::finished));
+                                            progress.stream().allMatch(ReissueProgress::finished));
             assertThat(finished) // none if it was finished before
-                    .isSubsetOf(new UpdateReissuer.Progress(before, 2, 1, 0, true));
+                    .isSubsetOf(new ReissueProgress(before, 2, 1, 0, true));
             Nodes.awaitServing(again);
             added(again, "new from c");
             await().atMost(LONG).until(() -> elements(nodes.get("b")).contains("new from c"));
@@ -119,8 +118,8 @@ class ReturnTest {
             var again = nodes.open("c");
             await().atMost(LONG)
                     .untilAsserted(() ->
-                            assertThat(again.reissuer().progress())
-                                    .contains(new UpdateReissuer.Progress(before, 2, 1, 0, true)));
+                            assertThat(again.started().reissuer().progress())
+                                    .contains(new ReissueProgress(before, 2, 1, 0, true)));
             await().atMost(LONG)
                     .untilAsserted(() ->
                             assertThat(elements(nodes.get("a")))
@@ -149,9 +148,10 @@ class ReturnTest {
             var again = nodes.open("c");
             await().atMost(LONG)
                     .until(() ->
-                            again.reissuer()
+                            again.started()
+                                    .reissuer()
                                     .progress()
-                                    .contains(new UpdateReissuer.Progress(before, 0, 0, 0, true)));
+                                    .contains(new ReissueProgress(before, 0, 0, 0, true)));
             forgetByForce(nodes.get("a"), "b", "c");
             assertThat(elements(nodes.get("a"))).isEmpty();
             told(nodes.get("a"), "heal", "all");
@@ -190,9 +190,9 @@ class ReturnTest {
             var again = nodes.open("c");
             await().atMost(LONG)
                     .until(() ->
-                            again.reissuer().progress().stream()
-                                    .anyMatch(UpdateReissuer.Progress::finished));
-            var progress = again.reissuer().progress().getFirst();
+                            again.started().reissuer().progress().stream()
+                                    .anyMatch(ReissueProgress::finished));
+            var progress = again.started().reissuer().progress().getFirst();
             assertThat(progress.pruned()).isEqualTo(lost).isPositive();
             assertThat(notes(nodes, before))
                     .contains(

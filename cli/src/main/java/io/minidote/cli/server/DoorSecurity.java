@@ -9,7 +9,7 @@ import io.minidote.doors.redis.options.DoorTls;
 import io.minidote.link.UnusableTls;
 import io.minidote.link.tls.Tls;
 import io.minidote.node.Configuration;
-import io.minidote.node.OpenPorts;
+import io.minidote.node.PortWarnings;
 import io.minidote.node.Setting;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -76,7 +76,7 @@ public final class DoorSecurity implements AutoCloseable {
     }
 
     private static void checkPorts(Configuration configuration) {
-        var open = OpenPorts.of(configuration);
+        var open = PortWarnings.of(configuration);
         switch (configuration.get(Setting.UNPROTECTED_PORTS)) {
             case ALLOW -> {}
             case WARN -> open.forEach(each -> LOG.warn("UNPROTECTED: {}", each));

@@ -1,0 +1,49 @@
+package io.minidote.node;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/// Finds the [OpenPorts] of a configuration.
+public final class PortWarnings {
+
+    private PortWarnings() {}
+
+    /// A sentence for each, with the settings that would protect it.
+    public static List<String> of(Configuration configuration) {
+        var open = new ArrayList<String>();
+        var redis = configuration.get(Setting.REDIS_HOST);
+        if (OpenPorts.isReachable(redis) && !hasPassword(configuration)) {
+            open.add(
+                    ("redis.host is %s, so other machines can reach the Redis port, and it has no"
+                                    + " password: set redis.password-file = \"FILE\" (or redis.password),"
+                                    + " and redis.tls.certificate and redis.tls.key for TLS")
+                            .formatted(redis));
+        }
+        var http = configuration.get(Setting.HTTP_HOST);
+        if (OpenPorts.isReachable(http)
+                && configuration.get(Setting.HTTP_PORT).isPresent()
+                && !hasPassword(configuration)) {
+            open.add(
+                    ("http.host is %s, so other machines can reach the HTTP port, and it has no"
+                                    + " password: set redis.password-file = \"FILE\" (or redis.password),"
+                                    + " or http.port = \"off\"")
+                            .formatted(http));
+        }
+        var peers = configuration.get(Setting.PEER_HOST);
+        if (configuration.linked()
+                && OpenPorts.isReachable(peers)
+                && configuration.get(Setting.PEER_TLS_CERTIFICATE).isEmpty()) {
+            open.add(
+                    ("peer.host is %s, so other machines can reach the port for peers, and whoever"
+                                    + " does can join and read all data: set peer.tls.certificate,"
+                                    + " peer.tls.key and peer.tls.ca")
+                            .formatted(peers));
+        }
+        return open;
+    }
+
+    private static boolean hasPassword(Configuration configuration) {
+        return !configuration.get(Setting.REDIS_PASSWORD).isEmpty()
+                || configuration.get(Setting.REDIS_PASSWORD_FILE).isPresent();
+    }
+}

@@ -1,0 +1,104 @@
+package io.minidote.node;
+
+import io.minidote.clock.ReplicaId;
+import io.minidote.consensus.GroupOptions;
+import io.minidote.link.Link;
+import io.minidote.replica.Status;
+import io.minidote.runtime.LagTracker;
+import io.minidote.runtime.Loop;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/// Collects the values of a node for its reports.
+final class Reports {
+
+    private Reports() {}
+
+    static StatusReport status(Node node, Status replica) {
+        var runtime = node.started();
+        var loop = runtime.loop();
+        var lags = new TreeMap<ReplicaId, LagTracker.Lag>();
+        for (var peer : replica.peers()) {
+            lags.put(peer.replica(), loop.statusReader().behind(replica.persisted(), peer.clock()));
+        }
+        return new StatusReport(
+                replica,
+                node.serving(),
+                node.refusesRedisWrites(),
+                shards(node, replica),
+                strong(node, replica),
+                node.age(),
+                loop.statusReader().peakMemory(),
+                lags,
+                runtime.storage().log().path(""),
+                loop.writer().appendedBytes(),
+                disk(loop),
+                loop.writer().diskFull(),
+                runtime.mailbox().requests(),
+                runtime.mailbox().bytes(),
+                runtime.mailbox().dropped(),
+                runtime.malformed(),
+                new FaultsReport(replica, unnamed(node)),
+                runtime.link().map(here -> here.status()),
+                runtime.cuttable().map(here -> here.cuts()).orElseGet(TreeSet::new),
+                loop.capacities().reports(),
+                runtime.reissuer().progress(),
+                runtime.storage().folder().isPresent()
+                        ? unprotected(runtime.configuration())
+                        : List.of()); // in memory there are no ports
+    }
+
+    private static List<String> unprotected(Configuration configuration) {
+        return configuration.get(Setting.UNPROTECTED_PORTS) == OpenPorts.Policy.ALLOW
+                ? List.of()
+                : PortWarnings.of(configuration);
+    }
+
+    private static StatusReport.Disk disk(Loop loop) {
+        return new StatusReport.Disk(
+                loop.log().bytes(),
+                Duration.between(loop.log().begun(), Instant.now()),
+                loop.archive().heldBack(),
+                loop.archive().snapshotBytes(),
+                loop.archive().largestSnapshot(loop.log()),
+                loop.archive().savedAt(),
+                loop.archive().savedTransactions(),
+                loop.archive().isSaving());
+    }
+
+    /// None in a database without shards.
+    private static List<ShardStatus> shards(Node node, Status status) {
+        var own = node.shard().orElse(null);
+        if (own == null) {
+            return List.of();
+        }
+        var here = ShardReport.of(ShardReport.state(node.view(), node.serving(), status));
+        return own.map().all().stream()
+                .map(shard ->
+                        shard.equals(own.map().own())
+                                ? new ShardStatus(shard, true, here, Optional.empty())
+                                : new ShardStatus(
+                                        shard, false, own.report(shard), own.trouble(shard)))
+                .toList();
+    }
+
+    static StrongReport strong(Node node, Status status) {
+        return StrongReport.of(
+                status, GroupOptions.of(node.configuration().get(Setting.STRONG_VOTERS)));
+    }
+
+    private static List<String> unnamed(Node node) {
+        return node.started().link().map(Link::unnamedCertificates).orElse(List.of());
+    }
+
+    /// Why a ban does not keep a hostile node out.
+    static Optional<String> caveat(Node node) {
+        return node.configuration().get(Setting.PEER_TLS_CERTIFICATE).isEmpty()
+                ? Optional.of("without peer.tls.* an expelled node can return under another name")
+                : FaultsReport.caveat(unnamed(node));
+    }
+}
