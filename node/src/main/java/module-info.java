@@ -15,4 +15,5 @@ module io.minidote.node {
     exports io.minidote.link;
     exports io.minidote.link.tls;
     exports io.minidote.node;
+    exports io.minidote.node.report;
 }

@@ -2,7 +2,7 @@ package io.minidote.cli;
 
 import io.minidote.client.ExitCode;
 import io.minidote.client.Target;
-import io.minidote.node.ComparisonReport;
+import io.minidote.node.report.ComparisonReport;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;

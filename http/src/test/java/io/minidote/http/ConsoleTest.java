@@ -9,7 +9,7 @@ import io.minidote.membership.Upgrade;
 import io.minidote.node.Configuration;
 import io.minidote.node.Node;
 import io.minidote.node.Setting;
-import io.minidote.node.ShardReport;
+import io.minidote.node.report.ShardReport;
 import io.minidote.shard.Shard;
 import io.minidote.shard.Slots;
 import io.minidote.state.StrongRule;

@@ -6,6 +6,10 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.codec.ClockText;
 import io.minidote.link.CuttableLink;
+import io.minidote.node.report.JsonText;
+import io.minidote.node.report.ShardReport;
+import io.minidote.node.report.StatusReport;
+import io.minidote.node.report.StatusText;
 import io.minidote.replica.Input;
 import io.minidote.replica.ReplicaAccess.Serving;
 import io.minidote.replica.Response;
@@ -91,7 +95,7 @@ public final class Administration {
                             word,
                             more,
                             report -> report.comparison().text(),
-                            report -> Json.write(report.comparison().values()),
+                            report -> JsonText.write(report.comparison().values()),
                             answer);
             case "rebuild" -> rebuild(more, answer);
             case "digest" -> digest(more, answer);

@@ -2,6 +2,9 @@ package io.minidote.node;
 
 import io.minidote.clock.ReplicaId;
 import io.minidote.link.LinkStatus;
+import io.minidote.node.report.MembersReport;
+import io.minidote.node.report.PeerBacklog;
+import io.minidote.node.report.StatusReport;
 import io.minidote.replica.ReplicaAccess.Serving;
 import io.minidote.replica.Status;
 import io.minidote.runtime.LagTracker;
@@ -115,12 +118,12 @@ public record NodeStatistics(
     }
 
     /// The backlog of each peer, by its name.
-    public SortedMap<String, Backlog> backlogs() {
-        var backlogs = new TreeMap<String, Backlog>();
+    public SortedMap<String, PeerBacklog> backlogs() {
+        var backlogs = new TreeMap<String, PeerBacklog>();
         link.ifPresent(here ->
                 here.peers()
                         .forEach((name, peer) ->
-                                backlogs.put(name, Backlog.of(replica, name, peer))));
+                                backlogs.put(name, PeerBacklog.of(replica, name, peer))));
         return backlogs;
     }
 

@@ -10,6 +10,7 @@ import io.minidote.crdt.Key;
 import io.minidote.crdt.LastWriterWinsRegister;
 import io.minidote.execution.TransactionBuilder;
 import io.minidote.membership.Upgrade;
+import io.minidote.node.report.ShardReport;
 import io.minidote.replica.Input;
 import io.minidote.replica.Intent;
 import io.minidote.shard.Shard;

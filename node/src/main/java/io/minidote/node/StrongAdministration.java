@@ -2,6 +2,7 @@ package io.minidote.node;
 
 import io.minidote.base.Bytes;
 import io.minidote.node.Administration.Answer;
+import io.minidote.node.report.JsonText;
 import io.minidote.replica.CallId;
 import io.minidote.replica.GroupStatus;
 import io.minidote.replica.Input;
@@ -172,7 +173,7 @@ final class StrongAdministration {
 
     private String list(boolean json) throws Refusal {
         var report = Reports.strong(node, status());
-        return json ? Json.write(report.values()) : report.list();
+        return json ? JsonText.write(report.values()) : report.list();
     }
 
     private String restart(boolean force) throws Refusal {

@@ -10,6 +10,7 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.codec.FrameCodec;
 import io.minidote.execution.Parts;
 import io.minidote.membership.Upgrade;
+import io.minidote.node.report.ReissueProgress;
 import io.minidote.replica.Input;
 import io.minidote.replica.Response;
 import io.minidote.runtime.Divergence;

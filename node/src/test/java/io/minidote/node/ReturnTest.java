@@ -17,6 +17,7 @@ import io.minidote.clock.VectorClock;
 import io.minidote.codec.FrameCodec;
 import io.minidote.crdt.AddWinsSet;
 import io.minidote.membership.Upgrade;
+import io.minidote.node.report.ReissueProgress;
 import io.minidote.replica.Change;
 import io.minidote.replica.Response;
 import io.minidote.transaction.Transaction;

@@ -8,7 +8,7 @@ import io.minidote.node.Administration;
 import io.minidote.node.Configuration;
 import io.minidote.node.Node;
 import io.minidote.node.Setting;
-import io.minidote.node.ShardReport;
+import io.minidote.node.report.ShardReport;
 import io.minidote.replica.ReplicaAccess.Serving;
 import io.minidote.shard.Shard;
 import io.minidote.shard.ShardMap;

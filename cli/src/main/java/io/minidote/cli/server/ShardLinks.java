@@ -8,7 +8,7 @@ import io.minidote.client.RespConnection;
 import io.minidote.client.ShardLogin;
 import io.minidote.doors.redis.RedisDoor;
 import io.minidote.node.OwnShard;
-import io.minidote.node.ShardReport;
+import io.minidote.node.report.ShardReport;
 import io.minidote.shard.Shard;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,4 +1,4 @@
-package io.minidote.node;
+package io.minidote.node.report;
 
 import io.minidote.link.LinkStatus;
 import io.minidote.replica.Status;
@@ -10,12 +10,12 @@ import java.util.Optional;
 /// @param bytes before compression. The part that has not been queued yet is an estimate
 /// @param catchUp the time that they need at the link's recent rate, without further writes; empty
 ///   while the link is down or carries nothing
-public record Backlog(long bytes, Optional<Duration> catchUp) {
+public record PeerBacklog(long bytes, Optional<Duration> catchUp) {
 
     /// A link that needs longer for its backlog is called slow.
     private static final Duration SLOW = Duration.ofSeconds(10);
 
-    static Backlog of(Status replica, String name, LinkStatus.Peer link) {
+    public static PeerBacklog of(Status replica, String name, LinkStatus.Peer link) {
         var bytes = link.queuedBytes() + link.line().unfinishedBytes();
         for (var peer : replica.peers()) {
             bytes += peer.replica().name().equals(name) ? peer.unsent() : 0;
@@ -28,7 +28,7 @@ public record Backlog(long bytes, Optional<Duration> catchUp) {
         var rate = link.line().bytesPerSecond();
         var isKnown = link.connected() && (rate > 0 || bytes == 0);
         var time = Duration.ofMillis(1000 * bytes / Math.max(1, rate));
-        return new Backlog(bytes, isKnown ? Optional.of(time) : Optional.empty());
+        return new PeerBacklog(bytes, isKnown ? Optional.of(time) : Optional.empty());
     }
 
     boolean isSlow() {

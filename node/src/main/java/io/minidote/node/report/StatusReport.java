@@ -1,4 +1,4 @@
-package io.minidote.node;
+package io.minidote.node.report;
 
 import io.minidote.broadcast.PeerMessage.Capacity;
 import io.minidote.clock.ReplicaId;
@@ -43,7 +43,7 @@ import java.util.stream.Collectors;
 /// @param capacities the size of the data that each peer can hold, by the peer's name
 /// @param aside the progress with the updates of earlier, forgotten replicas of this node
 /// @param unprotected a sentence for each port that all programs on other machines can use
-record StatusReport(
+public record StatusReport(
         Status replica,
         Serving serving,
         boolean refusesRedisWrites,
@@ -75,7 +75,7 @@ record StatusReport(
     /// @param savedAt time of the newest snapshot, if one was written since the start
     /// @param savedTransactions number of transactions in it
     /// @param isSaving whether another one is in progress
-    record Disk(
+    public record Disk(
             long log,
             Duration oldest,
             long heldBack,
@@ -156,7 +156,7 @@ record StatusReport(
     }
 
     /// The member that keeps the log from being pruned.
-    Optional<Member> blocking() {
+    public Optional<Member> blocking() {
         return disk.heldBack() == 0 ? Optional.empty() : waitedFor().stream().findFirst();
     }
 
@@ -272,11 +272,11 @@ record StatusReport(
         return all;
     }
 
-    ComparisonReport comparison() {
+    public ComparisonReport comparison() {
         return new ComparisonReport(replica);
     }
 
-    LostReport lost() {
+    public LostReport lost() {
         return new LostReport(replica.lost());
     }
 
@@ -308,19 +308,19 @@ record StatusReport(
         return values;
     }
 
-    String json() {
-        return Json.write(values());
+    public String json() {
+        return JsonText.write(values());
     }
 
-    String membersJson() {
+    public String membersJson() {
         var values = new LinkedHashMap<String, Object>();
         values.put("cluster", identity().get("cluster"));
         values.put("members", cluster().members());
-        return Json.write(values);
+        return JsonText.write(values);
     }
 
     /// A section of INFO: one line for each value, those of a group with its name before theirs.
-    SequencedMap<String, String> section(String name) {
+    public SequencedMap<String, String> section(String name) {
         var lines = new LinkedHashMap<String, String>();
         switch (name) {
             case "memory" -> {

@@ -1,4 +1,4 @@
-package io.minidote.node;
+package io.minidote.node.report;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -6,16 +6,16 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /// Rows of words under headings, in columns as wide as their widest word.
-final class Table {
+final class TextTable {
 
     private final List<List<String>> rows = new ArrayList<>();
 
-    Table(String... headings) {
+    TextTable(String... headings) {
         rows.add(List.of(headings));
     }
 
     /// @param words one for each heading
-    public Table row(String... words) {
+    public TextTable row(String... words) {
         if (words.length != rows.getFirst().size()) {
             throw new IllegalArgumentException(
                     "%d words under %d headings".formatted(words.length, rows.getFirst().size()));

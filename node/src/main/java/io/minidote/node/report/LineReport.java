@@ -1,4 +1,4 @@
-package io.minidote.node;
+package io.minidote.node.report;
 
 import io.minidote.link.LineStatus;
 import io.minidote.link.LinkStatus;
@@ -11,10 +11,10 @@ import java.util.SequencedMap;
 import java.util.stream.Collectors;
 
 /// The line to one peer, as a section of a [StatusReport].
-record LineReport(String name, LineStatus line, Backlog backlog) {
+record LineReport(String name, LineStatus line, PeerBacklog backlog) {
 
     static LineReport of(Status replica, String name, LinkStatus.Peer link) {
-        return new LineReport(name, link.line(), Backlog.of(replica, name, link));
+        return new LineReport(name, link.line(), PeerBacklog.of(replica, name, link));
     }
 
     /// The lines to all connected peers in words; empty if there are none.

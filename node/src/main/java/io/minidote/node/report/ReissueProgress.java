@@ -1,4 +1,4 @@
-package io.minidote.node;
+package io.minidote.node.report;
 
 import io.minidote.clock.ReplicaId;
 

@@ -1,4 +1,4 @@
-package io.minidote.node;
+package io.minidote.node.report;
 
 import io.minidote.broadcast.AntiEntropy.PeerState;
 import io.minidote.broadcast.PeerMessage.Capacity;
@@ -26,7 +26,7 @@ import java.util.function.Predicate;
 /// @param lags the lag of each peer, by its replica
 /// @param cuts the peers that were cut off for a test
 /// @param capacities the size of the data that each peer can hold, by the peer's name
-record MembersReport(
+public record MembersReport(
         Status replica,
         Map<ReplicaId, LagTracker.Lag> lags,
         Optional<LinkStatus> link,
@@ -117,7 +117,7 @@ record MembersReport(
     }
 
     /// The way in which a node has gone from the cluster; empty if it is or never was a member.
-    static Optional<String> departure(Status replica, String name) {
+    public static Optional<String> departure(Status replica, String name) {
         var membership = replica.membership();
         Predicate<ReplicaId> isNamed = id -> id.name().equals(name);
         if (membership.remaining().stream().anyMatch(isNamed)) {

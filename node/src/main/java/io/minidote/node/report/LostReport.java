@@ -1,4 +1,4 @@
-package io.minidote.node;
+package io.minidote.node.report;
 
 import io.minidote.replica.Status;
 import io.minidote.state.LostWrite;
@@ -6,13 +6,14 @@ import java.util.LinkedHashMap;
 import java.util.SequencedMap;
 
 /// The writes of a node that lost against concurrent ones, for people and as JSON.
-record LostReport(Status.Lost lost) {
+public record LostReport(Status.Lost lost) {
 
-    String text() {
+    public String text() {
         if (lost.latest().isEmpty()) {
             return "no write of this node has lost against a concurrent one";
         }
-        var table = new Table("written", "key", "type", "field", "value", "lost to", "written at");
+        var table =
+                new TextTable("written", "key", "type", "field", "value", "lost to", "written at");
         for (var write : lost.latest()) {
             table.row(
                     written(write),
@@ -30,11 +31,11 @@ record LostReport(Status.Lost lost) {
         return write.written().map(time -> time.instant().toString()).orElse("not known");
     }
 
-    String json() {
+    public String json() {
         var values = new LinkedHashMap<String, Object>();
         values.put("count", lost.count());
         values.put("latest", lost.latest().stream().map(LostReport::values).toList());
-        return Json.write(values);
+        return JsonText.write(values);
     }
 
     private static SequencedMap<String, Object> values(LostWrite write) {

@@ -1,4 +1,4 @@
-package io.minidote.node;
+package io.minidote.node.report;
 
 import io.minidote.base.Bytes;
 import io.minidote.membership.Member;
@@ -18,7 +18,7 @@ import java.util.function.BiConsumer;
 /// @param failure the reason why there is no report
 public record ShardReport(Map<String, String> fields, Optional<String> failure) {
 
-    static final ShardReport NOT_ASKED = failed("it was not asked yet");
+    public static final ShardReport NOT_ASKED = failed("it was not asked yet");
 
     private static final String PREFIX = "shard_";
 
@@ -75,7 +75,7 @@ public record ShardReport(Map<String, String> fields, Optional<String> failure) 
         return fields;
     }
 
-    String identity() {
+    public String identity() {
         return fields.getOrDefault(PREFIX + "identity", "no shard");
     }
 
@@ -89,7 +89,7 @@ public record ShardReport(Map<String, String> fields, Optional<String> failure) 
                 .filter(origin -> origin.matches("https?://[\\w.:\\[\\]-]+"));
     }
 
-    long number(String name) {
+    public long number(String name) {
         return Bytes.of(fields.getOrDefault(PREFIX + name, "")).integer().orElse(0);
     }
 }

@@ -1,4 +1,4 @@
-package io.minidote.node;
+package io.minidote.node.report;
 
 import io.minidote.clock.ReplicaId;
 import io.minidote.replica.Faults;
@@ -12,7 +12,7 @@ import java.util.SequencedMap;
 /// The signs of faulty members in the status of a node, each with its way out.
 ///
 /// @param unnamed the nodes whose certificates carry no name
-record FaultsReport(Status replica, List<String> unnamed) {
+public record FaultsReport(Status replica, List<String> unnamed) {
 
     /// @param about the origin of the updates, or the sender of the claim
     private record Finding(String kind, ReplicaId about, String text) {}

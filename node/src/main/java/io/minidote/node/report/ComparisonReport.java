@@ -1,4 +1,4 @@
-package io.minidote.node;
+package io.minidote.node.report;
 
 import io.minidote.broadcast.Findings;
 import io.minidote.broadcast.KeyName;
@@ -99,12 +99,12 @@ public record ComparisonReport(Status status) {
     }
 
     /// The answer of `verify`.
-    String text() {
+    public String text() {
         var findings = status.comparison().latest().orElseThrow();
         if (findings.differences().isEmpty()) {
             return summary(findings);
         }
-        var table = new Table("bucket", "key", "differs");
+        var table = new TextTable("bucket", "key", "differs");
         findings.differences()
                 .forEach((name, difference) ->
                         table.row(
@@ -115,7 +115,7 @@ public record ComparisonReport(Status status) {
         return summary(findings) + "\n\n" + table;
     }
 
-    SequencedMap<String, Object> values() {
+    public SequencedMap<String, Object> values() {
         var comparison = status.comparison();
         var values = new LinkedHashMap<String, Object>();
         comparison

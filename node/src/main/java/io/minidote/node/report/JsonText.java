@@ -1,15 +1,15 @@
-package io.minidote.node;
+package io.minidote.node.report;
 
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
 /// Texts, numbers, booleans, lists and maps as JSON.
-final class Json {
+public final class JsonText {
 
-    private Json() {}
+    private JsonText() {}
 
-    static String write(Object value) {
+    public static String write(Object value) {
         return switch (value) {
             case Map<?, ?> map ->
                     map.entrySet().stream()
@@ -19,7 +19,7 @@ final class Json {
                                             + write(each.getValue()))
                             .collect(Collectors.joining(",", "{", "}"));
             case List<?> list ->
-                    list.stream().map(Json::write).collect(Collectors.joining(",", "[", "]"));
+                    list.stream().map(JsonText::write).collect(Collectors.joining(",", "[", "]"));
             case Number number -> number.toString();
             case Boolean truth -> truth.toString();
             default -> text(value.toString());

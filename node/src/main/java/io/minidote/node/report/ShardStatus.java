@@ -1,4 +1,4 @@
-package io.minidote.node;
+package io.minidote.node.report;
 
 import io.minidote.runtime.Readable;
 import io.minidote.shard.Shard;
@@ -10,7 +10,8 @@ import java.util.SequencedMap;
 /// One shard in the status of a node.
 ///
 /// @param trouble why it is down, or how its map differs
-record ShardStatus(Shard shard, boolean isOwn, ShardReport report, Optional<String> trouble) {
+public record ShardStatus(
+        Shard shard, boolean isOwn, ShardReport report, Optional<String> trouble) {
 
     private String state() {
         if (trouble.isPresent()) {
@@ -43,7 +44,7 @@ record ShardStatus(Shard shard, boolean isOwn, ShardReport report, Optional<Stri
     /// A table, and a line for each trouble.
     static String text(List<ShardStatus> shards) {
         var table =
-                new Table(
+                new TextTable(
                         "shard",
                         "address",
                         "slots",

@@ -1,4 +1,4 @@
-package io.minidote.node;
+package io.minidote.node.report;
 
 import io.minidote.clock.ReplicaId;
 import io.minidote.eviction.EvictionPolicy;
@@ -20,17 +20,17 @@ import java.util.stream.Collectors;
 /// The status of a node as a page for people.
 ///
 /// `minidote status` begins with `NAME serves;`, which probes look for.
-final class StatusText {
+public final class StatusText {
 
     private final StatusReport report;
     private final Status replica;
 
-    StatusText(StatusReport report) {
+    public StatusText(StatusReport report) {
         this.report = report;
         replica = report.replica();
     }
 
-    String page() {
+    public String page() {
         var lines = new ArrayList<String>();
         lines.add(heading());
         lines.add("");
@@ -64,9 +64,9 @@ final class StatusText {
                 .formatted(replica.self(), serves, writes, cluster, Readable.time(report.up()));
     }
 
-    String members() {
+    public String members() {
         var table =
-                new Table(
+                new TextTable(
                         "replica",
                         "state",
                         "link",

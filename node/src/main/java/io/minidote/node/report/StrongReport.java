@@ -1,4 +1,4 @@
-package io.minidote.node;
+package io.minidote.node.report;
 
 import io.minidote.clock.ReplicaId;
 import io.minidote.consensus.GroupOptions;
@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 /// The strong keys and their group, as text and as values for JSON.
 ///
 /// @param warnings about the setting `strong.voters`
-record StrongReport(StrongStatus strong, List<String> warnings) {
+public record StrongReport(StrongStatus strong, List<String> warnings) {
     private static final String NONE = "no key is strong";
 
     /// @param options from `strong.voters`
@@ -41,7 +41,7 @@ record StrongReport(StrongStatus strong, List<String> warnings) {
         return strong.rules().isEmpty() && warnings.isEmpty();
     }
 
-    SequencedMap<String, Object> values() {
+    public SequencedMap<String, Object> values() {
         var values = new LinkedHashMap<String, Object>();
         values.put("keys", strong.rules().stream().map(StrongReport::values).toList());
         strong.group()
@@ -76,11 +76,11 @@ record StrongReport(StrongStatus strong, List<String> warnings) {
     }
 
     /// The answer to `strong list`.
-    String list() {
+    public String list() {
         if (strong.rules().isEmpty()) {
             return NONE + remarks();
         }
-        var table = new Table("database", "pattern", "state");
+        var table = new TextTable("database", "pattern", "state");
         for (var each : strong.rules()) {
             table.row(each.rule().bucket().text(), each.rule().pattern().text(), each.state());
         }
@@ -97,7 +97,7 @@ record StrongReport(StrongStatus strong, List<String> warnings) {
                 .collect(Collectors.joining(", ", "", "; " + group()));
     }
 
-    String group() {
+    public String group() {
         if (strong.group().isEmpty()) {
             return "the group has not begun here" + remarks();
         }

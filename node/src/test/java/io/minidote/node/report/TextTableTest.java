@@ -1,15 +1,15 @@
-package io.minidote.node;
+package io.minidote.node.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-class TableTest {
+class TextTableTest {
 
     @Test
     void columnsAreAsWideAsTheirWidestWordAndNumbersStandAtTheRight() {
         var table =
-                new Table("replica", "state", "updates")
+                new TextTable("replica", "state", "updates")
                         .row("n1#8f2e61c0", "member", "5")
                         .row("n2", "unknown", "1,200");
         assertThat(table)
@@ -23,6 +23,6 @@ class TableTest {
 
     @Test
     void columnsInWhichNothingIsSaidAreLeftOut() {
-        assertThat(new Table("a", "b", "c").row("x", "", "z")).hasToString("a  c\nx  z");
+        assertThat(new TextTable("a", "b", "c").row("x", "", "z")).hasToString("a  c\nx  z");
     }
 }
