@@ -88,8 +88,10 @@ public final class Main implements Runnable, Environment {
     private boolean debug;
 
     private final Map<String, String> environment;
+    private final Logins logins;
 
-    private Main(Map<String, String> environment) {
+    private Main(Map<String, String> environment, Logins logins) {
+        this.logins = logins;
         this.environment = environment;
     }
 
@@ -102,7 +104,7 @@ public final class Main implements Runnable, Environment {
     /// Runs the command with `args`. Writes to `out` and `err`, and returns the exit code.
     public static int run(
             Map<String, String> environment, PrintWriter out, PrintWriter err, String... args) {
-        var main = new Main(environment);
+        var main = new Main(environment, Logins.in(args));
         var serve = Serve.parse(args);
         try {
             return serve.isPresent()
@@ -205,19 +207,22 @@ public final class Main implements Runnable, Environment {
     }
 
     /// A message may quote an address with a password.
-    private static String withoutLogin(String message) {
-        return message.replaceAll("://.*@", "://");
+    private String withoutLogin(String message) {
+        return logins.removeFrom(message).replaceAll("://.*@", "://");
     }
 
     private int failed(Exception e, PrintWriter err) {
         var exitCode = ExitCode.FAILED;
         if (e instanceof CommandFailed failure) {
-            err.println("minidote: " + failure.getMessage());
+            err.println("minidote: " + logins.removeFrom(String.valueOf(failure.getMessage())));
             exitCode = failure.exitCode();
         } else if (e instanceof FileSystemException file) {
-            err.println("minidote: " + why(file));
+            err.println("minidote: " + logins.removeFrom(why(file)));
         } else {
-            err.println("minidote: unexpected: " + e + "; --debug shows where");
+            err.println(
+                    "minidote: unexpected: "
+                            + logins.removeFrom(e.toString())
+                            + "; --debug shows where");
         }
         trace(e, err);
         return exitCode.number();

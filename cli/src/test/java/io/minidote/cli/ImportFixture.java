@@ -5,10 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.minidote.client.ExitCode;
 import io.minidote.programs.Program;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -23,6 +29,8 @@ import org.junit.jupiter.api.io.TempDir;
 abstract class ImportFixture {
 
     private final Deque<AutoCloseable> opened = new ArrayDeque<>();
+    private final IdentityHashMap<CompletableFuture<Said>, Thread> importers =
+            new IdentityHashMap<>();
     private NodeInTest server;
     Peer node;
     Path folder;
@@ -45,6 +53,9 @@ abstract class ImportFixture {
     @AfterEach
     void stopSources() throws Exception {
         node.run("MINIDOTE.INGEST END");
+        importers.values().forEach(Thread::interrupt);
+        importers.keySet().forEach(CompletableFuture::join);
+        importers.clear();
         while (!opened.isEmpty()) {
             opened.pop().close();
         }
@@ -63,6 +74,71 @@ abstract class ImportFixture {
 
     Peer source(Program program, String... options) throws IOException {
         return closing(Peer.at(closing(Peer.source(program, folder, options)).address().getPort()));
+    }
+
+    /// Runs `minidote import --follow` in a thread of its own.
+    CompletableFuture<Said> startFollowing(int port, Peer source, String... options) {
+        var words =
+                Stream.concat(
+                                Stream.of("import", "--at", "" + port, "--follow", source.url()),
+                                Stream.of(options))
+                        .toArray(String[]::new);
+        var said = new CompletableFuture<Said>();
+        importers.put(
+                said, Thread.ofPlatform().daemon().start(() -> said.complete(Said.by(words))));
+        return said;
+    }
+
+    /// Starts an importer, and waits until it has caught up.
+    CompletableFuture<Said> follow(Peer source, String... options) throws IOException {
+        var follower = startFollowing(node.port(), source, options);
+        catchUp(source, follower);
+        return follower;
+    }
+
+    void catchUp(Peer source, CompletableFuture<Said> follower) throws IOException {
+        catchUp(source, node, follower);
+    }
+
+    static void catchUp(Peer source, Peer target, CompletableFuture<Said> follower)
+            throws IOException {
+        var mark = source.run("SET mark " + System.nanoTime() + "; GET mark");
+        Peer.until(() ->
+                follower.isDone()
+                        || (target.run("GET mark").equals(mark)
+                                && target.run("MINIDOTE.INGEST STATE")
+                                        .toString()
+                                        .contains("COMMANDS")));
+        assertThat(follower).isNotDone();
+    }
+
+    /// Ends an importer in the middle of its work, as a signal does.
+    void interrupt(Peer source, CompletableFuture<Said> follower) throws IOException {
+        assertThat(follower).isNotDone();
+        node.run("CLIENT KILL TYPE normal");
+        source.run("INCR wake");
+        Objects.requireNonNull(importers.get(follower)).interrupt();
+        assertThat(follower.join().exitCode()).isNotZero();
+    }
+
+    /// Switches without a limit that a slow machine could reach.
+    static Said switchOver(Peer source, Peer target, Object... options) {
+        return target.imports(
+                Stream.concat(
+                                Stream.of("--switch", source.url(), "--max-pause", "20s"),
+                                Stream.of(options))
+                        .toArray());
+    }
+
+    /// Writes an append-only file.
+    Path commands(String... lines) throws IOException {
+        var text = new StringBuilder();
+        for (var line : lines) {
+            var words = List.of(line.split(" ", -1));
+            text.append("*").append(words.size()).append("\r\n");
+            words.forEach(word -> text.append("$" + word.length() + "\r\n" + word + "\r\n"));
+        }
+        return Files.writeString(folder.resolve("commands.aof"), text);
     }
 
     static void succeeds(Said said) {

@@ -6,42 +6,12 @@ import io.minidote.client.ExitCode;
 import io.minidote.local.NodePlace;
 import io.minidote.programs.Program;
 import java.io.IOException;
-import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// `minidote import --follow` and `--switch`, with sources and importers that fail.
 class ImportFollowTest extends ImportFixture {
-
-    /// Starts an importer, and waits until it has caught up.
-    private CompletableFuture<Said> follow(Peer source, String... options) throws IOException {
-        var words =
-                Stream.concat(Stream.of("--follow", source.url()), Stream.of(options)).toArray();
-        var follower =
-                CompletableFuture.supplyAsync(
-                        () -> node.imports(words), Thread.ofPlatform().daemon()::start);
-        catchUp(source, follower);
-        return follower;
-    }
-
-    private void catchUp(Peer source, CompletableFuture<Said> follower) throws IOException {
-        var mark = source.run("SET mark " + System.nanoTime() + "; GET mark");
-        Peer.until(() ->
-                follower.isDone()
-                        || (node.run("GET mark").equals(mark)
-                                && node.run("MINIDOTE.INGEST STATE")
-                                        .toString()
-                                        .contains("COMMANDS")));
-        assertThat(follower).isNotDone();
-    }
-
-    private void interrupt(Peer source, CompletableFuture<Said> follower) throws IOException {
-        node.run("CLIENT KILL TYPE normal");
-        source.run("INCR wake");
-        fails(follower.join(), ExitCode.UNREACHABLE, "connection to the node is lost");
-    }
 
     @ParameterizedTest
     @EnumSource(names = {"REDIS_SERVER", "REDIS_8", "VALKEY"})
@@ -54,7 +24,11 @@ class ImportFollowTest extends ImportFixture {
         var follower = follow(source);
         fill(source, program);
         change(source, program);
-        succeeds(node.imports("--switch", source.url(), "--max-pause", "20s"));
+        var switched = switchOver(source, node);
+        succeeds(switched);
+        assertThat(switched.out())
+                .as("%s", switched)
+                .containsPattern("compared \\d\\d keys: 0 differed");
         var old = closing(Peer.at(source.port()));
         assertThat(old.connection().call("INCR", "number").failsWith("READONLY")).isTrue();
         assertThat(node.contents()).containsExactlyEntriesOf(old.contents());

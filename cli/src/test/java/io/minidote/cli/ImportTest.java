@@ -28,16 +28,6 @@ class ImportTest extends ImportFixture {
         return folder.resolve("dump.rdb");
     }
 
-    private Path commands(String... lines) throws IOException {
-        var text = new StringBuilder();
-        for (var line : lines) {
-            var words = List.of(line.split(" ", -1));
-            text.append("*").append(words.size()).append("\r\n");
-            words.forEach(word -> text.append("$" + word.length() + "\r\n" + word + "\r\n"));
-        }
-        return Files.writeString(folder.resolve("commands.aof"), text);
-    }
-
     @ParameterizedTest
     @EnumSource(names = {"REDIS_SERVER", "REDIS_8", "VALKEY"})
     void everyWayBringsAllData(Program program) throws IOException {
@@ -216,8 +206,8 @@ class ImportTest extends ImportFixture {
                         "no RDB file",
                         whole + "rest",
                         "neither a snapshot nor a command",
-                        whole + "*1\r\n$5\r\nMULTI\r\n",
-                        "redis-check-aof",
+                        "*1\r\n$5\r\nMULTI\r\n",
+                        "cut off",
                         "*2\r\n$3\r\nDEL\r\n$2000000000\r\n",
                         "beyond the end");
         for (var each : files.entrySet()) {

@@ -78,12 +78,8 @@ class ShardedMovingTest extends ImportFixture {
     }
 
     /// Returns when the importer has read all snapshots.
-    private CompletableFuture<Said> follow(Peer source, String... options) {
-        var words =
-                Stream.concat(Stream.of("--follow", source.url()), Stream.of(options)).toArray();
-        var follower =
-                CompletableFuture.supplyAsync(
-                        () -> middle().imports(words), Thread.ofPlatform().daemon()::start);
+    private CompletableFuture<Said> followAtShards(Peer source, String... options) {
+        var follower = startFollowing(middle().port(), source, options);
         Peer.until(() ->
                 follower.isDone()
                         || middle().run("MINIDOTE.INGEST STATE")
@@ -225,7 +221,7 @@ class ShardedMovingTest extends ImportFixture {
     @ValueSource(strings = {"follow", "file", "scan"})
     void shardsResumeFromDifferentPositions(String way) throws IOException {
         var source = source(Program.VALKEY, "--appendonly", "yes");
-        var follower = way.equals("follow") ? follow(source) : null;
+        var follower = way.equals("follow") ? followAtShards(source) : null;
         shards.getLast().run("CONFIG SET maxmemory 1mb");
         source.repeat(
                 700,
@@ -243,7 +239,7 @@ class ShardedMovingTest extends ImportFixture {
         if (follower == null) {
             succeeds(middle().imports(words));
         } else {
-            follower = follow(source);
+            follower = followAtShards(source);
             succeeds(middle().imports("--switch", source.url(), "--max-pause", "20s"));
             succeeds(follower.join());
         }
@@ -254,7 +250,7 @@ class ShardedMovingTest extends ImportFixture {
     void aShardWithWritesThatAFailoverHasLostStopsTheImport() throws IOException {
         var primary = source(Program.REDIS_8, "--repl-ping-replica-period", "3600");
         var replica = source(Program.REDIS_8, "--replicaof", NodePlace.HOST, "" + primary.port());
-        var follower = follow(primary);
+        var follower = followAtShards(primary);
         primary.run("INCR {b}; WAIT 2 0");
         replica.run("REPLICAOF NO ONE");
         shards.getLast().repeat(5, "SET {a}# " + "x".repeat(190_000));
@@ -302,17 +298,20 @@ class ShardedMovingTest extends ImportFixture {
         succeeds(middle().imports(seed.url()));
         assertThat(contents(shards)).isEqualTo(contents(primaries));
 
-        var follower = follow(seed, "--flush");
+        var follower = followAtShards(seed, "--flush");
         for (var primary : primaries) {
             primary.run(LIBRARY.replace("NAME", "both"));
         }
         write(primaries, commands);
         seed.run("FLUSHALL");
         fails(follower.join(), ExitCode.FAILED, "ran FLUSHALL");
-        follower = follow(primaries.getFirst(), "--mirror");
+        follower = followAtShards(primaries.getFirst(), "--mirror");
         write(primaries, commands);
         var expected = contents(primaries);
-        succeeds(middle().imports("--switch", seed.url(), "--max-pause", "20s"));
+        shards.getFirst().run("SET {b}stray 1");
+        var switched = switchOver(seed, middle());
+        succeeds(switched);
+        assertThat(switched.toString()).contains("'{b}stray'", "168 keys: 1 differed");
         assertThat(contents(shards)).isEqualTo(expected);
         succeeds(follower.join());
         for (var shard : shards) {
@@ -329,8 +328,63 @@ class ShardedMovingTest extends ImportFixture {
         aMovingSlotStopsTheImport(primaries.getFirst(), primaries.getLast());
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"REDIS_8", "VALKEY"})
+    void anAtomicMigrationOfSlotsStopsTheImport(Program program) throws IOException {
+        var primaries = cluster(program);
+        write(primaries, "SET @# x");
+        var follower = followAtShards(primaries.getFirst());
+        if (program == Program.VALKEY) {
+            primaries
+                    .getFirst()
+                    .run(
+                            "CLUSTER MIGRATESLOTS SLOTSRANGE 3000 4000 NODE "
+                                    + primaries.getLast().run("CLUSTER MYID").text());
+        } else {
+            primaries.getLast().run("CLUSTER MIGRATION IMPORT 3000 4000");
+        }
+        fails(follower.join(), ExitCode.FAILED, "slots are moving", "--flush");
+    }
+
+    @Test
+    void announcedNamesThatDoNotResolveGiveWayToAddresses() throws IOException {
+        var primaries = cluster(Program.REDIS_SERVER);
+        write(primaries, "SET @# x");
+        // No name server is asked for a name with an empty label.
+        primaries.getLast().run("CONFIG SET cluster-announce-hostname redis..example");
+        Peer.until(() -> primaries.getFirst().run("CLUSTER NODES").text().contains("example"));
+        for (var endpoint : List.of("ip", "hostname", "unknown-endpoint")) {
+            primaries.getFirst().run("CONFIG SET cluster-preferred-endpoint-type " + endpoint);
+            succeeds(node.imports("--flush", primaries.getFirst().url()));
+            assertThat(node.contents()).hasSize(160);
+        }
+    }
+
+    @Test
+    void aFollowedCommandAcrossSlotsBringsItsKeys() throws IOException {
+        var source = source(Program.REDIS_8);
+        var _ = followAtShards(source);
+        source.run(
+                "MSETEX 2 {a}x 1 {b}x 2 NX EX 1000; SADD {a}set 1 2; SMOVE {a}set {b}set 1; RPUSH {a} 1 2 3; RENAME {a} {b}; LMOVE {b} {c} LEFT LEFT; RPUSH {c} 4; SUNIONSTORE {c}all {a}set {b}set");
+        var expected = source.contents();
+        succeeds(switchOver(source, middle(), "--sample", 0));
+        assertThat(contents(shards)).isEqualTo(expected);
+    }
+
+    @Test
+    void commandsThatSetKeysOfSeveralSlotsAreDivided() throws IOException {
+        succeeds(
+                middle().imports(
+                                commands(
+                                        "MSETEX 2 {a} 1 {b} 2 NX PXAT 4102444800000",
+                                        "SADD {a}set 1",
+                                        "SMOVE {a}set {c}set 1")));
+        assertThat(contents(shards)).containsOnlyKeys("0/{a}", "0/{b}", "0/{c}set");
+        assertThat(shards.getFirst().run("PEXPIRETIME {b}").number()).isEqualTo(4102444800000L);
+    }
+
     private void aMovingSlotStopsTheImport(Peer from, Peer to) throws IOException {
-        var follower = follow(from, "--flush");
+        var follower = followAtShards(from, "--flush");
         to.run("CLUSTER SETSLOT 3300 IMPORTING " + from.run("CLUSTER MYID").text());
         from.run("MIGRATE 127.0.0.1 %d {b}count 0 20000".formatted(to.port()));
         for (var said :

@@ -6,11 +6,11 @@ import io.minidote.client.Reply;
 import io.minidote.client.RespConnection;
 import io.minidote.client.Shards;
 import io.minidote.client.Target;
+import io.minidote.migration.load.OutputFile;
 import io.minidote.migration.load.Progress;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.FileSystemException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,29 +64,31 @@ public final class BackupCommand implements Callable<Integer> {
 
     @Parameters(
             paramLabel = "FILE",
-            description = "The file to write; an existing one is replaced.")
+            description =
+                    "The file or pipe to write, or - for standard output. An existing file is replaced.")
     private Path file;
 
     @Override
     public Integer call() throws IOException {
         var line = spec.commandLine();
-        var keys = save(target, oneShard, Optional.ofNullable(moment), users, file, line.getErr());
-        line.getOut()
+        var saved = save(target, oneShard, Optional.ofNullable(moment), users, file, line.getErr());
+        (OutputFile.isStandard(file) ? line.getErr() : line.getOut())
                 .println(
                         String.format(
                                 Locale.ROOT,
                                 "saved %,d keys in %s (%,d bytes)",
-                                keys,
+                                saved.keys(),
                                 file,
-                                Files.size(file)));
+                                saved.bytes()));
         return ExitCode.OK.number();
     }
+
+    record Saved(long keys, long bytes) {}
 
     /// Saves the data of a database to a file.
     ///
     /// @param moment a time or clock, for the data of an earlier moment
-    /// @return the number of keys
-    static long save(
+    static Saved save(
             Target target,
             boolean oneShard,
             Optional<String> moment,
@@ -134,8 +136,7 @@ public final class BackupCommand implements Callable<Integer> {
                     }
                 }
                 patterns.write(backup);
-                backup.complete();
-                return keys;
+                return new Saved(keys, backup.complete());
             }
         } catch (FileSystemException failed) {
             throw failed;

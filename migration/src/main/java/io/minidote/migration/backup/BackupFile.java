@@ -5,6 +5,7 @@ import io.minidote.client.CommandFailed;
 import io.minidote.client.ExitCode;
 import io.minidote.doors.redis.backup.Part;
 import io.minidote.doors.users.Users;
+import io.minidote.migration.load.OutputFile;
 import io.minidote.shard.Slots;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
@@ -12,16 +13,11 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.EOFException;
 import java.io.FilterInputStream;
-import java.io.FilterOutputStream;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Optional;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
@@ -125,25 +121,6 @@ public final class BackupFile {
                 : new FileSystemException(file.toString(), null, failed.getMessage());
     }
 
-    private static final class Output extends FilterOutputStream {
-
-        private final Path file;
-
-        Output(Path file) throws IOException {
-            super(Files.newOutputStream(file));
-            this.file = file;
-        }
-
-        @Override
-        public void write(byte[] bytes, int from, int length) throws IOException {
-            try {
-                out.write(bytes, from, length);
-            } catch (IOException failed) {
-                throw named(file, failed);
-            }
-        }
-    }
-
     private static final class Input extends FilterInputStream {
 
         private final Path file;
@@ -166,39 +143,17 @@ public final class BackupFile {
     /// Writes a backup under a temporary name. The file gets its final name when it is complete.
     public static final class Writer implements AutoCloseable {
 
-        private final Path file;
-        private final Path unfinished;
+        private final OutputFile file;
+        private final GZIPOutputStream compressed;
         private final DataOutputStream out;
         private long entries;
-        private boolean isComplete;
 
-        public Writer(Path file, String clock) throws IOException {
-            this.file = file;
-            unfinished = file.resolveSibling(file.getFileName() + ".unfinished");
-            create(unfinished);
-            out =
-                    new DataOutputStream(
-                            new BufferedOutputStream(
-                                    new GZIPOutputStream(new Output(unfinished), BUFFER), BUFFER));
+        public Writer(Path name, String clock) throws IOException {
+            file = new OutputFile(name);
+            compressed = new GZIPOutputStream(file, BUFFER);
+            out = new DataOutputStream(new BufferedOutputStream(compressed, BUFFER));
             out.writeBytes(MAGIC);
             write(clock);
-        }
-
-        /// Creates a file that only its owner can read, like the data directory.
-        public static void create(Path file) throws IOException {
-            var folder = file.toAbsolutePath().resolveSibling("");
-            if (!Files.isDirectory(folder)) {
-                throw new NoSuchFileException(folder.toString());
-            }
-            Files.deleteIfExists(file);
-            var permissions =
-                    PosixFilePermissions.asFileAttribute(
-                            PosixFilePermissions.fromString("rw-------"));
-            try {
-                Files.createFile(file, permissions);
-            } catch (UnsupportedOperationException _) {
-                Files.createFile(file); // the file system has no such permissions
-            }
         }
 
         public void add(Entry entry) throws IOException {
@@ -210,22 +165,14 @@ public final class BackupFile {
             entries++;
         }
 
-        /// Gives the file its final name.
-        public void complete() throws IOException {
+        /// Gives the file its final name, and returns its size.
+        public long complete() throws IOException {
             out.writeByte(0);
             out.writeLong(entries);
-            out.close();
-            try (var channel = FileChannel.open(unfinished)) {
-                channel.force(true);
-            } catch (IOException failed) {
-                throw named(unfinished, failed);
-            }
-            Files.move(
-                    unfinished,
-                    file,
-                    StandardCopyOption.ATOMIC_MOVE,
-                    StandardCopyOption.REPLACE_EXISTING);
-            isComplete = true;
+            out.flush();
+            compressed.finish();
+            file.complete();
+            return file.size();
         }
 
         private void write(String text) throws IOException {
@@ -236,13 +183,7 @@ public final class BackupFile {
 
         @Override
         public void close() throws IOException {
-            if (!isComplete) {
-                try {
-                    out.close();
-                } finally {
-                    Files.deleteIfExists(unfinished);
-                }
-            }
+            file.close();
         }
     }
 

@@ -6,6 +6,7 @@ import io.minidote.client.RespConnection;
 import io.minidote.client.Shards;
 import io.minidote.client.Target;
 import io.minidote.migration.load.Capacity;
+import io.minidote.migration.load.InputFile;
 import io.minidote.migration.load.Progress;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
@@ -79,7 +80,10 @@ public final class RestoreCommand implements Callable<Integer> {
     @Option(names = Shards.ONE_SHARD, description = "Restore only the slots of the node's shard.")
     private boolean oneShard;
 
-    @Parameters(paramLabel = "FILE", arity = "0..1", description = "The backup.")
+    @Parameters(
+            paramLabel = "FILE",
+            arity = "0..1",
+            description = "The backup, or - for standard input.")
     private @Nullable Path file;
 
     private long sent;
@@ -102,13 +106,20 @@ public final class RestoreCommand implements Callable<Integer> {
         if ((file == null) == (moment == null)) {
             throw new ParameterException(line, "Missing argument: either FILE or --moment");
         }
-        if (file != null) {
+        if (file != null && !InputFile.isStream(file)) {
             return run(file).number();
         }
         var saved = Files.createTempFile("minidote-", ".backup");
         try {
-            BackupCommand.save(
-                    target, oneShard, Optional.ofNullable(moment), users, saved, line.getErr());
+            if (file == null) {
+                BackupCommand.save(
+                        target, oneShard, Optional.ofNullable(moment), users, saved, line.getErr());
+            } else {
+                try (var in = InputFile.open(file);
+                        var out = Files.newOutputStream(saved)) {
+                    in.transferTo(out); // the backup is read several times
+                }
+            }
             return run(saved).number();
         } finally {
             Files.deleteIfExists(saved);

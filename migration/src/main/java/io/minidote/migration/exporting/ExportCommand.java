@@ -4,13 +4,10 @@ import io.minidote.client.CommandFailed;
 import io.minidote.client.ExitCode;
 import io.minidote.client.Shards;
 import io.minidote.client.Target;
-import io.minidote.migration.backup.BackupFile;
-import java.io.FileOutputStream;
+import io.minidote.migration.load.OutputFile;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -80,7 +77,8 @@ public final class ExportCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "FILE",
             arity = "0..1",
-            description = "The file to write; an existing one is replaced.")
+            description =
+                    "The file or pipe to write, or - for standard output. An existing file is replaced.")
     private @Nullable Path file;
 
     @Override
@@ -91,7 +89,7 @@ public final class ExportCommand implements Callable<Integer> {
                     ExitCode.USAGE, "--for takes any, redis or valkey, not '%s'".formatted(server));
         }
         if (file != null && follower == null && others.isEmpty()) {
-            write(file, out);
+            write(file, OutputFile.isStandard(file) ? spec.commandLine().getErr() : out);
         } else if (file == null && follower != null) {
             try (var node = target.connect()) {
                 if (!oneShard && Shards.isShard(node)) {
@@ -119,28 +117,23 @@ public final class ExportCommand implements Callable<Integer> {
         return ExitCode.OK.number();
     }
 
-    private void write(Path file, PrintWriter out) throws IOException {
-        var unfinished = file.resolveSibling(file.getFileName() + ".unfinished");
-        BackupFile.Writer.create(unfinished);
-        try (var shards = Shards.reach(target, oneShard, Duration.ofMinutes(1));
-                var stream = new FileOutputStream(unfinished.toFile())) {
-            var joined = new JoinedRdb(stream, server, out);
+    private void write(Path file, PrintWriter report) throws IOException {
+        try (var output = new OutputFile(file);
+                var shards = Shards.reach(target, oneShard, Duration.ofMinutes(1))) {
+            var joined = new JoinedRdb(output, server, report);
             for (var shard : shards.all()) {
                 joined.append(shard.connection());
             }
             joined.end();
-            stream.getFD().sync();
-            Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
-            out.println(
+            output.complete();
+            report.println(
                     String.format(
                             Locale.ROOT,
                             "exported %,d keys to %s (%,d bytes); left out: %,d",
                             joined.keys,
                             file,
-                            Files.size(file),
+                            output.size(),
                             joined.omitted));
-        } finally {
-            Files.deleteIfExists(unfinished);
         }
     }
 }

@@ -31,6 +31,7 @@ final class CommandStream {
     private final SourceServer source;
     private final ReplicaLink link;
     private final Loader loader;
+    private final Comparison comparison;
     private final boolean mirrors;
     private final CommandReader commands;
 
@@ -48,17 +49,26 @@ final class CommandStream {
 
     private long openWeight;
 
+    /// The end of the latest command that changes data.
+    private long written;
+
+    /// The position that the shards have.
+    private @Nullable Position committed;
+
     CommandStream(
             SourceServer source,
             ReplicaLink link,
             Loader loader,
+            Comparison comparison,
             Position position,
             boolean mirrors) {
         this.source = source;
         this.link = link;
         this.loader = loader;
         this.position = position;
+        this.comparison = comparison;
         this.mirrors = mirrors;
+        written = position.offset() - position.quiet();
         commands = loader.capacity.commands(link.in, position.database());
         shift = position.offset() - link.in.position();
     }
@@ -69,7 +79,10 @@ final class CommandStream {
         try {
             report();
             while (true) {
-                if (link.hasInput(100)) {
+                if (!commands.isInTransaction()) {
+                    compare();
+                }
+                if (link.hasInput(comparison.isReady() && !commands.isInTransaction() ? 0 : 100)) {
                     readCommand();
                     if (!link.hasInput(0)) {
                         commit();
@@ -83,30 +96,53 @@ final class CommandStream {
             commit();
             loader.progress.note(
                     "lost the connection to %s at offset %,d (%s); connecting again",
-                    source, position.offset(), SourceServer.why(lost));
+                    source, position.offset(), source.whyEnded(lost));
             return position;
         } finally {
             closeControl();
+            comparison.close();
+        }
+    }
+
+    private void compare() {
+        comparison.step(
+                source,
+                position,
+                () -> {
+                    if (!position.equals(committed)) {
+                        commit();
+                    }
+                });
+        if (position.isUnsure() != comparison.isUnsure()) {
+            position = position.unsure(comparison.isUnsure());
+            commit();
         }
     }
 
     private Position here() {
+        var offset = shift + link.in.position();
         return new Position(
                 Position.Phase.COMMANDS,
                 position.source(),
-                shift + link.in.position(),
-                commands.database());
+                offset,
+                commands.database(),
+                0,
+                offset - written,
+                comparison.isUnsure());
     }
 
     /// A transaction of the source stays whole, unless it flushes or may be too large for the node.
     private void readCommand() throws IOException {
         var before = here();
         var item = commands.next();
+        if (item != null && !Loader.command(item).endsWith("PUBLISH")) {
+            written = shift + link.in.position();
+        }
         if (item != null && Loader.isFlush(item)) {
             flush(item, before);
             return;
         }
-        if (item != null) {
+        if (item != null && comparison.admits(item)) {
             var weight = loader.weight(item);
             if (openWeight + weight > loader.capacity.transaction() / 2) {
                 passOn(before);
@@ -148,6 +184,7 @@ final class CommandStream {
 
     private void commit() {
         loader.commit(position);
+        committed = position;
         link.applied(position.offset());
     }
 
@@ -182,6 +219,8 @@ final class CommandStream {
                 control = source.connect();
             }
             var info = source.info(control);
+            link.isAwaited(info.find("shutdown_in_milliseconds").isPresent());
+            loader.load.sources.requireSameSlots(source, control);
             if (!info.text("master_replid").equals(position.source())) {
                 return null;
             }

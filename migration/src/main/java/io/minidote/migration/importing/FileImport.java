@@ -1,5 +1,7 @@
 package io.minidote.migration.importing;
 
+import static io.minidote.migration.importing.SourceFile.bad;
+
 import io.minidote.base.Bytes;
 import io.minidote.doors.redis.rdb.BadInput;
 import io.minidote.doors.redis.rdb.Item;
@@ -8,17 +10,16 @@ import io.minidote.doors.redis.rdb.RdbInput;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedInputStream;
-import org.jspecify.annotations.Nullable;
 
 /// Imports an RDB file, an append-only file, or a folder of them with a manifest.
 ///
@@ -30,40 +31,41 @@ final class FileImport {
                     "file (?:\"([^\"/\\x00]+)\"|([^\\s/\\x00]+)) seq \\d+ type ([bhi])\\b.*");
     private static final int LONGEST_MANIFEST = 1 << 20;
 
-    /// Both passes read the same bytes, also if a server extends or replaces the file.
-    private record OpenFile(Path path, FileChannel channel, long size) {}
+    /// The length of the mark that ends a snapshot on its way to a replica. `redis-cli --rdb -`
+    /// keeps it.
+    private static final int END_MARK = 40;
 
     private final Destination destination;
-    private final List<OpenFile> files = new ArrayList<>();
+    private final List<SourceFile> files = new ArrayList<>();
     private boolean hasCommands;
 
     /// The keys and commands that this pass has begun.
     private long count;
 
+    /// In the file that is being read: the end of the latest complete snapshot, command or
+    /// transaction; -1 within a snapshot.
+    private long complete;
+
     private FileImport(Destination destination) {
         this.destination = destination;
     }
 
-    public static void run(Path path, Destination destination) throws IOException {
+    public static void run(Path path, Destination destination, Path spool) throws IOException {
         var work = new FileImport(destination);
         try {
             for (var file : list(path)) {
-                if (Files.exists(file) && !Files.isRegularFile(file)) {
-                    throw bad(file, "this is no regular file");
-                }
-                var channel = FileChannel.open(file);
-                work.files.add(new OpenFile(file, channel, channel.size()));
+                work.files.add(SourceFile.open(file, spool));
             }
             work.run();
         } finally {
             for (var file : work.files) {
-                file.channel().close();
+                file.close();
             }
         }
     }
 
     private void run() throws IOException {
-        var identity = check();
+        var identity = checkCompletePart();
         destination.progress.expect(count);
         var done = destination.begin(at(identity, 0), hasCommands).offset();
         read(item -> {
@@ -74,6 +76,20 @@ final class FileImport {
             }
         });
         destination.commit(at(identity, count));
+    }
+
+    /// A crash of the server may leave an incomplete command, which Redis drops too.
+    private String checkCompletePart() throws IOException {
+        try {
+            return check();
+        } catch (EOFException _) {
+            var last = files.removeLast();
+            files.add(last.upTo(complete));
+            destination.progress.note(
+                    "warning: %s ends inside a command or transaction; its last %,d bytes, from byte %,d on, are left out",
+                    last.path(), last.size() - complete, complete);
+            return check();
+        }
     }
 
     private static Position at(String identity, long count) {
@@ -102,6 +118,8 @@ final class FileImport {
     }
 
     /// Returns a text that identifies the content of the files.
+    ///
+    /// @throws EOFException if the last file ends inside a command or transaction
     private String read(Consumer<Item> items) throws IOException {
         count = 0;
         var checksum = new CRC32C();
@@ -120,28 +138,33 @@ final class FileImport {
                         });
             } catch (BadInput wrong) {
                 throw bad(file.path(), wrong.getMessage());
-            } catch (EOFException _) {
-                throw bad(
-                        file.path(),
-                        in.bad("the file is cut off").getMessage()
-                                + (hasCommands
-                                        ? "; `redis-check-aof --fix` removes an incomplete command"
-                                        : ""));
+            } catch (EOFException cut) {
+                if (complete >= 0
+                        && file.equals(files.getLast())
+                        && (complete > 0 || files.size() > 1)) {
+                    throw cut;
+                }
+                throw bad(file.path(), in.bad("the file is cut off").getMessage());
             }
         }
         return count + "-" + checksum.getValue();
     }
 
     private void read(RdbInput in, long size, Consumer<Item> items) throws IOException {
+        complete = -1;
         if (size == 0 && files.size() > 1) {
             return;
         }
         if (in.peek() != '*' && in.peek() != '#') {
             new RdbFile(in, destination.capacity.sizes()).read(items);
+            if (size - in.position() == END_MARK && HexFormat.isHexDigit(in.peek())) {
+                in.skip(END_MARK);
+            }
         }
         var commands = destination.capacity.commands(in, 0);
         while (in.position() < size || commands.isInTransaction()) {
             hasCommands = true;
+            complete = commands.isInTransaction() ? complete : in.position();
             var item = commands.next();
             if (item != null) {
                 items.accept(item);
@@ -191,9 +214,5 @@ final class FileImport {
             throw bad(manifest, "it lists no files, or one file twice");
         }
         return paths;
-    }
-
-    private static ImportFailed bad(Path path, @Nullable String why) {
-        return new ImportFailed(ImportFailed.Reason.BAD_DATA, path + ": " + why);
     }
 }

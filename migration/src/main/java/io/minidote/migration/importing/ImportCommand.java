@@ -56,7 +56,7 @@ public final class ImportCommand implements Callable<Integer> {
             paramLabel = "SOURCE",
             arity = "0..1",
             description =
-                    "An RDB file, an append-only file or folder, or redis[s]://HOST[:PORT]. One node of a Redis Cluster stands for all.")
+                    "An RDB file or an append-only file, also in gzip or as - for standard input; a folder of them; or redis[s]://HOST[:PORT]. One node of a Redis Cluster stands for all.")
     private String source = "";
 
     @Option(
@@ -133,13 +133,20 @@ public final class ImportCommand implements Callable<Integer> {
     private boolean allowSkipped;
 
     @Option(
+            names = "--sample",
+            paramLabel = "KEYS",
+            description =
+                    "With --switch: first compare this many random keys with the source, or none with 0 (default: all).")
+    private long sample = Long.MAX_VALUE;
+
+    @Option(
             names = "--abandon",
             description = "End an unfinished import, and keep its data. Takes no source.")
     private boolean abandon;
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        var server = source.matches("(?s)\\w+:/.*") ? access.server(source) : null;
+        var server = source.matches("(?s)[\\w+.-]+:/.*") ? access.server(source) : null;
         checkOptions(server != null);
         var progress = new Progress(spec.commandLine().getOut(), spec.commandLine().getErr());
         try {
@@ -153,7 +160,7 @@ public final class ImportCommand implements Callable<Integer> {
             var exitCode =
                     switch (failed.reason()) {
                         case BAD_DATA -> ExitCode.DATA_REFUSED;
-                        case UNREACHABLE -> ExitCode.UNREACHABLE;
+                        case UNREACHABLE, TARGET_LOST -> ExitCode.UNREACHABLE;
                         case REFUSED, ENDED -> ExitCode.FAILED;
                     };
             throw new CommandFailed(exitCode, String.valueOf(failed.getMessage()), failed);
@@ -178,8 +185,10 @@ public final class ImportCommand implements Callable<Integer> {
         require(
                 isServer || !(follow || switches || scan),
                 "--follow, --switch and --scan need the address of a server");
+        require(sample >= 0, "--sample takes a number of keys, not " + sample);
         require(follow || !mirror, "--mirror needs --follow");
-        for (var option : List.of("--publish", "--max-pause", "--timeout", "--allow-skipped")) {
+        for (var option :
+                List.of("--publish", "--max-pause", "--timeout", "--allow-skipped", "--sample")) {
             require(switches || !has(option), option + " needs --switch");
         }
         require(
@@ -224,11 +233,11 @@ public final class ImportCommand implements Callable<Integer> {
                 Switchover.run(
                         sources,
                         nodes,
-                        new Switchover.Options(timeout, pause, allowSkipped, publish),
+                        new Switchover.Options(timeout, pause, allowSkipped, sample, publish),
                         progress);
             } else if (follow) {
-                PsyncImport.follow(
-                        new Load(nodes, sources, existing, progress), spool, mirror, progress);
+                new Reconnection(target, spool, mirror, progress)
+                        .follow(new Load(nodes, sources, existing, progress));
             } else {
                 return copy(
                         sources,
@@ -243,7 +252,7 @@ public final class ImportCommand implements Callable<Integer> {
     private boolean copy(Sources sources, Import work) throws IOException {
         var servers = sources.servers();
         if (servers.isEmpty()) {
-            FileImport.run(Path.of(source), work.destination(0));
+            FileImport.run(Path.of(source), work.destination(0), spool);
         }
         for (var i = 0; i < servers.size(); i++) {
             if (scan) {

@@ -9,6 +9,9 @@ final class ImportFailed extends RuntimeException {
         BAD_DATA,
         UNREACHABLE,
 
+        /// The connection to a node has ended.
+        TARGET_LOST,
+
         /// Another command has ended the import.
         ENDED
     }

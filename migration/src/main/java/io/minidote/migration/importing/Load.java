@@ -1,7 +1,9 @@
 package io.minidote.migration.importing;
 
+import io.minidote.client.RespConnection;
 import io.minidote.migration.importing.Position.Phase;
 import io.minidote.migration.load.Progress;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -31,6 +33,8 @@ final class Load implements Import {
     final Sources sources;
     final Existing existing;
     final List<Pipeline> pipelines = new ArrayList<>();
+
+    final Findings findings = new Findings(this);
 
     private final Progress progress;
     private final List<Progress> parts;
@@ -78,6 +82,29 @@ final class Load implements Import {
         } finally {
             lock.unlock();
         }
+    }
+
+    /// @throws ImportFailed if the import has stopped
+    void requireRunning() {
+        var _ = exclusively(() -> this);
+    }
+
+    @FunctionalInterface
+    interface Question<T> {
+        T ask(RespConnection node) throws IOException;
+    }
+
+    /// Uses the connection of a shard between two transactions.
+    <T> T ask(int shard, Question<T> question) {
+        return exclusively(() -> {
+            var pipeline = pipelines.get(shard);
+            pipeline.drain();
+            try {
+                return question.ask(pipeline.node.connection());
+            } catch (IOException lost) {
+                throw pipeline.node.lost(lost);
+            }
+        });
     }
 
     /// Whether there is an import to continue. Reads its positions from the shards, unless they are

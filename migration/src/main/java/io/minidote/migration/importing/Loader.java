@@ -1,5 +1,6 @@
 package io.minidote.migration.importing;
 
+import io.minidote.base.Bytes;
 import io.minidote.crdt.Pieces;
 import io.minidote.doors.redis.rdb.Item;
 import io.minidote.doors.redis.rdb.RdbValue;
@@ -23,7 +24,10 @@ final class Loader extends Destination {
     private static final Pattern COPYING =
             Pattern.compile("COPY|MOVE|RENAME.*|SORT|SWAPDB|BITOP|GEORADIUS.*|.*STORE");
 
-    private final Load load;
+    /// Commands that a primary passes on while keys or whole slots come or go.
+    private static final Pattern MOVING_SLOTS = Pattern.compile("RESTORE-ASKING|CLUSTER|TRIMSLOTS");
+
+    final Load load;
     private final int source;
 
     /// The slots of a primary of a Redis Cluster; null for any other source.
@@ -49,6 +53,29 @@ final class Loader extends Destination {
                     work.run();
                     return this;
                 });
+    }
+
+    /// Whether the source has the slot of a key.
+    boolean owns(Bytes key) {
+        return slots == null || slots.get(Slots.of(key));
+    }
+
+    /// Continues in a history that shares the commands up to `fork` with the earlier one.
+    ///
+    /// @return false if a shard has writes after the fork
+    boolean continueIn(String history, long fork) {
+        return load.exclusively(() -> {
+            if (load.positions(source).stream()
+                    .anyMatch(at -> !at.source().equals(history) && !at.isWithin(fork))) {
+                return false;
+            }
+            for (var pipeline : load.pipelines) {
+                if (!pipeline.positions[source].source().equals(history)) {
+                    pipeline.positions[source] = pipeline.positions[source].in(history, fork);
+                }
+            }
+            return true;
+        });
     }
 
     /// Lets the next [#begin] delete all keys of the source.
@@ -139,7 +166,7 @@ final class Loader extends Destination {
     }
 
     /// The name of a command in capital letters; empty for data.
-    private static String command(Item item) {
+    static String command(Item item) {
         return item instanceof Item.Call
                 ? item.words().getFirst().text().toUpperCase(Locale.ROOT)
                 : "";
@@ -222,7 +249,7 @@ final class Loader extends Destination {
         }
         if (item instanceof Item.Data data
                 ? data.piece().verb() != Pieces.Verb.SKIPPED && !owned.get(Slots.of(data.key()))
-                : command(item).equals("RESTORE-ASKING")) {
+                : MOVING_SLOTS.matcher(command(item)).matches()) {
             throw Sources.resharded(load.sources.servers().get(source));
         }
         return item;

@@ -17,7 +17,6 @@ import java.util.BitSet;
 import java.util.Collections;
 import java.util.List;
 import java.util.StringJoiner;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -50,7 +49,7 @@ final class Pipeline {
     /// The positions of the latest transaction, with a serial number that no other one has.
     private String token = "";
 
-    private long serial = ThreadLocalRandom.current().nextLong();
+    Serials serials = new Serials();
 
     Pipeline(TargetNode node, Router.Limits limits, Sources sources, Progress progress) {
         this.node = node;
@@ -65,6 +64,7 @@ final class Pipeline {
     /// Continues the import that the node has stored.
     void resume(String stored, List<Position> reached) {
         token = stored;
+        serials.resume(stored);
         Arrays.setAll(positions, reached::get);
     }
 
@@ -73,6 +73,11 @@ final class Pipeline {
         node.endImport();
         token = "";
         Arrays.fill(positions, Position.NONE);
+    }
+
+    /// Whether a transaction of the import was sent.
+    boolean isBegun() {
+        return !token.isEmpty();
     }
 
     boolean hasRoom(long more) {
@@ -91,8 +96,11 @@ final class Pipeline {
         for (var position : positions) {
             next.add(position.text());
         }
+        if (first != null) {
+            serials.change();
+        }
         var before = token;
-        token = next.add(Long.toString(serial++)).toString();
+        token = next.add(Long.toString(serials.next())).toString();
         var words = List.of(TargetNode.INGEST, "APPLY", before, token, Long.toString(hold));
         try {
             node.connection().send(words, batch.toArray(), capacity.word());
@@ -124,6 +132,7 @@ final class Pipeline {
     ///
     /// @param slots null for all
     void clear(long from, long to, @Nullable BitSet slots) {
+        serials.change();
         for (var database = from; database < Math.min(to, databases); database++) {
             var cursor = 0L;
             do {

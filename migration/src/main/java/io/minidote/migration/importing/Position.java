@@ -5,7 +5,17 @@ import java.util.Comparator;
 /// The place from which an import resumes.
 ///
 /// @param source identifies the data of the source, without spaces
-record Position(Phase phase, String source, long offset, long database, long cursor) {
+/// @param cursor of SCAN
+/// @param quiet the bytes of commands before the offset that change no data, such as pings
+/// @param isUnsure whether keys may differ from the source's until the [Comparison] has seen them
+record Position(
+        Phase phase,
+        String source,
+        long offset,
+        long database,
+        long cursor,
+        long quiet,
+        boolean isUnsure) {
 
     static final Position NONE = new Position(Phase.NONE, "-", 0, 0);
     static final Position FLUSH = new Position(Phase.FLUSH, "-", 0, 0);
@@ -42,8 +52,37 @@ record Position(Phase phase, String source, long offset, long database, long cur
         this(phase, source, offset, database, 0);
     }
 
+    Position(Phase phase, String source, long offset, long database, long cursor) {
+        this(phase, source, offset, database, cursor, 0, false);
+    }
+
+    Position unsure(boolean is) {
+        return new Position(phase, source, offset, database, cursor, quiet, is);
+    }
+
+    /// Whether a history that shares the commands up to `fork` lacks no write of this position.
+    boolean isWithin(long fork) {
+        return offset - quiet <= fork;
+    }
+
+    /// The same data in a history that shares the commands up to `fork`. That one begins with
+    /// SELECT.
+    Position in(String history, long fork) {
+        var shared = Math.min(offset, fork);
+        return new Position(
+                phase, history, shared, database, cursor, quiet - (offset - shared), isUnsure);
+    }
+
     String text() {
-        return phase + " " + source + " " + offset + " " + database + " " + cursor;
+        return String.join(
+                " ",
+                phase.name(),
+                source,
+                "" + offset,
+                "" + database,
+                "" + cursor,
+                "" + quiet,
+                "" + isUnsure);
     }
 
     static Position parse(String text) {
@@ -54,7 +93,9 @@ record Position(Phase phase, String source, long offset, long database, long cur
                     words[1],
                     Long.parseLong(words[2]),
                     Long.parseLong(words[3]),
-                    Long.parseLong(words[4]));
+                    Long.parseLong(words[4]),
+                    words.length > 5 ? Long.parseLong(words[5]) : 0,
+                    words.length > 6 && Boolean.parseBoolean(words[6]));
         } catch (IllegalArgumentException | IndexOutOfBoundsException _) {
             throw new ImportFailed(
                     "the cluster has an import of another release: `minidote import --abandon` ends it");

@@ -17,6 +17,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.Executors;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Copies a server as its replica: a snapshot, and on request the commands after it.
@@ -29,7 +30,9 @@ final class PsyncImport {
     private static final Pattern FULL = Pattern.compile("\\+FULLRESYNC (\\w+) (\\d{1,18})");
     private static final Duration RETRY_EVERY = Duration.ofMillis(200);
 
-    private final SourceServer source;
+    /// It changes with a failover.
+    private SourceServer source;
+
     private final Destination destination;
     private final Progress progress;
     private final Path spool;
@@ -55,13 +58,13 @@ final class PsyncImport {
             return;
         }
         try (var link = new ReplicaLink(source, spool, progress)) {
-            var reply = synchronize(link, false);
+            var reply = synchronize(link, prepare(), false);
             if (reply != null) {
                 destination.commit(snapshot(link, reply, false));
                 return;
             }
         } catch (IOException lost) {
-            throw source.unreachable(lost);
+            throw source.ended(lost);
         } catch (BadInput wrong) {
             throw source.sent(wrong);
         }
@@ -113,14 +116,21 @@ final class PsyncImport {
     private void follow(Loader loader, boolean mirrors) throws InterruptedException {
         var stored = loader.unfinished().getFirst();
         position = stored.phase() == Phase.COMMANDS ? loader.begin(stored, true) : null;
+        var comparison = new Comparison(loader);
+        if (stored.isUnsure()) {
+            comparison.doubtAll();
+        }
         while (true) {
-            try (var link = new ReplicaLink(source, spool, progress)) {
-                var reply = synchronize(link, true);
-                if (reply == null) {
-                    ScanImport.run(source, loader);
-                    return;
+            try {
+                var from = prepare();
+                try (var link = new ReplicaLink(source, spool, progress)) {
+                    var reply = synchronize(link, from, true);
+                    if (reply == null) {
+                        ScanImport.run(source, loader);
+                        return;
+                    }
+                    followOn(link, reply, loader, comparison, mirrors);
                 }
-                followOn(link, reply, loader, mirrors);
             } catch (BadInput wrong) {
                 throw source.sent(wrong);
             } catch (IOException lost) {
@@ -128,7 +138,7 @@ final class PsyncImport {
                         || lostAt.isEmpty()
                         || System.nanoTime() - lostAt.getAsLong()
                                 > SourceServer.PATIENCE.toNanos()) {
-                    throw source.unreachable(lost);
+                    throw source.ended(lost);
                 }
                 loader.commit(position); // notices the end of the import
             }
@@ -137,17 +147,13 @@ final class PsyncImport {
     }
 
     /// Returns when the link is lost.
-    private void followOn(ReplicaLink link, String reply, Loader loader, boolean mirrors)
+    private void followOn(
+            ReplicaLink link, String reply, Loader loader, Comparison comparison, boolean mirrors)
             throws IOException {
         if (position != null && reply.startsWith("+CONTINUE")) {
             var history = reply.substring("+CONTINUE".length()).strip();
             if (!history.isEmpty() && !history.equals(position.source())) {
-                requireNoLostWrites(loader, history);
-                progress.note(
-                        "the source has failed over or restarted, and continues without a gap");
-                position =
-                        new Position(
-                                Phase.COMMANDS, history, position.offset(), position.database());
+                position = continueIn(history, position, loader);
             }
         } else {
             if (position != null) {
@@ -160,27 +166,56 @@ final class PsyncImport {
             loader.commit(position);
             progress.say("imported %s", progress.counts());
         }
-        position = new CommandStream(source, link, loader, position, mirrors).run();
+        position = new CommandStream(source, link, loader, comparison, position, mirrors).run();
         lostAt = OptionalLong.of(System.nanoTime());
+    }
+
+    /// Finds the server and the offset at which the import continues after a failover.
+    ///
+    /// The old primary has sent pings and Sentinel's messages that the new one lacks. So it has to
+    /// fetch all data, and forgets its history. The import goes back to the last shared command.
+    private InfoFields afterFailover(Position reached, InfoFields info) throws IOException {
+        var history = reached.source();
+        var isDown = info.text("master_link_status").equals("down");
+        var knows =
+                info.text("master_replid").equals(history)
+                        || info.text("master_replid2").equals(history);
+        if (info.number("master_port", 0) > 0 && (isDown || !knows)) {
+            var primary = source.at(info.text("master_host"), (int) info.number("master_port", 0));
+            try (var connection = primary.connect()) {
+                var its = primary.info(connection);
+                if (its.text("master_replid2").equals(history)) {
+                    progress.note(
+                            "%s has become a replica; following %s in its place", source, primary);
+                    source = primary;
+                    return its;
+                }
+            } catch (IOException | ImportFailed _) {
+                // The named server decides.
+            }
+        }
+        if (isDown) {
+            throw new IOException("it is a replica without a link to its primary");
+        }
+        return info;
+    }
+
+    /// The last offset that the history of a server shares with its earlier one.
+    private static long fork(InfoFields info) {
+        return info.number("second_repl_offset", 0) - 1;
     }
 
     /// PSYNC has checked only the earliest position. Another shard may have writes that the new
     /// primary lacks.
-    private void requireNoLostWrites(Loader loader, String history) throws IOException {
-        var positions = loader.unfinished();
-        var ahead =
-                positions.stream()
-                        .filter(at ->
-                                at.isPast(positions.getFirst()) && !at.source().equals(history))
-                        .toList();
-        if (!ahead.isEmpty()) {
-            try (var connection = source.connect()) {
-                if (ahead.getLast().offset()
-                        >= source.info(connection).number("second_repl_offset", 0)) {
-                    throw Load.cannotResume(
-                            "a shard has writes that %s has lost".formatted(source));
-                }
+    private Position continueIn(String history, Position reached, Loader loader)
+            throws IOException {
+        try (var connection = source.connect()) {
+            var fork = fork(source.info(connection));
+            if (!loader.continueIn(history, fork)) {
+                throw Load.cannotResume("a shard has writes that %s has lost".formatted(source));
             }
+            progress.note("the source has failed over or restarted, and continues without a gap");
+            return reached.in(history, fork);
         }
     }
 
@@ -202,17 +237,29 @@ final class PsyncImport {
         progress.note("%s; replacing all keys by a new copy", cause);
     }
 
-    /// Returns the reply to PSYNC, or null if the source forbids it.
-    private @Nullable String synchronize(ReplicaLink link, boolean follows) throws IOException {
+    /// Checks the source. Returns the position for PSYNC, or null for a snapshot.
+    private @Nullable Position prepare() throws IOException {
+        InfoFields info;
         try (var connection = source.connect()) {
-            var info = source.info(connection);
-            inspect(source, info);
-            progress.expect(info.keys());
+            info = source.info(connection);
         }
+        inspect(source, info);
+        progress.expect(info.keys());
         if (position == null) {
             progress.note("waiting for a snapshot of %s", source);
+            return null;
         }
-        var reply = link.synchronize(position, follows);
+        info = afterFailover(position, info);
+        return info.text("master_replid2").equals(position.source())
+                        && position.isWithin(fork(info))
+                ? position.in(position.source(), fork(info))
+                : position;
+    }
+
+    /// Returns the reply to PSYNC, or null if the source forbids it.
+    private @Nullable String synchronize(ReplicaLink link, @Nullable Position from, boolean follows)
+            throws IOException {
+        var reply = link.synchronize(from, follows);
         if (!reply.startsWith("-")) {
             if (reply.contains(OWN_HISTORY)) {
                 throw loop(source);
@@ -227,8 +274,26 @@ final class PsyncImport {
         return null;
     }
 
-    /// Refuses a source whose data may be that of the target, which --flush would delete at both.
+    /// Refuses a Sentinel, and a source whose data may be that of the target, which --flush would
+    /// delete at both.
     static void inspect(SourceServer source, InfoFields info) {
+        if (info.find("sentinel_masters").isPresent()) {
+            var primaries =
+                    info.fields().keySet().stream()
+                            .filter(name -> name.matches("master\\d+"))
+                            .map(name -> InfoFields.ofList(info.text(name)))
+                            .map(primary ->
+                                    "%s://%s (%s)"
+                                            .formatted(
+                                                    source.tls().isPresent() ? "rediss" : "redis",
+                                                    primary.text("address"),
+                                                    primary.text("name")))
+                            .collect(Collectors.joining(", "));
+            throw new ImportFailed(
+                    source
+                            + " is a Sentinel, which has no data; name one of its primaries: "
+                            + primaries);
+        }
         if (!info.text("minidote_version").isEmpty()
                 || info.text("master_replid").startsWith(OWN_HISTORY)) {
             throw loop(source);

@@ -15,11 +15,16 @@ final class ReplicaLink implements AutoCloseable {
     private static final Duration ACKNOWLEDGE_EVERY = Duration.ofMillis(100);
     private static final int SEGMENT_BYTES = 16 << 20;
 
+    /// The host in the source's list of replicas. Sentinel ignores a replica whose name does not
+    /// resolve, and the empty label keeps it from asking a name server.
+    private static final String NO_HOST = "minidote..import";
+
     private final RespConnection connection;
     private final Spool spool;
     final RdbInput in;
 
     private volatile long applied;
+    private volatile boolean isAwaited;
 
     ReplicaLink(SourceServer source, Path folder, Progress progress) throws IOException {
         connection = source.connect();
@@ -33,6 +38,7 @@ final class ReplicaLink implements AutoCloseable {
     String synchronize(@Nullable Position from, boolean follows) throws IOException {
         connection.call("REPLCONF", "capa", "eof", "capa", "psync2");
         connection.call("REPLCONF", "version", "9.1.0"); // else Valkey sends no expiring fields
+        connection.call("REPLCONF", "ip-address", NO_HOST);
         if (!follows) {
             connection.call("REPLCONF", "rdb-only", "1");
         }
@@ -71,10 +77,21 @@ final class ReplicaLink implements AutoCloseable {
         applied = offset;
     }
 
+    /// Declares whether the source waits for its replicas in order to shut down.
+    void isAwaited(boolean is) {
+        isAwaited = is;
+    }
+
+    /// FAILOVER promotes the first replica that has acknowledged exactly the source's offset. No
+    /// command ends a byte before another one, or at 1.
+    private long acknowledged() {
+        return isAwaited ? applied : Math.max(1, applied - 1);
+    }
+
     private void acknowledge() {
         try {
             while (true) {
-                connection.send("REPLCONF", "ACK", Long.toString(applied));
+                connection.send("REPLCONF", "ACK", Long.toString(acknowledged()));
                 connection.flush();
                 Thread.sleep(ACKNOWLEDGE_EVERY);
             }

@@ -6,6 +6,7 @@ import io.minidote.doors.redis.rdb.Item;
 import io.minidote.migration.load.Capacity;
 import io.minidote.migration.load.NeededRoom;
 import io.minidote.migration.load.Room;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.ObjIntConsumer;
@@ -49,6 +50,17 @@ record Router(List<SlotOwner> shards, List<Limits> limits) {
                 .mapToObj(i -> estimates.get(i).excess(limits.get(i).room()))
                 .flatMap(Optional::stream)
                 .findFirst();
+    }
+
+    /// Whether a command needs keys of several slots, so that no shard can run it.
+    boolean isAcrossSlots(Item item) {
+        var parts = new ArrayList<Item>();
+        route(item, (part, _) -> parts.add(part));
+        return item instanceof Item.Call && parts.getFirst() instanceof Item.Data;
+    }
+
+    int databases() {
+        return limits.stream().mapToInt(Limits::databases).min().orElseThrow();
     }
 
     /// Passes on an item, or its parts, with the index of each shard that needs it.

@@ -4,9 +4,7 @@ import io.minidote.base.Bytes;
 import io.minidote.client.Reply;
 import io.minidote.client.RespConnection;
 import io.minidote.doors.redis.rdb.BadInput;
-import io.minidote.doors.redis.rdb.CommandReader;
 import io.minidote.doors.redis.rdb.Item;
-import io.minidote.doors.redis.rdb.RdbInput;
 import io.minidote.doors.redis.rdb.RedisPayload;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -22,16 +20,14 @@ final class ScanImport {
     private final RespConnection connection;
     private final Destination destination;
 
-    /// Whether the server tells the times of expiries, as it does from Redis 7 on.
-    private final boolean tellsTimes;
+    private final DumpReader dumps;
 
     private ScanImport(SourceServer source, RespConnection connection, Destination destination)
             throws IOException {
         this.source = source;
         this.connection = connection;
         this.destination = destination;
-        var probe = connection.call("PEXPIRETIME", "");
-        tellsTimes = probe instanceof Reply.Number || probe.failsWith("MOVED");
+        dumps = new DumpReader(source, connection, destination, destination.progress::omit);
     }
 
     public static void run(SourceServer source, Destination destination) {
@@ -89,49 +85,15 @@ final class ScanImport {
     }
 
     private void copy(List<String> keys, Position at) throws IOException {
-        for (var key : keys) {
-            connection.send(tellsTimes ? "PEXPIRETIME" : "PTTL", key);
-            connection.send("DUMP", key);
+        var names = keys.stream().map(key -> KeyName.of(at.database(), key)).toList();
+        for (var name : names) {
+            dumps.request(name);
         }
         connection.flush();
-        var base = tellsTimes ? 0 : System.currentTimeMillis();
-        var in = new RdbInput(connection.input(), Long.MAX_VALUE, destination.progress::omit);
-        for (var key : keys) {
-            var time = CommandReader.line(in);
-            var length = CommandReader.line(in);
-            var millis = time.startsWith("-") ? Item.NEVER : number(in, time);
-            var pieces =
-                    Item.ofKey(
-                            at.database(),
-                            bytes(key),
-                            millis < 0 ? Item.NEVER : base + millis,
-                            item -> destination.add(item, at));
-            var size = length.startsWith("-") ? -1 : number(in, length);
-            var error = length.startsWith("-") ? length : time;
-            var isRefused = error.startsWith("-");
-            if (isRefused) {
-                pieces.accept(
-                        Item.reason(
-                                String.valueOf(
-                                        source.refusal("the key", error.substring(1))
-                                                .getMessage())));
-            }
-            if (size < 0) {
-                continue;
-            }
-            if (isRefused || millis < Item.NEVER) { // or deleted since the SCAN, and created again
-                in.skip(size);
-            } else if (!RedisPayload.read(in, size, destination.capacity.sizes(), pieces)) {
-                pieces.accept(Item.reason("Minidote lacks its type"));
-            }
-            in.skip(2);
+        var now = System.currentTimeMillis();
+        for (var name : names) {
+            dumps.read(name, now, item -> destination.add(item, at));
         }
-    }
-
-    private static long number(RdbInput in, String line) {
-        return Bytes.of(line.substring(Math.min(1, line.length())))
-                .integer()
-                .orElseThrow(() -> in.bad("a reply has no number"));
     }
 
     private void copyLibraries(Position at) throws IOException {

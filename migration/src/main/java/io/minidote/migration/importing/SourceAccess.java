@@ -20,7 +20,8 @@ final class SourceAccess {
 
     private static final Pattern ADDRESS =
             Pattern.compile(
-                    "(?:redis|valkey)(?<tls>s?)://(?:(?:(?<user>[^:]*):)?(?<secret>.*)@)?(?<host>[\\w.-]+|\\[[\\w:.%]+])(?::(?<port>\\d{1,5}))?(?:/0?)?");
+                    "(?:redis|valkey)(?<tls>s?)://(?:(?:(?<user>[^:]*):)?(?<secret>.*)@)?(?<host>[\\w.-]+|\\[[\\w:.%]+])(?::(?<port>\\d{1,5}))?(?:/0?)?",
+                    Pattern.CASE_INSENSITIVE);
 
     @Option(
             names = "--source-password-file",
@@ -56,6 +57,11 @@ final class SourceAccess {
     /// As in `redis-cli -u`, a single word before the `@` is the password. With a password file it
     /// is the user. No error quotes the address.
     SourceServer server(String address) {
+        if (address.matches("(?is)[^:]*sentinel[^:]*:.*")) {
+            throw new CommandFailed(
+                    ExitCode.USAGE,
+                    "the source must be a server, not a name at Sentinel: `redis-cli -h SENTINEL -p 26379 SENTINEL GET-MASTER-ADDR-BY-NAME NAME` prints the host and port for redis://HOST:PORT");
+        }
         var parts = ADDRESS.matcher(address);
         var port =
                 !parts.matches()

@@ -7,6 +7,7 @@ import io.minidote.client.RespConnection;
 import io.minidote.doors.redis.rdb.BadInput;
 import java.io.EOFException;
 import java.io.IOException;
+import java.net.SocketException;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
@@ -88,6 +89,28 @@ record SourceServer(
                                 new ConnectionFailure(cause)
                                         .ofTls("--source-tls-ca", "--source-tls-certificate")
                                         .orElseGet(() -> why(cause))));
+    }
+
+    /// The reason why the connection of a replica has ended. A source that overruns its buffer
+    /// tells only its log.
+    String whyEnded(IOException cause) {
+        if (cause instanceof EOFException || cause instanceof SocketException) {
+            try (var connection = connect()) {
+                if (info(connection).number("client_output_buffer_limit_disconnections", 1) > 0) {
+                    return why(cause)
+                            + ", probably because the source's output buffer for replicas overran; its log tells. `CONFIG SET client-output-buffer-limit \"replica 0 0 0\"` lifts that limit";
+                }
+            } catch (IOException | ImportFailed _) {
+                // The source itself is gone.
+            }
+        }
+        return why(cause);
+    }
+
+    /// The same as a failure.
+    ImportFailed ended(IOException cause) {
+        var why = whyEnded(cause);
+        return why.equals(why(cause)) ? unreachable(cause) : unreachable(new IOException(why));
     }
 
     static String why(IOException cause) {

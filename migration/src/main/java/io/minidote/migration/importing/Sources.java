@@ -1,8 +1,13 @@
 package io.minidote.migration.importing;
 
+import io.minidote.client.Reply;
+import io.minidote.client.RespConnection;
 import io.minidote.client.SlotOwner;
 import io.minidote.migration.load.Progress;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 
@@ -23,14 +28,52 @@ record Sources(List<SourceServer> servers, List<BitSet> slots) {
         var sources =
                 new Sources(
                         owners.stream()
-                                .map(owner ->
-                                        owner.isAsked()
-                                                ? named
-                                                : named.at(owner.host(), owner.port()))
+                                .map(owner -> owner.isAsked() ? named : address(named, owner))
                                 .toList(),
                         slotsOf(owners));
         sources.requireSameSlots();
         return sources;
+    }
+
+    /// The first address of a primary that resolves. Cluster clients use the one in CLUSTER SLOTS,
+    /// but a certificate usually has the announced name.
+    private static SourceServer address(SourceServer named, SlotOwner owner) {
+        var hosts = new ArrayList<String>();
+        var port = owner.port();
+        try (var connection = named.connect()) {
+            var ranges =
+                    connection.call("CLUSTER", "SLOTS") instanceof Reply.Many(var all)
+                            ? all
+                            : List.<Reply>of();
+            for (var range : ranges) {
+                if (hosts.isEmpty() && owner.slots().get((int) range.many().getFirst().number())) {
+                    var node = range.many().get(2).many();
+                    port = (int) node.get(1).number();
+                    hosts.add(
+                            node.getFirst() instanceof Reply.Text(var host) && !host.isEmpty()
+                                    ? host
+                                    : named.host());
+                    var details = node.size() > 3 ? node.get(3).texts() : List.<String>of();
+                    if (details.contains("ip")) {
+                        hosts.add(details.get(details.indexOf("ip") + 1));
+                    }
+                }
+            }
+        } catch (IOException lost) {
+            throw named.unreachable(lost);
+        }
+        hosts.add(named.tls().isPresent() && named.checksName() ? 0 : hosts.size(), owner.host());
+        return named.at(
+                hosts.stream().filter(Sources::resolves).findFirst().orElse(hosts.getFirst()),
+                port);
+    }
+
+    private static boolean resolves(String host) {
+        try {
+            return !host.equals("?") && InetAddress.getAllByName(host).length > 0;
+        } catch (UnknownHostException _) {
+            return false;
+        }
     }
 
     private static List<BitSet> slotsOf(List<SlotOwner> owners) {
@@ -41,16 +84,27 @@ record Sources(List<SourceServer> servers, List<BitSet> slots) {
         try (var connection = server.connect()) {
             var info = server.info(connection);
             PsyncImport.inspect(server, info);
-            if (!info.text("cluster_enabled").equals("1")) {
-                return List.of();
-            }
-            var nodes = server.call(connection, "CLUSTER", "NODES").text();
-            if (nodes.contains("->-") || nodes.contains("-<-")) {
-                throw resharded(server);
-            }
-            return SlotOwner.parse(nodes);
+            return info.text("cluster_enabled").equals("1")
+                    ? owners(server, connection)
+                    : List.of();
         } catch (IOException lost) {
             throw server.unreachable(lost);
+        }
+    }
+
+    private static List<SlotOwner> owners(SourceServer server, RespConnection connection)
+            throws IOException {
+        var nodes = server.call(connection, "CLUSTER", "NODES").text();
+        if (nodes.contains("->-") || nodes.contains("-<-")) {
+            throw resharded(server);
+        }
+        return SlotOwner.parse(nodes);
+    }
+
+    /// Asks one server. Slots may go to a primary that the import does not read.
+    void requireSameSlots(SourceServer server, RespConnection connection) throws IOException {
+        if (isCluster() && !slotsOf(owners(server, connection)).equals(slots)) {
+            throw resharded(server);
         }
     }
 

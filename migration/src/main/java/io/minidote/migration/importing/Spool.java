@@ -55,12 +55,7 @@ final class Spool extends InputStream {
             for (var at = 0; at < length && end == null; ) {
                 var offset = (int) (written % segmentBytes);
                 if (offset == 0) {
-                    segments.add(
-                            FileChannel.open(
-                                    Files.createTempFile(folder, "minidote-", ".spool"),
-                                    StandardOpenOption.READ,
-                                    StandardOpenOption.WRITE,
-                                    StandardOpenOption.DELETE_ON_CLOSE));
+                    segments.add(createFile(folder));
                 }
                 var count =
                         segments.getLast()
@@ -73,11 +68,24 @@ final class Spool extends InputStream {
                 written += count;
             }
         } catch (IOException failed) {
-            throw new ImportFailed(
-                    "the data of the source can't be stored in %s (%s); --spool names another folder"
-                            .formatted(folder, failed.getMessage()));
+            throw unusable(folder, failed);
         }
         notifyAll();
+    }
+
+    /// The file is deleted when it is closed, or when the process ends.
+    static FileChannel createFile(Path folder) throws IOException {
+        return FileChannel.open(
+                Files.createTempFile(folder, "minidote-", ".spool"),
+                StandardOpenOption.READ,
+                StandardOpenOption.WRITE,
+                StandardOpenOption.DELETE_ON_CLOSE);
+    }
+
+    static ImportFailed unusable(Path folder, IOException failed) {
+        return new ImportFailed(
+                "the data of the source can't be stored in %s (%s); --spool names another folder"
+                        .formatted(folder, failed.getMessage()));
     }
 
     /// Whether a read would return at once, after a wait of up to `millis`.

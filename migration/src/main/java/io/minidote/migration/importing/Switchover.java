@@ -25,9 +25,14 @@ final class Switchover {
 
     /// @param patience the maximum wait for a small lag, before writes are held
     /// @param pause the maximum wait for the last writes, while new ones are held
+    /// @param sample the number of keys to compare
     /// @param publish a shell command that directs clients to the cluster, or empty
     public record Options(
-            Duration patience, Duration pause, boolean allowsSkipped, String publish) {}
+            Duration patience,
+            Duration pause,
+            boolean allowsSkipped,
+            long sample,
+            String publish) {}
 
     /// The time after which the source lets held writes go on if this process has died, beyond the
     /// pause of the options.
@@ -71,17 +76,7 @@ final class Switchover {
         this.nodes = nodes;
         this.options = options;
         this.progress = progress;
-        members = nodes.stream().mapToLong(Switchover::members).toArray();
-    }
-
-    private static long members(TargetNode node) {
-        return node.info("replication").fields().entrySet().stream()
-                .filter(field -> field.getKey().matches("member\\d+"))
-                .map(field -> List.of(field.getValue().split(",", -1)))
-                .filter(member ->
-                        member.containsAll(List.of("connected=true", "state=member"))
-                                && !member.contains("cut_off=true"))
-                .count();
+        members = nodes.stream().mapToLong(node -> node.reachable().size()).toArray();
     }
 
     public static void run(
@@ -109,7 +104,12 @@ final class Switchover {
     }
 
     private void run() throws InterruptedException {
-        awaitSmallLag();
+        awaitSmallLag(false);
+        // A source that is read-only was compared by an interrupted switch.
+        if (!primaries.getFirst().replication().text("master_port").equals("0")) {
+            ComparisonRequest.run(nodes, options.sample(), options.patience(), progress);
+        }
+        awaitSmallLag(true);
         var began = System.nanoTime();
         boolean isPublished;
         try {
@@ -121,7 +121,7 @@ final class Switchover {
                         "WRITE");
             }
             var deadline = began + options.pause().toNanos();
-            awaitCommands(deadline);
+            awaitCommands(deadline, true);
             awaitMembers(deadline);
             makeReadOnly(deadline);
             nodes.forEach(TargetNode::endImport);
@@ -167,11 +167,13 @@ final class Switchover {
     }
 
     /// Rehearses the wait of the switch until it is short.
-    private void awaitSmallLag() throws InterruptedException {
+    ///
+    /// @param isSure whether to wait for the comparison of doubtful keys, too
+    private void awaitSmallLag(boolean isSure) throws InterruptedException {
         var deadline = System.nanoTime() + options.patience().toNanos();
         for (var allowed = options.pause().toNanos() / 50; ; allowed += allowed / 8) {
             var began = System.nanoTime();
-            awaitCommands(deadline);
+            awaitCommands(deadline, isSure);
             var lag = System.nanoTime() - began;
             awaitMembers(deadline);
             if (lag <= Math.min(allowed, options.pause().toNanos() / 2)
@@ -182,17 +184,19 @@ final class Switchover {
     }
 
     /// Waits until the nodes have all commands that the sources have run so far.
-    private List<InfoFields> awaitCommands(long deadline) throws InterruptedException {
+    private List<InfoFields> awaitCommands(long deadline, boolean isSure)
+            throws InterruptedException {
         var infos = primaries.stream().map(Primary::replication).toList();
         for (var node : nodes) {
             for (var i = 0; i < infos.size(); i++) {
-                awaitCommands(node, i, infos.get(i), deadline);
+                awaitCommands(node, i, infos.get(i), deadline, isSure);
             }
         }
         return infos;
     }
 
-    private void awaitCommands(TargetNode node, int source, InfoFields info, long deadline)
+    private void awaitCommands(
+            TargetNode node, int source, InfoFields info, long deadline, boolean isSure)
             throws InterruptedException {
         while (true) {
             var state = node.state();
@@ -216,16 +220,18 @@ final class Switchover {
                     position.phase() == Position.Phase.COMMANDS
                             && position.source().equals(info.text("master_replid"));
             var lag = info.number("master_repl_offset", Long.MAX_VALUE) - position.offset();
-            if (follows && lag <= 0) {
+            if (follows && lag <= 0 && !(isSure && position.isUnsure())) {
                 return;
             }
             if (System.nanoTime() - deadline > 0) {
                 throw notSwitched(
-                        follows
-                                ? "the import is still %d bytes behind; is `minidote import --follow` running?"
-                                        .formatted(lag)
-                                : "the import does not follow %s yet"
-                                        .formatted(sources.servers().get(source)));
+                        follows && lag <= 0
+                                ? "the importer has yet to compare keys that may differ; is `minidote import --follow` running?"
+                                : follows
+                                        ? "the import is still %d bytes behind; is `minidote import --follow` running?"
+                                                .formatted(lag)
+                                        : "the import does not follow %s yet"
+                                                .formatted(sources.servers().get(source)));
             }
             Thread.sleep(LOOK_AGAIN);
         }
@@ -257,7 +263,7 @@ final class Switchover {
             }
             sources.requireSameSlots();
             // The pause may have ended early, so the offsets are compared again.
-            for (var info : awaitCommands(deadline)) {
+            for (var info : awaitCommands(deadline, true)) {
                 if (sources.isCluster() && !info.text("role").equals("master")) {
                     throw notSwitched("a primary has failed over; repeat the command");
                 }
@@ -299,7 +305,7 @@ final class Switchover {
         }
     }
 
-    private static ImportFailed notSwitched(String why) {
+    static ImportFailed notSwitched(String why) {
         return new ImportFailed("not switched: " + why);
     }
 }

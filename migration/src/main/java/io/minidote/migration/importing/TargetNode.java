@@ -4,11 +4,14 @@ import io.minidote.client.InfoFields;
 import io.minidote.client.Reply;
 import io.minidote.client.RespConnection;
 import io.minidote.client.SlotOwner;
+import io.minidote.doors.redis.ingest.Ingest;
 import io.minidote.migration.load.Capacity;
 import io.minidote.migration.load.Progress;
 import io.minidote.migration.load.Room;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
+import java.util.function.Predicate;
 
 /// The requests of an import to one node of a shard. Each failure is an [ImportFailed].
 record TargetNode(RespConnection connection, SlotOwner shard) {
@@ -72,6 +75,57 @@ record TargetNode(RespConnection connection, SlotOwner shard) {
         return new State(state.get(0).text(), state.get(1).number(), state.get(2).text());
     }
 
+    String note(Ingest.Note note) {
+        return call(INGEST, "NOTE", note.name()).text();
+    }
+
+    void note(Ingest.Note note, String text) {
+        call(INGEST, "NOTE", note.name(), text);
+    }
+
+    /// The other members that it can reach.
+    List<InfoFields> reachable() {
+        return info("replication").members().stream()
+                .filter(member ->
+                        member.text("connected").equals("true")
+                                && member.text("state").equals("member")
+                                && !member.text("cut_off").equals("true"))
+                .toList();
+    }
+
+    /// Whether the node has all transactions of the import at an earlier replica, after a wait of
+    /// up to `patience`.
+    boolean hasAllOf(String former, Duration patience) throws InterruptedException {
+        var deadline = System.nanoTime() + patience.toNanos();
+        var isMember =
+                (Predicate<InfoFields>)
+                        member ->
+                                member.text("replica").equals(former)
+                                        && member.text("state").matches("member|leaving")
+                                        && !member.text("self").equals("true");
+        if (info("replication").members().stream().noneMatch(isMember)) {
+            return true;
+        }
+        do {
+            var members = reachable();
+            if (members.stream().noneMatch(isMember)) {
+                return false;
+            }
+            // A replica that has the TAKE applies no more items, and has reported its last ones.
+            var _ = state();
+            if (call("WAIT", "" + members.size(), "" + ASK_EVERY_MILLIS * 10).number()
+                            >= members.size()
+                    && reachable().stream()
+                            .anyMatch(
+                                    isMember.and(
+                                            member -> member.number("ahead_updates", 1) == 0))) {
+                return true;
+            }
+            Thread.sleep(ASK_EVERY_MILLIS);
+        } while (System.nanoTime() - deadline < 0);
+        return false;
+    }
+
     InfoFields info(String section) {
         return InfoFields.of(call("INFO", section).text());
     }
@@ -102,7 +156,7 @@ record TargetNode(RespConnection connection, SlotOwner shard) {
 
     ImportFailed lost(IOException lost) {
         return new ImportFailed(
-                ImportFailed.Reason.UNREACHABLE,
+                ImportFailed.Reason.TARGET_LOST,
                 "the connection to the node is lost (%s)%s; %s"
                         .formatted(lost.getMessage(), shard.place(), Pipeline.RESUME));
     }

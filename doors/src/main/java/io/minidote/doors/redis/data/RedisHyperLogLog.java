@@ -9,7 +9,7 @@ import java.util.stream.IntStream;
 
 /// Reads the string in which Redis keeps a HyperLogLog. Its registers have the same meaning here,
 /// because both use the same hash.
-final class RedisHyperLogLog {
+public final class RedisHyperLogLog {
 
     private static final Bytes MAGIC = Bytes.of("HYLL");
 
@@ -21,7 +21,7 @@ final class RedisHyperLogLog {
     private RedisHyperLogLog() {}
 
     /// Empty if the string is no valid HyperLogLog.
-    static Optional<Registers> read(Bytes text) {
+    public static Optional<Registers> read(Bytes text) {
         if (text.length() < HEADER || !text.slice(0, MAGIC.length()).equals(MAGIC)) {
             return Optional.empty();
         }

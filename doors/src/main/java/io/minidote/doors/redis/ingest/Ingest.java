@@ -5,6 +5,9 @@ import static io.minidote.doors.redis.command.CommandGroup.MINIDOTE;
 import io.minidote.base.ByteReader;
 import io.minidote.base.Bytes;
 import io.minidote.base.MalformedBytes;
+import io.minidote.crdt.Crdt;
+import io.minidote.crdt.DataType;
+import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.LastWriterWinsRegister;
 import io.minidote.crdt.LastWriterWinsRegister.Operation;
@@ -20,6 +23,7 @@ import io.minidote.doors.redis.command.Keys;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.data.Arrivals;
+import io.minidote.doors.redis.data.KeySpace;
 import io.minidote.doors.redis.data.Lifetimes;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.rdb.Item;
@@ -31,6 +35,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.NoSuchElementException;
 
 /// MINIDOTE.INGEST applies the items of an import exactly once.
@@ -42,6 +47,25 @@ public final class Ingest {
 
     /// Begins the error for a position that is not the stored one.
     public static final String MOVED_ON = "POSITION";
+
+    /// Begins the reason why an import can't resume at another replica, before the id of its own.
+    public static final String ELSEWHERE = "it runs at the replica ";
+
+    /// The texts that are kept with an import.
+    public enum Note {
+        /// The comparison that the switch asks for.
+        REQUEST,
+
+        /// The importer's answer to it.
+        REPORT,
+
+        /// The earlier replicas of the import, whose last transactions may be missing here.
+        FORMER;
+
+        private Key<LastWriterWinsRegister, Operation, Operation> key() {
+            return Ingest.key(name().toLowerCase(Locale.ROOT));
+        }
+    }
 
     /// The longest break after which an import that holds expiries can resume.
     private static final Duration LONGEST_BREAK = Duration.ofDays(1);
@@ -72,7 +96,19 @@ public final class Ingest {
                             "clear position database cursor [slots]",
                             "Deletes some keys, expired ones included, and returns the next cursor. *slots* limits it to a bitmap of slots.",
                             (writing, request) -> atPosition(writing, request, Ingest::clear)),
-                    row("end", "Removes the position and the hold.", Ingest::end));
+                    row(
+                            "digest cutoff database key …",
+                            "Returns the checksum and the expiry of each key, without the fields that expire by the time *cutoff*.",
+                            Ingest::digest),
+                    row(
+                            "note REQUEST|REPORT|FORMER [text]",
+                            "Returns or sets a text that the importer and the switch exchange.",
+                            Ingest::note),
+                    row(
+                            "take",
+                            "Moves the import to this replica. Returns the earlier one, and adds it to the note FORMER.",
+                            Ingest::take),
+                    row("end", "Removes the position, the notes and the hold.", Ingest::end));
 
     private Ingest() {}
 
@@ -133,7 +169,7 @@ public final class Ingest {
         }
         var replica = get(writing, REPLICA).text();
         if (!replica.isEmpty() && !replica.equals(writing.next().replica().toString())) {
-            return "it runs at the replica " + replica;
+            return ELSEWHERE + replica;
         }
         return ExpiryHold.in(writing.read(ExpiryHold.KEY))
                 .filter(hold -> hold.until() <= writing.time().millis())
@@ -155,7 +191,60 @@ public final class Ingest {
     private static Answer end(Writing writing, Request request) {
         List.of(POSITION, REPLICA, SKIPPED, ExpiryHold.KEY)
                 .forEach(key -> put(writing, key, Bytes.EMPTY));
+        for (var note : Note.values()) {
+            put(writing, note.key(), Bytes.EMPTY);
+        }
         return Answer.OK;
+    }
+
+    private static Answer note(Writing writing, Request request) {
+        for (var note : Note.values()) {
+            if (request.isKeyword(2, note.name()) && request.size() <= 4) {
+                if (request.size() == 4 && get(writing, POSITION).length() > 0) {
+                    put(writing, note.key(), request.word(3));
+                }
+                return new Answer.Bulk(get(writing, note.key()));
+            }
+        }
+        return Errors.SYNTAX;
+    }
+
+    /// The earlier replica applies no more items once it has this update.
+    private static Answer take(Writing writing, Request request) {
+        var former = get(writing, REPLICA);
+        var self = Bytes.of(writing.next().replica().toString());
+        if (former.length() > 0 && !former.equals(self)) {
+            put(writing, REPLICA, self);
+            var note = Note.FORMER.key();
+            put(writing, note, Bytes.of((get(writing, note).text() + " " + former.text()).strip()));
+        }
+        return new Answer.Bulk(former);
+    }
+
+    private static Answer digest(Writing writing, Request request) {
+        var cutoff = request.word(2).integer();
+        var wrong = Databases.wrongIndex(request, request.word(3));
+        if (wrong.isPresent() || cutoff.isEmpty()) {
+            return wrong.orElse(Errors.NOT_AN_INTEGER);
+        }
+        writing.conditions().holdExpiry(0); // the clock of the source decides
+        var bucket = request.word(3);
+        var digest = new Digest(cutoff.getAsLong());
+        var numbers = new ArrayList<Answer>();
+        for (var key : request.from(4)) {
+            KeySpace.shown(writing.types(bucket, key))
+                    .ifPresent(type -> digest.add(read(writing, bucket, key, type)));
+            numbers.add(Answer.number(digest.end()));
+            numbers.add(
+                    Answer.number(
+                            read(writing, bucket, key, Expiry.TYPE).due().orElse(Item.NEVER)));
+        }
+        return new Answer.Many(numbers);
+    }
+
+    private static <S extends Crdt<S, O, E>, O, E> S read(
+            Writing writing, Bytes bucket, Bytes key, DataType<S, O, E> type) {
+        return writing.read(new Key<>(bucket, key, type));
     }
 
     private static Answer clear(Writing writing, Request request) {

@@ -6,10 +6,20 @@ import io.minidote.doors.redis.command.Fact;
 import io.minidote.doors.redis.command.Trait;
 import io.minidote.doors.redis.rdb.Item;
 import io.minidote.shard.Slots;
+import java.util.List;
 import java.util.function.ObjIntConsumer;
 
 /// Assigns the items of an import to slots.
 public record ItemSlots(CommandTable commands) {
+
+    /// The keys that a command names.
+    public List<Bytes> keys(Item item) {
+        var words = item.words();
+        return commands.asked(words.toArray(Bytes[]::new))
+                .filter(command -> command.takes(words.size()))
+                .flatMap(command -> command.keys().in(words))
+                .orElse(List.of());
+    }
 
     /// Passes on an item, or its parts, each with its slot. [Slots#NONE] means every shard.
     public void divide(Item item, ObjIntConsumer<Item> parts) {

@@ -7,7 +7,6 @@ import io.minidote.crdt.Key;
 import io.minidote.crdt.Prepared;
 import io.minidote.crdt.ScoredSet;
 import io.minidote.crdt.StreamEffect;
-import io.minidote.crdt.StreamGroup;
 import io.minidote.crdt.StreamId;
 import io.minidote.crdt.StreamOperation;
 import io.minidote.crdt.pieces.Description;
@@ -21,6 +20,7 @@ import io.minidote.replica.Writing;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.IntStream;
 
 /// Runs the commands of a source with its results, where those of a client here would differ.
@@ -109,17 +109,15 @@ final class Replay {
     private static Answer claim(Writing writing, Request request, Command.Changing usual) {
         var key = stream(request, 1);
         var name = request.word(2);
+        var last = ahead(writing.read(key), name, request.word(request.size() - 1));
         if (request.isKeyword(request.size() - 2, "LASTID")
-                && writing.read(key).group(name).orElse(null) instanceof StreamGroup group
-                && StreamId.parse(request.word(request.size() - 1), 0).orElse(null)
-                        instanceof StreamId last
-                && last.compareTo(group.last()) > 0
+                && last.isPresent()
                 && update(
                                 writing,
                                 key,
                                 List.of(
                                         new StreamOperation.MarkDelivered(
-                                                name, request.word(3), last)))
+                                                name, request.word(3), last.get())))
                         instanceof Answer.Failure failure) {
             return failure;
         }
@@ -138,16 +136,21 @@ final class Replay {
         }
         var key = stream(request, 2);
         var name = request.word(3);
-        if (request.isKeyword(1, "SETID")
-                && writing.read(key).group(name).orElse(null) instanceof StreamGroup group
-                && StreamId.parse(request.word(4), 0).orElse(null) instanceof StreamId last
-                && last.compareTo(group.last()) > 0) {
-            return update(writing, key, read(name, last));
-        }
-        return moveBack(writing, request, usual);
+        var last = ahead(writing.read(key), name, request.word(4));
+        return request.isKeyword(1, "SETID") && last.isPresent()
+                ? update(writing, key, read(name, last.get()))
+                : begin(writing, request, usual);
     }
 
-    private static Answer moveBack(Writing writing, Request request, Command.Changing usual) {
+    /// The id in a word, if it lies after the place of a group.
+    private static Optional<StreamId> ahead(EntryStream stream, Bytes group, Bytes word) {
+        return stream.group(group)
+                .flatMap(found ->
+                        StreamId.parse(word, 0).filter(id -> id.compareTo(found.last()) > 0));
+    }
+
+    /// Creates a group, or moves it back.
+    private static Answer begin(Writing writing, Request request, Command.Changing usual) {
         var key = stream(request, 2);
         var name = request.word(3);
         var before = writing.read(key).group(name);

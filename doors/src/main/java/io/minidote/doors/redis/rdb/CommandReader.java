@@ -3,6 +3,7 @@ package io.minidote.doors.redis.rdb;
 import io.minidote.base.Bytes;
 import io.minidote.doors.heap.FreeHeap;
 import io.minidote.doors.redis.command.Request;
+import java.io.EOFException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,6 +52,9 @@ public final class CommandReader {
         var longest = 0L;
         for (var i = 0L; i < count; i++) {
             var length = header('$');
+            if (length > in.remaining() && length <= RdbInput.LONGEST) {
+                throw new EOFException("the data ends inside a command");
+            }
             total += length + Integer.BYTES;
             longest = Math.max(longest, length);
             room = length > longestWord ? -1 : room - length - Integer.BYTES;

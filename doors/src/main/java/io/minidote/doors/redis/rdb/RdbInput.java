@@ -57,6 +57,11 @@ public final class RdbInput {
         return start + next;
     }
 
+    /// The number of bytes after the position.
+    long remaining() {
+        return size - position();
+    }
+
     /// Whether a byte can be read without asking the stream.
     public boolean hasBuffered() {
         return next < end;

@@ -36,6 +36,7 @@ final class RdbStream {
     private final RdbValue value;
     private final int type;
     private StreamId previous = StreamId.ZERO;
+    private StreamId firstId = StreamId.ZERO;
     private long entries;
     private final Set<Bytes> reserved = new HashSet<>();
 
@@ -70,7 +71,7 @@ final class RdbStream {
                 "the last id or the count of a stream is impossible");
         value.add(Kind.LAST_ID, word(last), Bytes.of(added));
         for (var groups = in.count(); groups > 0; groups--) {
-            readGroup(value.word());
+            readGroup(value.word(), last);
         }
         if (type >= WITH_PRODUCERS) {
             readProducers();
@@ -100,6 +101,7 @@ final class RdbStream {
                 in.require(
                         pairs > 0 && id.compareTo(previous) > 0,
                         "an entry of a stream is empty or out of order");
+                firstId = entries == 0 ? id : firstId;
                 previous = id;
                 entries++;
                 value.add(Kind.ENTRIES, word(id), Bytes.of(entry.size()));
@@ -114,9 +116,16 @@ final class RdbStream {
     }
 
     /// The deliveries precede their consumers, so those of one group are held in memory.
-    private void readGroup(Bytes group) throws IOException {
+    private void readGroup(Bytes group, StreamId end) throws IOException {
         var last = new StreamId(in.number(), in.number());
-        value.add(Kind.GROUP, group, word(last), Bytes.of(type >= WITH_COUNTS ? in.number() : -1));
+        // Without a count, Redis 7 derives one for a group at either end of the stream.
+        var read =
+                type >= WITH_COUNTS
+                        ? in.number()
+                        : last.equals(end)
+                                ? entries
+                                : last.compareTo(firstId) < 0 ? 0 : last.equals(firstId) ? 1 : -1;
+        value.add(Kind.GROUP, group, word(last), Bytes.of(read));
         var deliveries = new HashMap<StreamId, Delivery>();
         for (var left = in.count(); left > 0; left--) {
             FreeHeap.toGrow(deliveries.size());

@@ -1,0 +1,46 @@
+package io.minidote.migration.importing;
+
+import io.minidote.base.Bytes;
+import java.util.concurrent.ThreadLocalRandom;
+
+/// The serial numbers of the transactions that one importer sends to one shard, on any connection.
+final class Serials {
+
+    private final long first = ThreadLocalRandom.current().nextLong(Long.MAX_VALUE / 2);
+    private long next = first;
+
+    /// The first transaction after which none has changed keys.
+    private long complete = first;
+
+    /// The token of an earlier importer from which this one has begun.
+    private String inherited = "";
+
+    void resume(String token) {
+        if (next == first) {
+            inherited = token;
+        }
+    }
+
+    /// Declares that keys change up to the next transaction.
+    void change() {
+        complete = next;
+    }
+
+    long next() {
+        return next++;
+    }
+
+    boolean isOwn(String token) {
+        return token.equals(inherited) || isFrom(first, token);
+    }
+
+    /// Whether a node with this token has all changes that were sent.
+    boolean isComplete(String token) {
+        return isFrom(complete, token);
+    }
+
+    private boolean isFrom(long least, String token) {
+        var serial = Bytes.of(token.substring(token.lastIndexOf(';') + 1)).integer().orElse(-1);
+        return serial >= least && serial < next;
+    }
+}
