@@ -58,7 +58,7 @@ public record StreamId(long millis, long sequence) implements Comparable<StreamI
         }
     }
 
-    StreamId max(StreamId other) {
+    public StreamId max(StreamId other) {
         return compareTo(other) >= 0 ? this : other;
     }
 

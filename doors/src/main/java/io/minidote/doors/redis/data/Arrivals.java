@@ -12,6 +12,7 @@ import io.minidote.crdt.pieces.Piece;
 import io.minidote.doors.heap.FreeHeap;
 import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.protocol.Answer;
+import io.minidote.doors.redis.types.RedisType;
 import io.minidote.replica.Writing;
 import java.util.List;
 

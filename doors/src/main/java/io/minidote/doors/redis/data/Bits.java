@@ -15,6 +15,7 @@ import io.minidote.doors.redis.command.Keys;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.protocol.Answer;
+import io.minidote.doors.redis.types.RedisType;
 import io.minidote.replica.Writing;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;

@@ -5,6 +5,7 @@ import io.minidote.crdt.Key;
 import io.minidote.doors.redis.command.Fact;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.protocol.Answer;
+import io.minidote.doors.redis.types.RedisType;
 import io.minidote.replica.Change;
 import io.minidote.replica.Intent;
 import io.minidote.replica.Writing;

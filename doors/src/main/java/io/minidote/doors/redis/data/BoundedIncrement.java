@@ -15,6 +15,7 @@ import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.data.Lifetimes.Life;
 import io.minidote.doors.redis.data.Lifetimes.Time;
 import io.minidote.doors.redis.protocol.Answer;
+import io.minidote.doors.redis.types.RedisType;
 import io.minidote.replica.Writing;
 import java.math.BigDecimal;
 import java.util.List;

@@ -13,6 +13,7 @@ import io.minidote.doors.redis.command.KeyAccess;
 import io.minidote.doors.redis.command.Keys;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.protocol.Answer;
+import io.minidote.doors.redis.types.RedisType;
 import io.minidote.replica.Writing;
 import io.minidote.state.KeyPrefix;
 import java.util.List;

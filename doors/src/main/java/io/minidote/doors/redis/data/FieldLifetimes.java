@@ -18,6 +18,7 @@ import io.minidote.doors.redis.data.FieldOptions.Form;
 import io.minidote.doors.redis.data.Lifetimes.Condition;
 import io.minidote.doors.redis.data.Lifetimes.Life;
 import io.minidote.doors.redis.protocol.Answer;
+import io.minidote.doors.redis.types.RedisType;
 import io.minidote.replica.Writing;
 import java.util.ArrayList;
 import java.util.List;

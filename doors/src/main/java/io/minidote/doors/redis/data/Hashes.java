@@ -23,6 +23,8 @@ import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.data.Lifetimes.Life;
 import io.minidote.doors.redis.protocol.Answer;
+import io.minidote.doors.redis.types.HashKeys;
+import io.minidote.doors.redis.types.RedisType;
 import io.minidote.replica.Writing;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -34,8 +36,7 @@ import java.util.function.Function;
 /// Commands on hashes: objects of the type `map_rr`, of which they see the fields with strings.
 public final class Hashes {
 
-    static final RedisType<RecursiveResetMap, Operation, Effect> KIND =
-            new RedisType<>("hash", RecursiveResetMap.TYPE);
+    static final RedisType<RecursiveResetMap, Operation, Effect> KIND = HashKeys.KIND;
 
     private static final String SETS =
             "of concurrent assignments of a field the newest wins, increments that it has not seen"

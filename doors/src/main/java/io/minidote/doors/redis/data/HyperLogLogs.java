@@ -16,6 +16,9 @@ import io.minidote.doors.redis.command.Keys;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.protocol.Answer;
+import io.minidote.doors.redis.types.HyperLogLogKeys;
+import io.minidote.doors.redis.types.RedisType;
+import io.minidote.doors.redis.types.RedisTypes;
 import io.minidote.replica.Writing;
 import java.util.List;
 import java.util.Optional;
@@ -26,8 +29,7 @@ import java.util.function.Function;
 /// HyperLogLog of Redis can be counted, and its first update converts it.
 public final class HyperLogLogs {
 
-    static final RedisType<HyperLogLog, Operation, HyperLogLog.Effect> KIND =
-            new RedisType<>("hyperloglog", HyperLogLog.TYPE);
+    static final RedisType<HyperLogLog, Operation, HyperLogLog.Effect> KIND = HyperLogLogKeys.KIND;
 
     public static final List<Command> COMMANDS =
             List.of(
@@ -62,7 +64,7 @@ public final class HyperLogLogs {
 
     /// The error of Redis, which distinguishes a string from another type.
     private static Answer wrongType(ReadContext context, Bytes bucket, Bytes key) {
-        return KeySpace.fits(context.types(bucket, key), StringValue.TYPE)
+        return RedisTypes.fits(context.types(bucket, key), StringValue.TYPE)
                 ? NOT_A_HYPERLOGLOG
                 : Errors.WRONG_TYPE;
     }

@@ -15,15 +15,13 @@ import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.command.Trait;
 import io.minidote.doors.redis.protocol.Answer;
+import io.minidote.doors.redis.types.RedisType;
+import io.minidote.doors.redis.types.RedisTypes;
 import io.minidote.replica.Writing;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /// The Redis type of a key, and the commands on keys of any type.
-///
-/// The core keeps an object of each type at a key, so concurrent writes of different types do not
-/// conflict. Redis commands see the first existing type, in an order that all replicas share.
 public final class KeySpace {
 
     private static final String TAKES_AWAY =
@@ -73,17 +71,6 @@ public final class KeySpace {
                             KeySpace::type,
                             Trait.NO_USE));
 
-    /// The types of Redis, which precede all others, in their order.
-    private static final List<RedisType<?, ?, ?>> SHOWN_FIRST =
-            List.of(
-                    Strings.KIND,
-                    Hashes.KIND,
-                    Sets.KIND,
-                    RedisType.SORTED_SET,
-                    Lists.KIND,
-                    HyperLogLogs.KIND,
-                    RedisType.STREAM);
-
     /// The number of keys that are loaded at a time: more don't fit into the processor's cache.
     private static final int TOGETHER = 64;
 
@@ -104,25 +91,6 @@ public final class KeySpace {
         }
     }
 
-    /// The type of the key as clients see it; empty if the key does not exist.
-    public static Optional<DataType<?, ?, ?>> shown(List<DataType<?, ?, ?>> types) {
-        if (types.size() > 1) {
-            for (var kind : SHOWN_FIRST) {
-                if (types.contains(kind.type())) {
-                    return Optional.of(kind.type());
-                }
-            }
-        }
-        return types.isEmpty() ? Optional.empty() : Optional.of(types.getFirst());
-    }
-
-    /// Whether a command for `type` is allowed: the key has this type or does not exist.
-    static boolean fits(List<DataType<?, ?, ?>> types, DataType<?, ?, ?> type) {
-        return types.isEmpty()
-                || types.size() == 1 && types.getFirst() == type
-                || shown(types).orElseThrow() == type;
-    }
-
     private static Answer exists(ReadContext context, Request request) {
         var count = 0;
         for (var i = 1; i < request.size(); i++) {
@@ -141,16 +109,9 @@ public final class KeySpace {
 
     /// The reply of TYPE for a key with these types.
     static String shownAs(List<DataType<?, ?, ?>> types) {
-        return shown(types).map(KeySpace::redisName).orElse("none");
-    }
-
-    private static String redisName(DataType<?, ?, ?> type) {
-        for (var kind : SHOWN_FIRST) {
-            if (kind.type() == type) {
-                return kind.name();
-            }
-        }
-        return type.name();
+        return RedisTypes.shown(types)
+                .map(type -> RedisTypes.of(type).map(kind -> kind.name).orElse(type.name()))
+                .orElse("none");
     }
 
     private static Answer delete(Writing writing, Request request) {

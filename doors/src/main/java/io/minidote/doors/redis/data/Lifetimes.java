@@ -14,6 +14,7 @@ import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.command.Trait;
 import io.minidote.doors.redis.protocol.Answer;
+import io.minidote.doors.redis.types.RedisType;
 import io.minidote.replica.Writing;
 import java.util.EnumSet;
 import java.util.List;

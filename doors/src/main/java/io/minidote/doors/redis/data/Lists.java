@@ -19,6 +19,8 @@ import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.command.Trait;
 import io.minidote.doors.redis.protocol.Answer;
+import io.minidote.doors.redis.types.ListKeys;
+import io.minidote.doors.redis.types.RedisType;
 import io.minidote.replica.Writing;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,8 +30,7 @@ import java.util.Optional;
 /// return elements, and [BlockingPops] those that wait for elements.
 public final class Lists {
 
-    static final RedisType<Sequence, Operation, Effect> KIND =
-            new RedisType<>("list", Sequence.TYPE);
+    static final RedisType<Sequence, Operation, Effect> KIND = ListKeys.KIND;
 
     /// The ends of a list.
     enum End {

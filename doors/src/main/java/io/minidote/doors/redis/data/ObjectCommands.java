@@ -2,12 +2,7 @@ package io.minidote.doors.redis.data;
 
 import static io.minidote.doors.redis.command.CommandGroup.GENERIC;
 
-import io.minidote.crdt.AddWinsSet;
 import io.minidote.crdt.DataType;
-import io.minidote.crdt.RecursiveResetMap;
-import io.minidote.crdt.ScoredSet;
-import io.minidote.crdt.Sequence;
-import io.minidote.crdt.StringValue;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Command.Manner;
 import io.minidote.doors.redis.command.KeyAccess;
@@ -15,22 +10,12 @@ import io.minidote.doors.redis.command.Keys;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.command.Trait;
 import io.minidote.doors.redis.protocol.Answer;
+import io.minidote.doors.redis.types.RedisTypes;
 import java.util.List;
-import java.util.Map;
 import java.util.function.BiFunction;
 
 /// OBJECT: the memory layout and the last use of a key.
 public final class ObjectCommands {
-
-    /// Redis's names for the most similar layouts: hash tries, balanced trees of scores, and trees
-    /// of runs of elements.
-    private static final Map<DataType<?, ?, ?>, String> ENCODINGS =
-            Map.of(
-                    StringValue.TYPE, "raw",
-                    RecursiveResetMap.TYPE, "hashtable",
-                    AddWinsSet.TYPE, "hashtable",
-                    ScoredSet.TYPE, "skiplist",
-                    Sequence.TYPE, "quicklist");
 
     private static final Answer NO_FREQUENCY =
             Answer.error(
@@ -51,7 +36,11 @@ public final class ObjectCommands {
                     row(
                             "encoding",
                             "Returns Redis's name for the most similar storage.",
-                            (type, _) -> Answer.bulk(ENCODINGS.getOrDefault(type, type.name()))),
+                            (type, _) ->
+                                    Answer.bulk(
+                                            RedisTypes.of(type)
+                                                    .map(kind -> kind.encoding)
+                                                    .orElse(type.name()))),
                     row(
                             "freq",
                             "Estimates how often this replica uses a key, under an LFU policy.",
@@ -80,7 +69,7 @@ public final class ObjectCommands {
                 Keys.SECOND.as(KeyAccess.LOOKED_AT),
                 summary,
                 (context, request) ->
-                        KeySpace.shown(context.types(request.bucket(), request.word(2)))
+                        RedisTypes.shown(context.types(request.bucket(), request.word(2)))
                                 .map(type -> description.apply(type, request))
                                 .orElse(Answer.NIL),
                 Trait.NO_USE);

@@ -1,12 +1,9 @@
 package io.minidote.doors.redis.data;
 
 import io.minidote.base.Bytes;
-import io.minidote.crdt.AddWinsSet;
 import io.minidote.crdt.Crdt;
+import io.minidote.crdt.Extent;
 import io.minidote.crdt.Key;
-import io.minidote.crdt.RecursiveResetMap;
-import io.minidote.crdt.ScoredSet;
-import io.minidote.crdt.Sequence;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Fact.Work;
 import io.minidote.doors.redis.command.ReadContext;
@@ -117,12 +114,6 @@ public final class ReadWork {
     }
 
     private static long size(Crdt<?, ?, ?> object) {
-        return switch (object) {
-            case AddWinsSet set -> set.size();
-            case ScoredSet set -> set.size();
-            case Sequence list -> list.size();
-            case RecursiveResetMap map -> Math.max(map.objects(), map.weight() / WEIGHT);
-            default -> object.weight() / WEIGHT;
-        };
+        return Math.max(Extent.elements(object), object.weight() / WEIGHT);
     }
 }

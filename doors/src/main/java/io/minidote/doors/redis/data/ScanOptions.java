@@ -5,6 +5,8 @@ import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.protocol.Glob;
+import io.minidote.doors.redis.types.RedisType;
+import io.minidote.doors.redis.types.SortedSetKeys;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -45,7 +47,7 @@ public record ScanOptions(Optional<Glob> match, int count, Optional<String> type
             var option = request.keyword(i);
             if (option.equals(NO_VALUES) || option.equals("NOSCORES")) {
                 var ofHash = option.equals(NO_VALUES);
-                if (!(ofHash ? Hashes.KIND : RedisType.SORTED_SET).equals(kind)) {
+                if (!(ofHash ? Hashes.KIND : SortedSetKeys.KIND).equals(kind)) {
                     var command = ofHash ? "HSCAN" : "ZSCAN";
                     return Answer.error(option + " option can only be used in " + command);
                 }

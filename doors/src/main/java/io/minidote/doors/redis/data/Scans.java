@@ -22,6 +22,8 @@ import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.protocol.Doubles;
 import io.minidote.doors.redis.protocol.Glob;
+import io.minidote.doors.redis.types.RedisType;
+import io.minidote.doors.redis.types.SortedSetKeys;
 import io.minidote.state.Bucket;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -201,7 +203,7 @@ public final class Scans {
     }
 
     private static Answer scores(ReadContext context, Request request) {
-        return part(RedisType.SORTED_SET, context, request, ScoredSet::size, Scans::scores);
+        return part(SortedSetKeys.KIND, context, request, ScoredSet::size, Scans::scores);
     }
 
     /// The ranking shows all members without passing removed ones, and in the order of Redis.

@@ -15,6 +15,8 @@ import io.minidote.doors.redis.command.Keys;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.protocol.Answer;
+import io.minidote.doors.redis.types.RedisType;
+import io.minidote.doors.redis.types.SetKeys;
 import io.minidote.replica.Writing;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,7 +27,7 @@ import java.util.function.Function;
 public final class Sets {
 
     public static final RedisType<AddWinsSet, AddWinsSet.Operation, AddWinsSet.Operation> KIND =
-            new RedisType<>("set", AddWinsSet.TYPE);
+            SetKeys.KIND;
 
     private static final String STORES =
             "replaces what this replica has seen; concurrent adds survive";

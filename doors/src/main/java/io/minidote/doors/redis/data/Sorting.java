@@ -23,6 +23,8 @@ import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.command.Trait;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.protocol.Doubles;
+import io.minidote.doors.redis.types.RedisType;
+import io.minidote.doors.redis.types.RedisTypes;
 import io.minidote.doors.users.Access.KeyUse;
 import io.minidote.replica.Writing;
 import io.minidote.shard.Slots;
@@ -321,7 +323,7 @@ public final class Sorting {
     /// bytes.
     private static Optional<List<Bytes>> elements(ReadContext context, Request request) {
         var key = request.word(1);
-        var shown = KeySpace.shown(context.types(request.bucket(), key));
+        var shown = RedisTypes.shown(context.types(request.bucket(), key));
         if (shown.isEmpty()) {
             return Optional.of(List.of());
         }

@@ -23,6 +23,9 @@ import io.minidote.doors.redis.data.Lifetimes.Life;
 import io.minidote.doors.redis.data.Lifetimes.Time;
 import io.minidote.doors.redis.data.Lifetimes.Unit;
 import io.minidote.doors.redis.protocol.Answer;
+import io.minidote.doors.redis.types.RedisType;
+import io.minidote.doors.redis.types.RedisTypes;
+import io.minidote.doors.redis.types.StringKeys;
 import io.minidote.replica.Writing;
 import java.math.BigDecimal;
 import java.util.ArrayList;
@@ -32,8 +35,7 @@ import java.util.Optional;
 /// Commands on strings: objects of the type `string`.
 public final class Strings {
 
-    static final RedisType<StringValue, Operation, StringValue.Effect> KIND =
-            new RedisType<>("string", StringValue.TYPE);
+    static final RedisType<StringValue, Operation, StringValue.Effect> KIND = StringKeys.KIND;
 
     private static final String NEWEST = "of concurrent assignments the newest wins";
     private static final String ADDS_UP = "all increments count; the answer is the sum known here";
@@ -208,7 +210,7 @@ public final class Strings {
     private static Answer set(Writing writing, Request request, StringOptions options, Life life) {
         var types = writing.types(request.bucket(), request.word(1));
         var condition = options.condition();
-        if ((options.getting() || condition != null) && !KeySpace.fits(types, StringValue.TYPE)) {
+        if ((options.getting() || condition != null) && !RedisTypes.fits(types, StringValue.TYPE)) {
             return Errors.WRONG_TYPE;
         }
         var before =

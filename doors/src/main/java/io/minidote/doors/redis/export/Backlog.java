@@ -2,6 +2,8 @@ package io.minidote.doors.redis.export;
 
 import io.minidote.clock.VectorClock;
 import io.minidote.doors.redis.protocol.Answer;
+import io.minidote.doors.redis.types.Changes;
+import io.minidote.doors.redis.types.RedisTypes;
 import io.minidote.replica.Intent;
 import io.minidote.replica.KeyChange;
 import io.minidote.replica.ReplicaAccess;
@@ -21,7 +23,7 @@ import java.util.function.Consumer;
 final class Backlog implements AutoCloseable {
 
     /// A view, and all keys in which it may differ from the view of the previous cut.
-    record Cut(View view, Map<Location, ChangedParts> keys) {}
+    record Cut(View view, Map<Location, Changes> keys) {}
 
     /// The pause before the replica is asked again, if its queue was full.
     private static final Duration RETRY = Duration.ofMillis(10);
@@ -33,7 +35,7 @@ final class Backlog implements AutoCloseable {
     private final Runnable stopListening;
 
     // Guarded by this.
-    private Map<Location, ChangedParts> keys = new HashMap<>();
+    private Map<Location, Changes> keys = new HashMap<>();
     private long weight;
     private boolean isLost;
 
@@ -60,13 +62,11 @@ final class Backlog implements AutoCloseable {
             LockSupport.unpark(reader);
         }
         var known = keys.size();
-        var parts =
-                keys.computeIfAbsent(
-                        new Location(ofKey.bucket(), ofKey.key()), _ -> new ChangedParts());
-        weight +=
-                keys.size() > known ? ChangedParts.WEIGHT + ofKey.key().weight() : -parts.weight();
-        parts.add(ofKey);
-        weight += parts.weight();
+        var changes =
+                keys.computeIfAbsent(new Location(ofKey.bucket(), ofKey.key()), _ -> new Changes());
+        weight += keys.size() > known ? Changes.WEIGHT + ofKey.key().weight() : -changes.weight();
+        RedisTypes.note(ofKey, changes);
+        weight += changes.weight();
         if (weight > limit) {
             lose(
                     "the changes that it lacks take more than %d bytes (limit.client-output, or a sixteenth of the heap)"

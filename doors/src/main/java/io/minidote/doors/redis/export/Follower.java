@@ -4,6 +4,9 @@ import io.minidote.base.Bytes;
 import io.minidote.doors.redis.client.DoorContext;
 import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.connection.Connection;
+import io.minidote.doors.redis.types.Omissions;
+import io.minidote.doors.redis.types.Output;
+import io.minidote.doors.redis.types.RdbOutput.Dialect;
 import io.minidote.state.Location;
 import io.minidote.state.View;
 import io.netty.buffer.Unpooled;
@@ -161,7 +164,7 @@ final class Follower {
     }
 
     /// MINIDOTE.RDB
-    void export(RdbWriter.Dialect dialect, List<Bytes> withoutLibraries) {
+    void export(Dialect dialect, List<Bytes> withoutLibraries) {
         var out = new Output(this::send);
         var writer =
                 new RdbWriter(
@@ -180,20 +183,20 @@ final class Follower {
     void follow(boolean acknowledges) throws IOException, InterruptedException {
         var door = connection.door();
         if (wantsFileOnly) {
-            sendFile(door.replica().view(), RdbWriter.Dialect.ANY, acknowledges);
+            sendFile(door.replica().view(), Dialect.ANY, acknowledges);
             return;
         }
         try (var backlog =
                 new Backlog(door.replica(), door.options().limits().clientOutput(), this::giveUp)) {
             var view = backlog.cut().view();
-            var dialect = acknowledges ? version.dialect(view) : RdbWriter.Dialect.FOLLOWER;
+            var dialect = acknowledges ? version.dialect(view) : Dialect.FOLLOWER;
             var hasRest = sendFile(view, dialect, acknowledges);
             // Redis finds the end mark only at the end of its input.
             if (takesEndMark) {
                 awaitAcknowledgement(0);
             }
             var out = new Output(this::send);
-            if (dialect == RdbWriter.Dialect.OLDEST) {
+            if (dialect == Dialect.OLDEST) {
                 awaitAcknowledgement(version.probe(out));
             }
             var difference = new Difference(out, door.databases(), this::omit, version.isOld());
@@ -245,7 +248,7 @@ final class Follower {
     }
 
     /// @return whether commands must complete the file
-    private boolean sendFile(View view, RdbWriter.Dialect dialect, boolean withId) {
+    private boolean sendFile(View view, Dialect dialect, boolean withId) {
         var out = new Output(this::send);
         var databases = wantsFunctionsOnly ? 0 : connection.door().databases();
         if (withId) {

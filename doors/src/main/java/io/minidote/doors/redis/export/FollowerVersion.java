@@ -2,6 +2,8 @@ package io.minidote.doors.redis.export;
 
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.script.FunctionLibraries;
+import io.minidote.doors.redis.types.Output;
+import io.minidote.doors.redis.types.RdbOutput.Dialect;
 import io.minidote.state.View;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -34,14 +36,14 @@ final class FollowerVersion {
 
     /// Functions are in the first file, so that Redis 7 is never online without them. Redis 6.2
     /// fails to read it, and asks again without a replication id.
-    RdbWriter.Dialect dialect(View view) {
+    Dialect dialect(View view) {
         return isRecent
                         || (hasHistory
                                 && !FunctionLibraries.all(
                                                 ReadContext.of(view, view.time()::instant))
                                         .isEmpty())
-                ? RdbWriter.Dialect.FOLLOWER
-                : RdbWriter.Dialect.OLDEST;
+                ? Dialect.FOLLOWER
+                : Dialect.OLDEST;
     }
 
     /// Returns the offset whose acknowledgement ends the probe.

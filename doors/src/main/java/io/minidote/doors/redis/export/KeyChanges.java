@@ -4,6 +4,7 @@ import io.minidote.base.Bytes;
 import io.minidote.crdt.EntryStream;
 import io.minidote.crdt.HyperLogLog;
 import io.minidote.crdt.stream.StreamProducers;
+import io.minidote.doors.redis.types.Output;
 import io.minidote.replica.ReplicaAccess;
 import io.minidote.state.Location;
 import io.minidote.state.View;
@@ -99,7 +100,7 @@ public final class KeyChanges implements AutoCloseable {
         var omitted = new ArrayList<String>();
         var key = RedisKey.of(view, at, RedisKey.ALL_BUCKETS, (_, part) -> omitted.add(part));
         return omitted.isEmpty()
-                && switch (key.value()) {
+                && switch (key.value() == null ? null : key.value().state()) {
                     case null -> false;
                     case HyperLogLog _ -> false;
                     case EntryStream stream ->

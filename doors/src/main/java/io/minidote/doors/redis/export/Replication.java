@@ -10,6 +10,7 @@ import io.minidote.doors.redis.connection.Connection;
 import io.minidote.doors.redis.connection.ConnectionGroup;
 import io.minidote.doors.redis.connection.ConnectionStep;
 import io.minidote.doors.redis.protocol.Answer;
+import io.minidote.doors.redis.types.RdbOutput.Dialect;
 import io.minidote.doors.users.User;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -82,7 +83,7 @@ public final class Replication {
 
     private static Answer export(Connection connection, Request request) {
         var follower = Follower.of(connection);
-        for (var dialect : RdbWriter.Dialect.values()) {
+        for (var dialect : Dialect.values()) {
             if (!dialect.isForFollower() && dialect.name().equals(request.keyword(1))) {
                 return begin(connection, () -> follower.export(dialect, request.from(2)));
             }

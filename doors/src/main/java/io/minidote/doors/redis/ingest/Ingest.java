@@ -23,10 +23,10 @@ import io.minidote.doors.redis.command.Keys;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.data.Arrivals;
-import io.minidote.doors.redis.data.KeySpace;
 import io.minidote.doors.redis.data.Lifetimes;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.rdb.Item;
+import io.minidote.doors.redis.types.RedisTypes;
 import io.minidote.replica.Writing;
 import io.minidote.shard.Slots;
 import io.minidote.state.Bucket;
@@ -232,7 +232,7 @@ public final class Ingest {
         var digest = new Digest(cutoff.getAsLong());
         var numbers = new ArrayList<Answer>();
         for (var key : request.from(4)) {
-            KeySpace.shown(writing.types(bucket, key))
+            RedisTypes.shown(writing.types(bucket, key))
                     .ifPresent(type -> digest.add(read(writing, bucket, key, type)));
             numbers.add(Answer.number(digest.end()));
             numbers.add(

@@ -21,8 +21,9 @@ import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.command.Trait;
 import io.minidote.doors.redis.data.OptionReader;
-import io.minidote.doors.redis.data.RedisType;
 import io.minidote.doors.redis.protocol.Answer;
+import io.minidote.doors.redis.types.RedisType;
+import io.minidote.doors.redis.types.StreamKeys;
 import io.minidote.replica.Writing;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,7 +34,7 @@ import java.util.OptionalLong;
 /// [StreamReads], those for consumer groups in [StreamGroups] and [StreamClaims].
 public final class Streams {
 
-    static final RedisType<EntryStream, StreamOperation, StreamEffect> KIND = RedisType.STREAM;
+    static final RedisType<EntryStream, StreamOperation, StreamEffect> KIND = StreamKeys.KIND;
 
     private static final String REMOVES =
             "removes what this replica has seen; concurrent entries stay";

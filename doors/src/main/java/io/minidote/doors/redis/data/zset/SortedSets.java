@@ -23,11 +23,12 @@ import io.minidote.doors.redis.data.CopyLimit;
 import io.minidote.doors.redis.data.KeySpace;
 import io.minidote.doors.redis.data.Pops;
 import io.minidote.doors.redis.data.ReadWork;
-import io.minidote.doors.redis.data.RedisType;
 import io.minidote.doors.redis.data.SetAlgebra.Rule;
 import io.minidote.doors.redis.data.zset.Bounds.By;
 import io.minidote.doors.redis.data.zset.SortedSetPops.End;
 import io.minidote.doors.redis.protocol.Answer;
+import io.minidote.doors.redis.types.RedisType;
+import io.minidote.doors.redis.types.SortedSetKeys;
 import io.minidote.replica.Writing;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,7 +38,7 @@ import java.util.function.Function;
 /// Commands on sorted sets: objects of the type `sorted_set`.
 public final class SortedSets {
 
-    static final RedisType<ScoredSet, Operation, Effect> KIND = RedisType.SORTED_SET;
+    static final RedisType<ScoredSet, Operation, Effect> KIND = SortedSetKeys.KIND;
 
     private static final String NEWEST =
             "of concurrent scores of a member the newest wins, increases that it has not seen add to"

@@ -1,13 +1,12 @@
-package io.minidote.doors.redis.export;
+package io.minidote.doors.redis.types;
 
 import io.minidote.base.Bytes;
 import io.minidote.crdt.EntryStream;
 import io.minidote.crdt.StreamGroup;
 import io.minidote.crdt.StreamId;
 import io.minidote.crdt.stream.StreamProducers;
-import io.minidote.doors.redis.export.ChangedParts.GroupConsumer;
-import io.minidote.doors.redis.export.ChangedParts.PendingEntry;
-import io.minidote.state.Location;
+import io.minidote.doors.redis.types.Changes.GroupConsumer;
+import io.minidote.doors.redis.types.Changes.PendingEntry;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -23,16 +22,15 @@ import java.util.stream.Stream;
 ///
 /// Redis only appends. For an entry that arrives late, the entries after it are deleted, the last
 /// id is set back, and they are added again. They stay pending meanwhile.
-final class StreamDifference {
+public final class StreamDifference {
 
     private static final StreamId LEAST = new StreamId(0, 1);
 
     private final Output out;
-    private final Location at;
+    private final KeyCommands commands;
     private final Bytes key;
     private final EntryStream old;
     private final EntryStream stream;
-    private final Omissions omissions;
 
     /// Whether the follower is older than Redis 7.0, and so has no counters.
     private final boolean isOld;
@@ -46,26 +44,19 @@ final class StreamDifference {
     /// pending: Redis claims only entries that it has.
     private final NavigableSet<StreamId> deleted = new TreeSet<>();
 
-    StreamDifference(
-            Output out,
-            Location at,
-            EntryStream old,
-            EntryStream stream,
-            Omissions omissions,
-            boolean isOld) {
-        this.out = out;
-        this.isOld = isOld;
-        this.at = at;
+    StreamDifference(KeyCommands commands, EntryStream old, EntryStream stream) {
+        this.commands = commands;
         this.old = old;
         this.stream = stream;
-        this.omissions = omissions;
-        key = at.key();
+        out = commands.out;
+        isOld = commands.isOld;
+        key = commands.key();
     }
 
     /// @return false if the stream must be replaced
-    boolean write(ChangedParts parts) {
-        findGroupChanges(parts);
-        var first = findEntryChanges(parts);
+    boolean write(Changes changes) {
+        findGroupChanges(changes);
+        var first = findEntryChanges(changes);
         if (!old.exists()) {
             out.command("XGROUP", "CREATE", key, "", 0, "MKSTREAM");
             out.command("XGROUP", "DESTROY", key, "");
@@ -112,13 +103,13 @@ final class StreamDifference {
         }
     }
 
-    private void findGroupChanges(ChangedParts parts) {
-        pending.addAll(parts.all(PendingEntry.class));
-        consumers.addAll(parts.all(GroupConsumer.class));
+    private void findGroupChanges(Changes changes) {
+        pending.addAll(changes.all(PendingEntry.class));
+        consumers.addAll(changes.all(GroupConsumer.class));
         var whole =
                 old.exists()
-                        ? parts.all(ChangedParts.Group.class).stream()
-                                .map(ChangedParts.Group::group)
+                        ? changes.all(Changes.Group.class).stream()
+                                .map(Changes.Group::group)
                                 .toList()
                         : StreamProducers.otherGroups(stream);
         for (var name : whole) {
@@ -141,7 +132,7 @@ final class StreamDifference {
     }
 
     /// @return the least id that must be added
-    private Optional<StreamId> findEntryChanges(ChangedParts parts) {
+    private Optional<StreamId> findEntryChanges(Changes changes) {
         var added = new TreeSet<StreamId>();
         if (!old.exists()) {
             added.add(LEAST);
@@ -151,7 +142,7 @@ final class StreamDifference {
                     var was = old.range(id, id, 1);
                     var is = stream.range(id, id, 2);
                     if (is.size() > 1) {
-                        omissions.add(at, RdbStreamWriter.REPEATED_IDS);
+                        commands.omit(RdbStreamWriter.REPEATED_IDS);
                     }
                     if (is.isEmpty()) {
                         was.forEach(_ -> deleted.add(id));
@@ -159,8 +150,9 @@ final class StreamDifference {
                         added.add(id);
                     }
                 };
-        parts.all(ChangedParts.Entry.class).forEach(entry -> compare.accept(entry.id()));
-        RedisKey.forEach(old, StreamId.ZERO, parts.trimmed(), entry -> compare.accept(entry.id()));
+        changes.all(Changes.Entry.class).forEach(entry -> compare.accept(entry.id()));
+        RdbStreamWriter.forEach(
+                old, StreamId.ZERO, changes.trimmed(), entry -> compare.accept(entry.id()));
         for (var each : pending) {
             var id = each.id();
             if (delivery(stream, each).isPresent() && !stream.contains(id) && !old.contains(id)) {
@@ -173,7 +165,7 @@ final class StreamDifference {
 
     private void addFrom(StreamId first) {
         if (first.compareTo(old.lastId()) <= 0) {
-            RedisKey.forEach(
+            RdbStreamWriter.forEach(
                     old, first, StreamId.GREATEST, entry -> out.command("XDEL", key, entry.id()));
             if (!isOld) {
                 // The last id can't go below the greatest deleted one.
@@ -182,7 +174,7 @@ final class StreamDifference {
             out.command("XSETID", key, first.previous().orElseThrow());
         }
         var placeholders = new ArrayDeque<>(deleted.tailSet(first));
-        RedisKey.forEach(
+        RdbStreamWriter.forEach(
                 stream,
                 first,
                 StreamId.GREATEST,

@@ -1,15 +1,19 @@
-package io.minidote.doors.redis.export;
+package io.minidote.doors.redis.types;
 
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
+import io.minidote.clock.Dot;
 import io.minidote.crdt.HyperLogLog;
 import io.minidote.crdt.Registers;
 import io.minidote.crdt.registers.Ranks;
 import java.util.Arrays;
 import java.util.stream.IntStream;
 
-/// Writes the string in which Redis keeps a HyperLogLog.
-final class HyperLogLogString {
+/// HyperLogLogs. Redis keeps each in a string.
+public final class HyperLogLogKeys
+        extends RedisType<HyperLogLog, HyperLogLog.Operation, HyperLogLog.Effect> {
+
+    public static final HyperLogLogKeys KIND = new HyperLogLogKeys();
 
     /// The magic, the encoding, three unused bytes and a cached count.
     private static final int HEADER = 16;
@@ -21,9 +25,39 @@ final class HyperLogLogString {
 
     private static final int HIGHEST_SPARSE_RANK = 32;
 
-    private HyperLogLogString() {}
+    private HyperLogLogKeys() {
+        super(HyperLogLog.TYPE, "hyperloglog", "hyperloglog", 'd');
+    }
 
-    static Bytes of(HyperLogLog log) {
+    @Override
+    public String event(HyperLogLog.Effect effect) {
+        return unnamed(type(), effect);
+    }
+
+    @Override
+    public void writeRdb(HyperLogLog log, RdbOutput out) {
+        out.begin(StringKeys.IN_RDB);
+        out.string(string(log));
+    }
+
+    @Override
+    public void create(HyperLogLog log, KeyCommands out) {
+        out.command("UNLINK");
+        out.command("SET", string(log));
+    }
+
+    @Override
+    void note(HyperLogLog.Effect effect, Dot dot, Changes changes) {
+        // All registers are compared.
+    }
+
+    @Override
+    public boolean writeDifference(
+            HyperLogLog old, HyperLogLog log, Changes changes, KeyCommands out) {
+        return StringKeys.overwrite(out, string(old), string(log));
+    }
+
+    private static Bytes string(HyperLogLog log) {
         var claims = log.registers().claims().sorted().toArray();
         var isSparse =
                 claims.length <= MOST_SPARSE

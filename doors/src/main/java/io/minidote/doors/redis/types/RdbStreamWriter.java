@@ -1,4 +1,4 @@
-package io.minidote.doors.redis.export;
+package io.minidote.doors.redis.types;
 
 import io.minidote.base.Bytes;
 import io.minidote.crdt.EntryStream;
@@ -9,12 +9,13 @@ import io.minidote.crdt.stream.StreamProducers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.LongSummaryStatistics;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /// Writes a stream as Redis 7.0 stores it: nodes of entries, then the groups.
-final class RdbStreamWriter {
+public final class RdbStreamWriter {
 
     static final String REPEATED_IDS = "entries whose id another entry has";
 
@@ -29,7 +30,7 @@ final class RdbStreamWriter {
     /// See [ListpackWriter#isPortable].
     static boolean isPortable(EntryStream stream) {
         var isPortable = new boolean[] {true};
-        RedisKey.forEach(
+        forEach(
                 stream,
                 StreamId.ZERO,
                 StreamId.GREATEST,
@@ -42,7 +43,7 @@ final class RdbStreamWriter {
     }
 
     /// @return the number of entries that were written
-    static long write(EntryStream stream, RdbWriter out) {
+    static long write(EntryStream stream, RdbOutput out) {
         var nodes = new LongSummaryStatistics();
         forEachNode(stream, node -> nodes.accept(node.size()));
         out.number(nodes.getCount());
@@ -73,14 +74,14 @@ final class RdbStreamWriter {
     private static void forEachNode(EntryStream stream, Consumer<List<StreamEntry>> action) {
         var node = new ArrayList<StreamEntry>();
         var bytes = new long[1];
-        RedisKey.forEach(
+        forEach(
                 stream,
                 StreamId.ZERO,
                 StreamId.GREATEST,
                 entry -> {
                     node.add(entry);
                     bytes[0] += entry.packed().length();
-                    if (bytes[0] >= NODE_BYTES || node.size() == RedisKey.PAGE) {
+                    if (bytes[0] >= NODE_BYTES || node.size() == RedisType.PAGE) {
                         action.accept(node);
                         node.clear();
                         bytes[0] = 0;
@@ -122,7 +123,7 @@ final class RdbStreamWriter {
         return IntStream.range(0, words.size() / 2).mapToObj(i -> words.get(2 * i + from)).toList();
     }
 
-    private static void group(EntryStream stream, StreamGroup group, RdbWriter out) {
+    private static void group(EntryStream stream, StreamGroup group, RdbOutput out) {
         var place = GroupPlace.of(stream, group);
         id(place.last(), out);
         if (out.hasCounters()) {
@@ -147,13 +148,31 @@ final class RdbStreamWriter {
         }
     }
 
-    private static void id(StreamId id, RdbWriter out) {
+    private static void id(StreamId id, RdbOutput out) {
         out.number(id.millis());
         out.number(id.sequence());
     }
 
-    private static void rawId(StreamId id, RdbWriter out) {
+    private static void rawId(StreamId id, RdbOutput out) {
         out.bigEndian(id.millis(), Long.BYTES);
         out.bigEndian(id.sequence(), Long.BYTES);
+    }
+
+    /// Visits the entries with ids from `from` to `to`. Clients at two replicas may have chosen the
+    /// same id; Redis gets the first such entry.
+    static void forEach(
+            EntryStream stream, StreamId from, StreamId to, Consumer<StreamEntry> action) {
+        for (var next = Optional.of(from); next.isPresent(); ) {
+            var page = stream.range(next.get(), to, RedisType.PAGE);
+            for (var i = 0; i < page.size(); i++) {
+                if (i == 0 || !page.get(i).id().equals(page.get(i - 1).id())) {
+                    action.accept(page.get(i));
+                }
+            }
+            next =
+                    page.size() < RedisType.PAGE || page.getLast().id().equals(to)
+                            ? Optional.empty()
+                            : page.getLast().id().next();
+        }
     }
 }

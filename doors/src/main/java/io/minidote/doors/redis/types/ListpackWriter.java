@@ -1,4 +1,4 @@
-package io.minidote.doors.redis.export;
+package io.minidote.doors.redis.types;
 
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;

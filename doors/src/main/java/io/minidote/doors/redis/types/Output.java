@@ -1,11 +1,11 @@
-package io.minidote.doors.redis.export;
+package io.minidote.doors.redis.types;
 
 import io.minidote.base.Bytes;
 import java.util.Arrays;
 import java.util.function.Consumer;
 
 /// A buffer that passes its bytes on in chunks of a bounded size.
-final class Output {
+public final class Output {
 
     private static final int CHUNK = 64 << 10;
 
@@ -15,23 +15,23 @@ final class Output {
     private long passed;
 
     /// @param sink may block
-    Output(Consumer<byte[]> sink) {
+    public Output(Consumer<byte[]> sink) {
         this.sink = sink;
     }
 
     /// Number of bytes that were written.
-    long count() {
+    public long count() {
         return passed + used;
     }
 
-    void write(int value) {
+    public void write(int value) {
         if (used == CHUNK) {
             flush();
         }
         buffer[used++] = (byte) value;
     }
 
-    void write(Bytes bytes) {
+    public void write(Bytes bytes) {
         for (var at = 0; at < bytes.length(); ) {
             if (used == CHUNK) {
                 flush();
@@ -43,14 +43,14 @@ final class Output {
         }
     }
 
-    void line(String text) {
+    public void line(String text) {
         write(Bytes.of(text + "\r\n"));
     }
 
     /// Writes an array of RESP.
     ///
     /// @param words [Bytes], or values whose `toString` is the word
-    void command(Object... words) {
+    public void command(Object... words) {
         length('*', words.length);
         for (var word : words) {
             var bytes = word instanceof Bytes given ? given : Bytes.of(word.toString());
@@ -75,7 +75,7 @@ final class Output {
         write('0' + number % 10);
     }
 
-    void flush() {
+    public void flush() {
         if (used > 0) {
             sink.accept(Arrays.copyOf(buffer, used));
             passed += used;

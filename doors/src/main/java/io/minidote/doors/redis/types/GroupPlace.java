@@ -1,4 +1,4 @@
-package io.minidote.doors.redis.export;
+package io.minidote.doors.redis.types;
 
 import io.minidote.crdt.EntryStream;
 import io.minidote.crdt.StreamGroup;
