@@ -1,6 +1,6 @@
 package io.minidote.client;
 
-import io.minidote.node.Durations;
+import io.minidote.node.DurationText;
 import java.time.Duration;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
@@ -14,7 +14,7 @@ public final class DurationConverter implements ITypeConverter<Duration> {
     @Override
     public Duration convert(String text) {
         try {
-            var duration = Durations.parse(text);
+            var duration = DurationText.parse(text);
             if (duration.compareTo(LONGEST) <= 0) {
                 return duration;
             }

@@ -38,7 +38,7 @@ public class ByteReader {
     /// Continues with other bytes, which overwrite the beginning of [#all]. Only for a reader whose
     /// bytes no other code keeps: it saves three objects for each value.
     public void refill(ByteBuffer from, int offset, int length) {
-        Copies.get(from, offset, array, length);
+        ByteCopies.get(from, offset, array, length);
         position = 0;
         limit = length;
     }

@@ -111,7 +111,7 @@ public class ByteWriter {
 
     public void copyTo(ByteBuffer target, int offset) {
         var whole = large.isEmpty() ? buffer : toArray();
-        Copies.put(whole, target, offset, length());
+        ByteCopies.put(whole, target, offset, length());
     }
 
     public Bytes toBytes() {
@@ -142,26 +142,27 @@ public class ByteWriter {
 
     /// The large values, and another one at a position of the whole.
     private List<Large> with(int at, Bytes value) {
-        var parts = new ArrayList<>(large);
+        var inserted = new ArrayList<>(large);
         var index = 0;
         var before = 0;
         while (index < large.size() && large.get(index).at() + before < at) {
             before += large.get(index).value().length();
             index++;
         }
-        parts.add(index, new Large(at - before, value));
-        return parts;
+        inserted.add(index, new Large(at - before, value));
+        return inserted;
     }
 
     public byte[] toArray() {
         return large.isEmpty() ? Arrays.copyOf(buffer, length) : join(large);
     }
 
-    private byte[] join(List<Large> parts) {
-        var whole = new byte[length + parts.stream().mapToInt(each -> each.value().length()).sum()];
+    private byte[] join(List<Large> inserted) {
+        var whole =
+                new byte[length + inserted.stream().mapToInt(each -> each.value().length()).sum()];
         var from = 0;
         var to = 0;
-        for (var each : parts) {
+        for (var each : inserted) {
             System.arraycopy(buffer, from, whole, to, each.at() - from);
             to += each.at() - from;
             from = each.at();

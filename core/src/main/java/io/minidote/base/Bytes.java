@@ -120,13 +120,13 @@ public final class Bytes implements Comparable<Bytes>, Weighed {
     }
 
     public void copyTo(ByteBuffer target, int offset) {
-        Copies.put(bytes, target, offset, bytes.length);
+        ByteCopies.put(bytes, target, offset, bytes.length);
     }
 
     /// A copy of bytes in a buffer.
     public static Bytes from(ByteBuffer buffer, int offset, int length) {
         var bytes = new byte[length];
-        Copies.get(buffer, offset, bytes, length);
+        ByteCopies.get(buffer, offset, bytes, length);
         return owning(bytes);
     }
 

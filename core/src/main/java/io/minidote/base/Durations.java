@@ -16,9 +16,9 @@ public final class Durations {
                 (long) duration.getNano() * factor);
     }
 
-    /// One of a number of equal parts, rounded down.
-    public static Duration part(Duration duration, int parts) {
-        var rest = duration.getSeconds() % parts * NANOS_OF_SECOND + duration.getNano();
-        return Duration.ofSeconds(duration.getSeconds() / parts, rest / parts);
+    /// The duration divided by a number, rounded down.
+    public static Duration fraction(Duration duration, int divisor) {
+        var rest = duration.getSeconds() % divisor * NANOS_OF_SECOND + duration.getNano();
+        return Duration.ofSeconds(duration.getSeconds() / divisor, rest / divisor);
     }
 }

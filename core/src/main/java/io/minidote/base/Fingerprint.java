@@ -21,18 +21,18 @@ public final class Fingerprint {
         }
     }
 
-    public Fingerprint add(Bytes part) {
-        add(part.length());
-        digest.update(part.asBuffer());
+    public Fingerprint add(Bytes item) {
+        add(item.length());
+        digest.update(item.asBuffer());
         return this;
     }
 
-    public Fingerprint add(String part) {
-        return add(Bytes.of(part));
+    public Fingerprint add(String item) {
+        return add(Bytes.of(item));
     }
 
-    public Fingerprint add(int part) {
-        digest.update(ByteBuffer.allocate(Integer.BYTES).putInt(part).array());
+    public Fingerprint add(int item) {
+        digest.update(ByteBuffer.allocate(Integer.BYTES).putInt(item).array());
         return this;
     }
 

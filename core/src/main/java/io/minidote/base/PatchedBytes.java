@@ -63,7 +63,7 @@ public final class PatchedBytes {
         return slice(0, length);
     }
 
-    /// Copies a range to the start of `target`, with zeros beyond the end.
+    /// ByteCopies a range to the start of `target`, with zeros beyond the end.
     public void copyTo(int from, int to, byte[] target) {
         var copied = copyBase(from, to, target);
         Arrays.fill(target, copied, to - from, (byte) 0);

@@ -220,7 +220,7 @@ final class TreeLeaf {
         return start(leaf, to) - start(leaf, from);
     }
 
-    /// Copies entries to the slots from `index` on.
+    /// ByteCopies entries to the slots from `index` on.
     ///
     /// @param filled the length of the target's bodies so far
     /// @return that length afterwards

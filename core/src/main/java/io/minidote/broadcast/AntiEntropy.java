@@ -66,12 +66,12 @@ public final class AntiEntropy {
     private static final int FRAME_OVERHEAD = 24;
 
     private final ReplicaId self;
-    private final Limits limits;
+    private final ExchangeLimits limits;
     private final Handovers handovers;
     private final Transit transit;
     private final Out out;
     private final Puller puller;
-    private final Map<ReplicaId, Peer> peers = new TreeMap<>();
+    private final Map<ReplicaId, PeerExchange> peers = new TreeMap<>();
 
     /// The latest transactions of this replica that some peer lacks, by first counter.
     private final LinkedHashMap<Long, OwnFrame> tail = new LinkedHashMap<>();
@@ -88,7 +88,7 @@ public final class AntiEntropy {
     public AntiEntropy(
             ReplicaId self,
             long persisted,
-            Limits limits,
+            ExchangeLimits limits,
             Handovers handovers,
             Transit transit,
             Predicate<ReplicaId> waits,
@@ -117,7 +117,7 @@ public final class AntiEntropy {
     }
 
     /// Assumes that the waiting events are as large as those in flight.
-    private long unsent(Peer peer) {
+    private long unsent(PeerExchange peer) {
         var inFlight = Math.max(1, peer.sent - peer.has(self));
         return (long) ((double) peer.inFlightBytes / inFlight * Math.max(0, persisted - peer.sent));
     }
@@ -139,7 +139,7 @@ public final class AntiEntropy {
                     .filter(other -> other.name().equals(from.name()))
                     .toList()
                     .forEach(this::remove);
-            known = new Peer(from, limits);
+            known = new PeerExchange(from, limits);
             peers.put(from, known);
         }
         if (!known.connected) {
@@ -222,11 +222,11 @@ public final class AntiEntropy {
     }
 
     /// Continues after the last event that the peer has acknowledged.
-    private void rewind(Peer peer) {
+    private void rewind(PeerExchange peer) {
         continueAfter(peer, peer.has(self));
     }
 
-    private void continueAfter(Peer peer, long last) {
+    private void continueAfter(PeerExchange peer, long last) {
         while (!peer.inFlight.isEmpty() && peer.inFlight.getLast().last() > last) {
             peer.inFlightBytes -= peer.inFlight.removeLast().bytes();
         }
@@ -236,7 +236,7 @@ public final class AntiEntropy {
         peer.progressed = now;
     }
 
-    private static void dropInFlight(Peer peer, long upTo) {
+    private static void dropInFlight(PeerExchange peer, long upTo) {
         while (!peer.inFlight.isEmpty() && peer.inFlight.getFirst().last() <= upTo) {
             peer.inFlightBytes -= peer.inFlight.remove().bytes();
         }
@@ -298,7 +298,7 @@ public final class AntiEntropy {
 
     /// A peer lacks this replica's events from `first` on. The push brings them in any case, so
     /// they get no answer of their own.
-    private void pushFrom(Peer peer, long first) {
+    private void pushFrom(PeerExchange peer, long first) {
         if (first > peer.sent + 1 && first <= persisted) {
             continueAfter(peer, first - 1);
         } else if (first <= peer.sent && isLost(peer, first)) {
@@ -309,7 +309,7 @@ public final class AntiEntropy {
         pump(peer);
     }
 
-    private boolean isLost(Peer peer, long event) {
+    private boolean isLost(PeerExchange peer, long event) {
         return peer.inFlight.stream()
                 .filter(sent -> sent.last() >= event)
                 .findFirst()
@@ -317,7 +317,7 @@ public final class AntiEntropy {
                 .orElse(true);
     }
 
-    private boolean isOnItsWay(Peer peer, PeerMessage.Pull pull) {
+    private boolean isOnItsWay(PeerExchange peer, PeerMessage.Pull pull) {
         var answer = peer.answers.get(pull.origin());
         return answer != null
                 && pull.from() <= answer.last()
@@ -353,7 +353,7 @@ public final class AntiEntropy {
 
     /// The log was pruned beyond the transactions that a peer lacks. The peer is told so. If it did
     /// not request them, it is told again after a while, unless it has made progress.
-    private void pruned(Peer peer, Fetch fetch, long wholeFrom) {
+    private void pruned(PeerExchange peer, Fetch fetch, long wholeFrom) {
         if (!fetch.pulled()) {
             peer.fetching = false;
             peer.prunedUntil = now.plus(limits.retryAfter());
@@ -388,10 +388,10 @@ public final class AntiEntropy {
 
     /// True if every peer that can be reached has what it is owed, and nothing is requested.
     public boolean isIdle() {
-        return puller.isIdle() && peers.values().stream().allMatch(this::isSettled);
+        return puller.isIdle() && peers.values().stream().allMatch(this::isCaughtUp);
     }
 
-    private boolean isSettled(Peer peer) {
+    private boolean isCaughtUp(PeerExchange peer) {
         return peer.inFlight.isEmpty()
                 && !peer.fetching
                 && (!peer.connected
@@ -416,7 +416,7 @@ public final class AntiEntropy {
         puller.tick(now, taken, pulls);
     }
 
-    private void pump(Peer peer) {
+    private void pump(PeerExchange peer) {
         if (!peer.connected
                 || peer.clock.isEmpty()
                 || peer.fetching
@@ -450,51 +450,53 @@ public final class AntiEntropy {
         sendAll(peer, batch, brief);
     }
 
-    private void onItsWay(Peer peer, Frame frame) {
+    private void onItsWay(PeerExchange peer, Frame frame) {
         if (peer.inFlight.isEmpty()) {
             peer.progressed = now;
         }
-        peer.inFlight.add(new Peer.Sent(frame.last(), frame.bytes().length(), transit.mark()));
+        peer.inFlight.add(
+                new PeerExchange.Sent(frame.last(), frame.bytes().length(), transit.mark()));
         peer.inFlightBytes += frame.bytes().length();
         peer.sent = frame.last();
     }
 
-    private void sendAll(Peer peer, Collection<Frame> frames, boolean brief) {
-        for (var part : parts(frames)) {
-            handovers.gave(peer.id, self, part.getLast().last());
+    private void sendAll(PeerExchange peer, Collection<Frame> frames, boolean brief) {
+        for (var portion : portions(frames)) {
+            handovers.gave(peer.id, self, portion.getLast().last());
             out.send(
                     peer.id.name(),
                     brief
-                            ? new PeerMessage.Brief(self, part)
-                            : new PeerMessage.Updates(self, part, false));
+                            ? new PeerMessage.Brief(self, portion)
+                            : new PeerMessage.Updates(self, portion, false));
         }
     }
 
-    private void sendAnswer(Peer peer, ReplicaId origin, Collection<Frame> frames) {
-        var parts = parts(frames);
-        parts.forEach(part -> handovers.gave(peer.id, origin, part.getLast().last()));
-        if (!parts.isEmpty()) {
+    private void sendAnswer(PeerExchange peer, ReplicaId origin, Collection<Frame> frames) {
+        var portions = portions(frames);
+        portions.forEach(portion -> handovers.gave(peer.id, origin, portion.getLast().last()));
+        if (!portions.isEmpty()) {
             peer.answers.put(
-                    origin, new Peer.Answer(parts.getLast().getLast().last(), transit.mark()));
+                    origin,
+                    new PeerExchange.Answer(portions.getLast().getLast().last(), transit.mark()));
         }
-        var last = parts.isEmpty() ? List.<Frame>of() : parts.removeLast();
-        parts.forEach(
-                part -> out.send(peer.id.name(), new PeerMessage.Updates(origin, part, false)));
+        var last = portions.isEmpty() ? List.<Frame>of() : portions.removeLast();
+        portions.forEach(portion ->
+                out.send(peer.id.name(), new PeerMessage.Updates(origin, portion, false)));
         out.send(peer.id.name(), new PeerMessage.Updates(origin, last, true));
     }
 
     /// The frames of each message.
-    private List<List<Frame>> parts(Collection<Frame> frames) {
-        var parts = new ArrayList<List<Frame>>();
+    private List<List<Frame>> portions(Collection<Frame> frames) {
+        var portions = new ArrayList<List<Frame>>();
         var bytes = 0;
         for (var frame : frames) {
-            if (parts.isEmpty() || bytes + frame.bytes().length() > limits.messageBytes()) {
-                parts.add(new ArrayList<>());
+            if (portions.isEmpty() || bytes + frame.bytes().length() > limits.messageBytes()) {
+                portions.add(new ArrayList<>());
                 bytes = 0;
             }
-            parts.getLast().add(frame);
+            portions.getLast().add(frame);
             bytes += frame.bytes().length() + FRAME_OVERHEAD;
         }
-        return parts;
+        return portions;
     }
 }

@@ -10,26 +10,26 @@ import java.util.TreeMap;
 /// A message by which members compare their data. It belongs to format level 2.
 ///
 /// One member, the _coordinator_, asks; all participants answer. In a _round_ each participant
-/// holds one view, and is asked about one range of keys and then about the parts that differ.
+/// holds one view, and is asked about one range of keys and then about the subranges that differ.
 public sealed interface ComparisonMessage {
 
     /// The keys of all buckets whose places are among the `2^bits` from `from` on.
     record Range(long from, int bits) {
         public static final Range ALL = new Range(0, Integer.SIZE);
 
-        /// [Sums] divides a range into `2^PART_BITS` parts.
-        public static final int PART_BITS = 6;
+        /// [Sums] divides a range into `2^SUBRANGE_BITS` subranges.
+        public static final int SUBRANGE_BITS = 6;
 
-        public static final int PARTS = 1 << PART_BITS;
+        public static final int SUBRANGES = 1 << SUBRANGE_BITS;
 
-        /// One of `2^partBits` equal parts.
-        public Range part(int index, int partBits) {
-            return new Range(from + ((long) index << bits - partBits), bits - partBits);
+        /// One of `2^fewerBits` equal subranges.
+        public Range subrange(int index, int fewerBits) {
+            return new Range(from + ((long) index << bits - fewerBits), bits - fewerBits);
         }
 
-        /// The index of the one of [#PARTS] parts that contains a place.
-        public int partOf(long place) {
-            return (int) ((place - from << PART_BITS) >>> bits);
+        /// The index of the one of [#SUBRANGES] subranges that contains a place.
+        public int subrangeOf(long place) {
+            return (int) ((place - from << SUBRANGE_BITS) >>> bits);
         }
 
         public boolean contains(long place) {
@@ -63,12 +63,12 @@ public sealed interface ComparisonMessage {
     /// The clock of the held view. It also answers a repeated [Ask] whose answer is being computed.
     record Held(long round, VectorClock clock) implements Answer {}
 
-    /// The checksum of each of the [Range#PARTS] parts of a range.
+    /// The checksum of each of the [Range#SUBRANGES] subranges of a range.
     ///
     /// @param keys the number of keys in them
-    record Sums(long round, Range range, long keys, List<Long> parts) implements Answer {
+    record Sums(long round, Range range, long keys, List<Long> subranges) implements Answer {
         public Sums {
-            parts = List.copyOf(parts);
+            subranges = List.copyOf(subranges);
         }
     }
 

@@ -36,7 +36,7 @@ final class Puller {
     }
 
     private final ReplicaId self;
-    private final Map<ReplicaId, Peer> peers;
+    private final Map<ReplicaId, PeerExchange> peers;
     private final Transit transit;
     private final Predicate<ReplicaId> waits;
     private final AntiEntropy.Out out;
@@ -58,7 +58,7 @@ final class Puller {
 
     Puller(
             ReplicaId self,
-            Map<ReplicaId, Peer> peers,
+            Map<ReplicaId, PeerExchange> peers,
             Transit transit,
             Predicate<ReplicaId> waits,
             AntiEntropy.Out out) {
@@ -214,7 +214,7 @@ final class Puller {
 
     /// After an outage, connections return one by one. The origin's is probably next if a peer that
     /// has just returned hears it.
-    private boolean mayBeConnecting(ReplicaId origin, Peer peer) {
+    private boolean mayBeConnecting(ReplicaId origin, PeerExchange peer) {
         return !peer.id.equals(origin)
                 && peer.hears.contains(origin)
                 && isRecent(peer.id, peer.connectedAt);

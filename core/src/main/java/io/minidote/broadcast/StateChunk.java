@@ -12,10 +12,10 @@ public record StateChunk(End end, int percent, Bytes bytes) {
 
     /// The unit that ends with a piece.
     public enum End {
-        /// The part continues in the next piece.
+        /// The unit continues in the next piece.
         NOTHING,
-        /// A part of the state, which can be read by itself.
-        PART,
+        /// A unit of the state, which can be read by itself.
+        UNIT,
         STATE
     }
 

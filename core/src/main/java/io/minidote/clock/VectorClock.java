@@ -296,9 +296,9 @@ public final class VectorClock {
     /// `{a#1=5, b#2=2}`
     @Override
     public String toString() {
-        var parts = new ArrayList<String>();
-        forEach((replica, counter) -> parts.add(replica + "=" + counter));
-        return "{" + String.join(", ", parts) + "}";
+        var entries = new ArrayList<String>();
+        forEach((replica, counter) -> entries.add(replica + "=" + counter));
+        return "{" + String.join(", ", entries) + "}";
     }
 
     /// A clock in the making, from replicas in ascending order.

@@ -56,11 +56,11 @@ final class ComparisonCodec {
                 begin(HELD, round, out);
                 out.writeClock(clock);
             }
-            case Sums(var round, var range, var keys, var parts) -> {
+            case Sums(var round, var range, var keys, var subranges) -> {
                 begin(SUMS, round, out);
                 write(range, out);
                 out.writeVarint(keys);
-                parts.forEach(out::writeLong);
+                subranges.forEach(out::writeLong);
             }
             case Keys(var round, var range, var keys) -> {
                 begin(KEYS, round, out);
@@ -133,7 +133,9 @@ final class ComparisonCodec {
                             in.readLong(),
                             readRange(in),
                             readKeyCount(in),
-                            IntStream.range(0, Range.PARTS).mapToObj(_ -> in.readLong()).toList());
+                            IntStream.range(0, Range.SUBRANGES)
+                                    .mapToObj(_ -> in.readLong())
+                                    .toList());
             case KEYS -> new Keys(in.readLong(), readRange(in), readByKey(in, in::readLong));
             case UNABLE -> new Unable(in.readLong());
             case FOUND -> new Found(readFindings(in));

@@ -73,7 +73,7 @@ public final class PeerCodec {
 
     /// The ends of chunks by the numbers that are written for them.
     private static final List<StateChunk.End> ENDS =
-            List.of(StateChunk.End.NOTHING, StateChunk.End.PART, StateChunk.End.STATE);
+            List.of(StateChunk.End.NOTHING, StateChunk.End.UNIT, StateChunk.End.STATE);
 
     private PeerCodec() {}
 

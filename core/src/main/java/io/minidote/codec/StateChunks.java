@@ -29,8 +29,8 @@ public final class StateChunks {
     private final Deque<StateChunk> kept = new ArrayDeque<>();
 
     private int first;
-    private SavedCodec.Chunks parts;
-    private Bytes part = Bytes.EMPTY;
+    private SavedCodec.Chunks units;
+    private Bytes unit = Bytes.EMPTY;
     private int at;
     private boolean ended;
 
@@ -38,12 +38,12 @@ public final class StateChunks {
     public StateChunks(SavedState saved, int chunkBytes) {
         this.saved = saved;
         this.chunkBytes = chunkBytes;
-        parts = parts();
+        units = units();
     }
 
-    /// The parts of the state. Nearly all of them fit into one chunk; a part with a large object
+    /// The units of the state. Nearly all of them fit into one chunk; a unit with a large object
     /// takes several.
-    private SavedCodec.Chunks parts() {
+    private SavedCodec.Chunks units() {
         return SavedCodec.write(saved, chunkBytes - chunkBytes / 8);
     }
 
@@ -52,8 +52,8 @@ public final class StateChunks {
         if (from < first) {
             kept.clear();
             first = 0;
-            parts = parts();
-            part = Bytes.EMPTY;
+            units = units();
+            unit = Bytes.EMPTY;
             at = 0;
             ended = false;
         }
@@ -72,24 +72,24 @@ public final class StateChunks {
     }
 
     private StateChunk next() {
-        if (at == part.length()) {
-            part = parts.next();
+        if (at == unit.length()) {
+            unit = units.next();
             at = 0;
         }
-        var until = Math.min(part.length(), at + chunkBytes);
-        var bytes = part.slice(at, until);
+        var until = Math.min(unit.length(), at + chunkBytes);
+        var bytes = unit.slice(at, until);
         at = until;
-        ended = at == part.length() && !parts.hasNext();
-        var end = ended ? End.STATE : at == part.length() ? End.PART : End.NOTHING;
-        return new StateChunk(end, parts.percent(), bytes);
+        ended = at == unit.length() && !units.hasNext();
+        var end = ended ? End.STATE : at == unit.length() ? End.UNIT : End.NOTHING;
+        return new StateChunk(end, units.percent(), bytes);
     }
 
     /// Decodes a state from its chunks, in their order.
     public static final class Reader {
 
         private final SavedCodec.Reader state;
-        private final List<Bytes> part = new ArrayList<>();
-        private long partBytes;
+        private final List<Bytes> unit = new ArrayList<>();
+        private long unitBytes;
         private boolean ended;
 
         /// @param known its objects are used in place of equal decoded ones, so that two similar
@@ -102,27 +102,27 @@ public final class StateChunks {
         /// Decodes the next chunk. The value is the number of objects that it completes.
         public Decoded<Integer> accept(StateChunk chunk) {
             Invariant.check(!ended, "a chunk follows the last one");
-            part.add(chunk.bytes());
-            partBytes += chunk.bytes().weight();
+            unit.add(chunk.bytes());
+            unitBytes += chunk.bytes().weight();
             if (chunk.end() == End.NOTHING) {
                 return new Decoded.Value<>(0);
             }
             ended = chunk.last();
-            var whole = part.size() == 1 ? part.getFirst() : joined();
-            part.clear();
-            partBytes = 0;
+            var whole = unit.size() == 1 ? unit.getFirst() : joined();
+            unit.clear();
+            unitBytes = 0;
             return state.accept(whole);
         }
 
         private Bytes joined() {
-            var out = new CausalWriter(part.stream().mapToInt(Bytes::length).sum());
-            part.forEach(out::writeRaw);
+            var out = new CausalWriter(unit.stream().mapToInt(Bytes::length).sum());
+            unit.forEach(out::writeRaw);
             return out.toBytes();
         }
 
-        /// The memory of the decoded part. It grows with every chunk.
+        /// The memory of the decoded unit. It grows with every chunk.
         public long weight() {
-            return state.weight() + partBytes;
+            return state.weight() + unitBytes;
         }
 
         /// The state, once its last chunk has been accepted.

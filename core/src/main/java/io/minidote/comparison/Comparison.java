@@ -146,7 +146,7 @@ public final class Comparison {
                     new Hold(
                             host.nextRound(),
                             host.published().clock(),
-                            Range.ALL.part(slice, sliceBits),
+                            Range.ALL.subrange(slice, sliceBits),
                             roundsOfSlice > 0);
             round = new Round(hold, participants, differences);
             requests = 0;

@@ -41,7 +41,7 @@ public final class HashJob {
     private final Digest.Hasher hasher;
 
     private final Set<KeyName> skipped = new LinkedHashSet<>();
-    private final long[] parts = new long[Range.PARTS];
+    private final long[] subranges = new long[Range.SUBRANGES];
     private final TreeMap<KeyName, Long> named = new TreeMap<>();
     private long keys;
 
@@ -87,7 +87,7 @@ public final class HashJob {
                                 ask.round(),
                                 ask.range(),
                                 keys,
-                                Arrays.stream(parts).boxed().toList());
+                                Arrays.stream(subranges).boxed().toList());
         return new Result(coordinator, ask, answer, skipped);
     }
 
@@ -135,7 +135,7 @@ public final class HashJob {
             return;
         }
         keys += name.bucket().equals(Upgrade.BUCKET) ? 0 : 1;
-        parts[ask.range().partOf(place(name))] += hash;
+        subranges[ask.range().subrangeOf(place(name))] += hash;
         if (ask.namesKeys()) {
             named.merge(name.shortened(), hash, Long::sum);
             if (named.size() > MOST_KEYS) { // the last name stands for all behind it

@@ -23,7 +23,7 @@ import java.util.TreeSet;
 /// The comparison of one range on one view of each participant, at the coordinator. One request is
 /// open at a time.
 final class Round {
-    /// A part that probably has at most this number of keys is compared key by key.
+    /// A subrange that probably has at most this number of keys is compared key by key.
     private static final int FEW_KEYS = 64;
 
     /// The effect of an answer.
@@ -115,12 +115,12 @@ final class Round {
         if (ask.namesKeys()) {
             compareKeys();
         } else {
-            compareParts(ask);
+            compareSubranges(ask);
         }
         while (!differing.isEmpty()) {
-            var part = differing.pop();
-            if (differences.admits(part.difference())) {
-                return next(part.ask());
+            var subrange = differing.pop();
+            if (differences.admits(subrange.difference())) {
+                return next(subrange.ask());
             }
         }
         return Progress.DONE;
@@ -132,18 +132,20 @@ final class Round {
         return Progress.NEXT;
     }
 
-    private void compareParts(Ask ask) {
+    private void compareSubranges(Ask ask) {
         var count = sums.values().stream().mapToLong(Sums::keys).max().orElseThrow();
         compared = Math.max(compared, count);
-        for (var i = 0; i < Range.PARTS; i++) {
+        for (var i = 0; i < Range.SUBRANGES; i++) {
             var index = i;
-            var difference = differences.judge(sums, each -> each.parts().get(index));
+            var difference = differences.judge(sums, each -> each.subranges().get(index));
             if (difference.isPresent()) {
-                var part = ask.range().part(index, Range.PART_BITS);
-                var namesKeys = count / Range.PARTS <= FEW_KEYS || part.bits() < Range.PART_BITS;
+                var subrange = ask.range().subrange(index, Range.SUBRANGE_BITS);
+                var namesKeys =
+                        count / Range.SUBRANGES <= FEW_KEYS
+                                || subrange.bits() < Range.SUBRANGE_BITS;
                 differing.push(
                         new Differing(
-                                new Ask(ask.round(), ask.low(), ask.high(), part, namesKeys),
+                                new Ask(ask.round(), ask.low(), ask.high(), subrange, namesKeys),
                                 difference.get()));
             }
         }

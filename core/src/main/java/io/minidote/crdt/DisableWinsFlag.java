@@ -9,7 +9,7 @@ import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.dots.Codes;
-import io.minidote.crdt.dots.RemoveWins;
+import io.minidote.crdt.dots.RemoveWinsDots;
 import io.minidote.crdt.dots.Stamp;
 import java.util.List;
 import java.util.function.Predicate;
@@ -17,10 +17,10 @@ import java.util.function.Predicate;
 /// A flag in which a disable wins over a concurrent enable.
 ///
 /// @param enabled the enables and disables that no later update has seen
-public record DisableWinsFlag(RemoveWins enabled)
+public record DisableWinsFlag(RemoveWinsDots enabled)
         implements Crdt<DisableWinsFlag, DisableWinsFlag.Operation, DisableWinsFlag.Operation> {
 
-    public static final DisableWinsFlag EMPTY = new DisableWinsFlag(RemoveWins.NOTHING);
+    public static final DisableWinsFlag EMPTY = new DisableWinsFlag(RemoveWinsDots.NOTHING);
 
     public static final DataType<DisableWinsFlag, Operation, Operation> TYPE = new Type();
 
@@ -154,7 +154,7 @@ public record DisableWinsFlag(RemoveWins enabled)
 
         @Override
         public DisableWinsFlag readState(CausalReader in) {
-            return new DisableWinsFlag(RemoveWins.read(in));
+            return new DisableWinsFlag(RemoveWinsDots.read(in));
         }
     }
 }

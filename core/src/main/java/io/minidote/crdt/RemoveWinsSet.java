@@ -12,7 +12,7 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.dots.Codes;
 import io.minidote.crdt.dots.DotMap;
-import io.minidote.crdt.dots.RemoveWins;
+import io.minidote.crdt.dots.RemoveWinsDots;
 import io.minidote.crdt.dots.Stamp;
 import io.minidote.crdt.dots.Waits;
 import java.util.Comparator;
@@ -25,15 +25,15 @@ import java.util.function.Predicate;
 
 /// A set in which a remove wins over a concurrent add.
 ///
-/// The rules of [RemoveWins] hold for each element. An element that was never removed takes as much
-/// memory as in an [AddWinsSet]. A remove is remembered until it is stable, even if the element is
-/// absent, because an add may be concurrent.
+/// The rules of [RemoveWinsDots] hold for each element. An element that was never removed takes as
+/// much memory as in an [AddWinsSet]. A remove is remembered until it is stable, even if the
+/// element is absent, because an add may be concurrent.
 ///
 /// @param live the elements in the set, each with the adds that speak for it
 /// @param removed the elements with removes that speak against them; none of them is in `live`
 /// @param waits the dots that must be stable before something in `removed` can be dropped
 public record RemoveWinsSet(
-        DotMap<Bytes> live, PersistentMap<Bytes, RemoveWins> removed, Waits<Bytes> waits)
+        DotMap<Bytes> live, PersistentMap<Bytes, RemoveWinsDots> removed, Waits<Bytes> waits)
         implements Crdt<RemoveWinsSet, RemoveWinsSet.Operation, RemoveWinsSet.Operation> {
 
     public static final RemoveWinsSet EMPTY =
@@ -89,9 +89,9 @@ public record RemoveWinsSet(
         };
     }
 
-    private RemoveWins of(Bytes element) {
+    private RemoveWinsDots of(Bytes element) {
         return removed.find(element)
-                .orElseGet(() -> new RemoveWins(live.get(element), DotSet.EMPTY));
+                .orElseGet(() -> new RemoveWinsDots(live.get(element), DotSet.EMPTY));
     }
 
     /// All elements with adds or removes that are remembered.
@@ -102,7 +102,7 @@ public record RemoveWinsSet(
     }
 
     private RemoveWinsSet change(
-            Iterable<Bytes> elements, BiFunction<Bytes, RemoveWins, RemoveWins> change) {
+            Iterable<Bytes> elements, BiFunction<Bytes, RemoveWinsDots, RemoveWinsDots> change) {
         var changed = this;
         for (var element : elements) {
             var before = changed.of(element);
@@ -111,7 +111,7 @@ public record RemoveWinsSet(
         return changed;
     }
 
-    private RemoveWinsSet with(Bytes element, RemoveWins before, RemoveWins after) {
+    private RemoveWinsSet with(Bytes element, RemoveWinsDots before, RemoveWinsDots after) {
         if (after.equals(before)) {
             return this;
         }
@@ -240,7 +240,7 @@ public record RemoveWinsSet(
             for (var entry :
                     in.readAscending(
                             "elements",
-                            reader -> Map.entry(reader.readBytes(), RemoveWins.read(reader)),
+                            reader -> Map.entry(reader.readBytes(), RemoveWinsDots.read(reader)),
                             Map.Entry::getKey)) {
                 if (state.contains(entry.getKey()) || entry.getValue().removes().isEmpty()) {
                     throw in.malformed(
@@ -248,7 +248,7 @@ public record RemoveWinsSet(
                             "elements that are removed and not in the set",
                             "'" + entry.getKey() + "'");
                 }
-                state = state.with(entry.getKey(), RemoveWins.NOTHING, entry.getValue());
+                state = state.with(entry.getKey(), RemoveWinsDots.NOTHING, entry.getValue());
             }
             return state;
         }

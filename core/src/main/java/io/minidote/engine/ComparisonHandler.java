@@ -14,7 +14,7 @@ import io.minidote.comparison.Comparison;
 import io.minidote.comparison.ComparisonSettings;
 import io.minidote.comparison.ComparisonStatus;
 import io.minidote.comparison.HashJob;
-import io.minidote.comparison.Participant;
+import io.minidote.comparison.Respondent;
 import io.minidote.engine.context.ReplicaContext;
 import io.minidote.execution.Parts;
 import io.minidote.replica.Action;
@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
 /// The first reachable member coordinates in the background. The others wait longer, and begin only
 /// if they get no request. A member that is told that it is contradicted compares again itself, so
 /// false findings don't last.
-final class ComparisonHandler implements Comparison.Host, Participant.Host {
+final class ComparisonHandler implements Comparison.Host, Respondent.Host {
     /// The format level of the messages.
     private static final int LEVEL = 2;
 
@@ -55,7 +55,7 @@ final class ComparisonHandler implements Comparison.Host, Participant.Host {
     private final ReplicaContext context;
     private final Supplier<Status> status;
     private final Duration patience;
-    private final Participant participant;
+    private final Respondent participant;
 
     /// The messages of this replica to itself.
     private final Deque<ComparisonMessage> own = new ArrayDeque<>();
@@ -83,7 +83,7 @@ final class ComparisonHandler implements Comparison.Host, Participant.Host {
         this.status = status;
         patience = Durations.times(context.settings.limits().retryAfter(), PATIENCE);
         participant =
-                new Participant(
+                new Respondent(
                         this,
                         context.transit,
                         name -> Parts.isPart(name.bucket(), name.key()),

@@ -212,7 +212,7 @@ final class ExpiryCollector {
                         expired.add(new Expired(location, Optional.empty()));
                     }
                 };
-        for (var location : index().leftovers().settled(reached.stable(), most)) {
+        for (var location : index().leftovers().stableOnes(reached.stable(), most)) {
             candidate.accept(location, context.state.slot(location));
         }
         index().keys().forEachUpTo(time, most - expired.size(), candidate);
@@ -356,7 +356,7 @@ final class ExpiryCollector {
         var delay = context.settings.expiring().delay();
         if (coming.isEmpty()
                 || !context.steadyTime.isBefore(
-                        coming.getLast().at().plus(Durations.part(delay, NOTES)))) {
+                        coming.getLast().at().plus(Durations.fraction(delay, NOTES)))) {
             index().leftovers().begin(context.delivered());
             var stability = context.stability;
             coming.add(
@@ -383,7 +383,7 @@ final class ExpiryCollector {
     /// Whether all members had all extensions of a key's life.
     private boolean isKnown(Location location, Slot slot, VectorClock stable) {
         return slot.get(Expiry.TYPE).isStable(stable)
-                && index().leftovers().isSettled(location, stable);
+                && index().leftovers().isStable(location, stable);
     }
 
     /// Whether a new view is needed although nothing has changed: because content has expired,

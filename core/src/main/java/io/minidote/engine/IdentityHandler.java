@@ -7,7 +7,7 @@ import io.minidote.clock.VectorClock;
 import io.minidote.crdt.LastWriterWinsRegister;
 import io.minidote.engine.context.ReplicaContext;
 import io.minidote.engine.write.Writer;
-import io.minidote.membership.Runs;
+import io.minidote.membership.RunHistory;
 import io.minidote.replica.Action;
 import io.minidote.transaction.Effect;
 import io.minidote.transaction.Transaction;
@@ -52,10 +52,11 @@ final class IdentityHandler {
         }
         writer.endShared();
         var before = context.delivered().get(context.self);
-        var runs = context.runs().with(new Runs.Run(context.settings.freshCluster(), before));
+        var runs = context.runs().with(new RunHistory.Run(context.settings.freshCluster(), before));
         var assign = new LastWriterWinsRegister.Operation.Assign(runs.text());
         var announcement =
-                new Transaction.Changes(List.of(new Effect<>(0, Runs.key(context.self), assign)));
+                new Transaction.Changes(
+                        List.of(new Effect<>(0, RunHistory.key(context.self), assign)));
         if (writer.issue(announcement).isEmpty()) {
             context.identityCheck.runAnnounced();
         }
@@ -70,7 +71,7 @@ final class IdentityHandler {
             return;
         }
         var own = context.delivered().get(context.self);
-        var common = context.runs().common(Runs.read(theirs.runs()));
+        var common = context.runs().common(RunHistory.read(theirs.runs()));
         if (own > common && theirs.count() > common) {
             var why =
                     "%s knows other updates of %s behind the first %d: this data is a copy, or was copied, and both have gone on"

@@ -5,7 +5,7 @@ import io.minidote.clock.VectorClock;
 import io.minidote.engine.context.ReplicaContext;
 import io.minidote.engine.write.Writer;
 import io.minidote.limit.Demand;
-import io.minidote.membership.Seat;
+import io.minidote.membership.Shareholder;
 import io.minidote.transaction.Transaction;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -29,9 +29,9 @@ final class Lender {
     }
 
     /// The events of a replica follow its join.
-    Seat seat() {
+    Shareholder shareholder() {
         var stable = context.stability.stable();
-        return new Seat(
+        return new Shareholder(
                 context.self,
                 context.membership().members(),
                 context.state.isAlone()
@@ -57,10 +57,11 @@ final class Lender {
         }
         if (!demands.isEmpty()) {
             if (context.serves() && context.leave.isEmpty()) {
-                var seat = seat();
+                var shareholder = shareholder();
                 writer.commitUnasked(
                         List.copyOf(demands),
-                        (builder, some) -> some.forEach(demand -> demand.answer(builder, seat)));
+                        (builder, some) ->
+                                some.forEach(demand -> demand.answer(builder, shareholder)));
             }
             demands.clear();
         }

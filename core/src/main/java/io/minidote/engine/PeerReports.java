@@ -8,7 +8,7 @@ import io.minidote.clock.VectorClock;
 import io.minidote.engine.context.ReplicaContext;
 import io.minidote.engine.write.Writer;
 import io.minidote.membership.Release;
-import io.minidote.membership.Runs;
+import io.minidote.membership.RunHistory;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
@@ -127,7 +127,7 @@ final class PeerReports {
         view.membership().members().stream()
                 .filter(member -> member.name().equals(peer))
                 .forEach(member -> {
-                    var runs = view.read(Runs.key(member)).value();
+                    var runs = view.read(RunHistory.key(member)).value();
                     if (runs.length() > 0) {
                         context.send(
                                 peer,

@@ -93,7 +93,7 @@ public final class Replica {
     public Replica(ReplicaId self, Settings settings, SavedState saved) {
         context = new ReplicaContext(SharedIds.of(self), settings, saved);
         lender = new Lender(context);
-        writer = new Writer(context, lender::seat, this::strongPath);
+        writer = new Writer(context, lender::shareholder, this::strongPath);
         strongHandler = new StrongHandler(context, writer, this::committed);
         faultHandler = new FaultHandler(context, writer);
         clientRequests = new ClientRequests(context, writer, strongHandler);

@@ -60,7 +60,7 @@ public final class Draft<S extends Crdt<S, O, E>, O, E> {
     private @Nullable LinkedHashSet<Integer> dropped;
 
     /// Null until an operation may undo one of many effects.
-    private @Nullable ByPart<?> byPart;
+    private @Nullable ByEntry<?> byEntry;
 
     /// [#seen] with the effects so far, as prepared.
     private S view;
@@ -148,15 +148,15 @@ public final class Draft<S extends Crdt<S, O, E>, O, E> {
         if (undone.isEmpty()) {
             return false;
         }
-        if (byPart == null && count > FEW) {
-            var parts = view.parts();
-            if (parts != null && parts.undoneBy(operation) != null) {
-                byPart = new ByPart<>(parts);
+        if (byEntry == null && count > FEW) {
+            var entries = view.parts();
+            if (entries != null && entries.undoneBy(operation) != null) {
+                byEntry = new ByEntry<>(entries);
                 replay();
             }
         }
         var before = droppedCount();
-        if ((byPart == null || !byPart.undo(operation, undone.get()))
+        if ((byEntry == null || !byEntry.undo(operation, undone.get()))
                 && drop(effects, undone.get())) {
             replay();
         }
@@ -211,8 +211,8 @@ public final class Draft<S extends Crdt<S, O, E>, O, E> {
     private void replay() {
         view = seen;
         state = start;
-        if (byPart != null) {
-            byPart.forget();
+        if (byEntry != null) {
+            byEntry.forget();
         }
         for (var placed : effects) {
             if (!isDropped(placed)) {
@@ -222,8 +222,8 @@ public final class Draft<S extends Crdt<S, O, E>, O, E> {
     }
 
     private void append(Placed<E> placed) {
-        if (byPart != null) {
-            byPart.note(placed);
+        if (byEntry != null) {
+            byEntry.note(placed);
         }
         apply(placed);
     }
@@ -261,7 +261,7 @@ public final class Draft<S extends Crdt<S, O, E>, O, E> {
     public void delete(S nothing) {
         effects.clear();
         dropped = null;
-        byPart = null;
+        byEntry = null;
         seen = nothing;
         start = nothing;
         view = nothing;
@@ -289,20 +289,20 @@ public final class Draft<S extends Crdt<S, O, E>, O, E> {
         return state;
     }
 
-    /// The effects on one part, from the first one that can be undone.
+    /// The effects on one entry, from the first one that can be undone.
     ///
-    /// @param view restores the part of the view to its value before them; `state` likewise
+    /// @param view restores the entry of the view to its value before them; `state` likewise
     private record Trail<S, E>(
             UnaryOperator<S> view, UnaryOperator<S> state, List<Placed<E>> effects) {}
 
-    /// An index of the effects by their parts. Undoing one costs only the others of its part.
-    private final class ByPart<P> {
+    /// An index of the effects by their entries. Undoing one costs only the others of its entry.
+    private final class ByEntry<P> {
 
-        private final EntryUndo<S, O, E, P> parts;
+        private final EntryUndo<S, O, E, P> entries;
         private Map<P, Trail<S, E>> trails = new LinkedHashMap<>();
 
-        ByPart(EntryUndo<S, O, E, P> parts) {
-            this.parts = parts;
+        ByEntry(EntryUndo<S, O, E, P> entries) {
+            this.entries = entries;
         }
 
         void forget() {
@@ -311,57 +311,57 @@ public final class Draft<S extends Crdt<S, O, E>, O, E> {
 
         /// Precedes the application of an effect.
         void note(Placed<E> placed) {
-            var begins = parts.isUndoable(placed.effect());
+            var begins = entries.isUndoable(placed.effect());
             if (!begins && trails.isEmpty()) {
                 return;
             }
-            var changed = parts.changedBy(placed.effect());
-            for (var part : changed == null ? trails.keySet() : changed) {
-                var trail = begins ? trails.computeIfAbsent(part, this::begin) : trails.get(part);
+            var changed = entries.changedBy(placed.effect());
+            for (var entry : changed == null ? trails.keySet() : changed) {
+                var trail = begins ? trails.computeIfAbsent(entry, this::begin) : trails.get(entry);
                 if (trail != null) {
                     trail.effects.add(placed);
                 }
             }
         }
 
-        private Trail<S, E> begin(P part) {
-            var saved = parts.save(state, part);
+        private Trail<S, E> begin(P entry) {
+            var saved = entries.save(state, entry);
             return new Trail<>(
-                    view == state ? saved : parts.save(view, part), saved, new ArrayList<>(1));
+                    view == state ? saved : entries.save(view, entry), saved, new ArrayList<>(1));
         }
 
-        /// @return false, without a change, if the operation is not limited to some parts
+        /// @return false, without a change, if the operation is not limited to some entries
         boolean undo(O operation, Predicate<E> undone) {
-            var concerned = parts.undoneBy(operation);
+            var concerned = entries.undoneBy(operation);
             if (concerned == null) {
                 return false;
             }
-            for (var part : concerned) {
-                var trail = trails.get(part);
+            for (var entry : concerned) {
+                var trail = trails.get(entry);
                 if (trail != null && drop(trail.effects, undone)) {
                     trail.effects.removeIf(Draft.this::isDropped);
-                    rebuild(part, trail);
+                    rebuild(entry, trail);
                 }
             }
             return true;
         }
 
-        /// The remaining effects may change other parts too, so only this part of their result is
-        /// taken.
-        private void rebuild(P part, Trail<S, E> trail) {
+        /// The remaining effects may change other entries too, so only this entry of their result
+        /// is taken.
+        private void rebuild(P entry, Trail<S, E> trail) {
             var wholeView = view;
             var wholeState = state;
             put(trail, wholeView, wholeState);
             var isNeeded = false;
             for (var placed : trail.effects) {
                 apply(placed);
-                isNeeded |= parts.isUndoable(placed.effect());
+                isNeeded |= entries.isUndoable(placed.effect());
             }
             if (!trail.effects.isEmpty()) {
-                put(begin(part), wholeView, wholeState);
+                put(begin(entry), wholeView, wholeState);
             }
             if (!isNeeded) {
-                trails.remove(part);
+                trails.remove(entry);
             }
         }
 

@@ -54,13 +54,13 @@ public final class Leftovers {
     }
 
     /// Whether a key has content, or is empty at every replica with the events in `stable`.
-    public boolean isSettled(Location location, VectorClock stable) {
+    public boolean isStable(Location location, VectorClock stable) {
         var emptied = since.get(location);
         return emptied == null || isKnown(emptied, stable);
     }
 
     /// The earliest keys that are empty at every replica with the events in `stable`.
-    public List<Location> settled(VectorClock stable, int most) {
+    public List<Location> stableOnes(VectorClock stable, int most) {
         var keys = new ArrayList<Location>();
         for (var each : since.entrySet()) {
             if (keys.size() == most || !isKnown(each.getValue(), stable)) {

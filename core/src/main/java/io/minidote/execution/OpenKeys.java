@@ -206,9 +206,9 @@ final class OpenKeys implements IntFunction<Stamp> {
                     : Prepared.nothing();
         }
         var draft = draft(key, type);
-        var parts = draft.size() < SPLIT_FROM ? List.<O>of() : type.split(named);
-        if (!parts.isEmpty()) {
-            return changeAll(key, type, parts);
+        var pieces = draft.size() < SPLIT_FROM ? List.<O>of() : type.split(named);
+        if (!pieces.isEmpty()) {
+            return changeAll(key, type, pieces);
         }
         var prepared = draft.update(named, next);
         if (prepared instanceof Prepared.Effect<E>) {

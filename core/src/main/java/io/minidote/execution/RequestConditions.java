@@ -2,7 +2,7 @@ package io.minidote.execution;
 
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.VectorClock;
-import io.minidote.membership.Seat;
+import io.minidote.membership.Shareholder;
 import io.minidote.replica.ReadMark;
 import io.minidote.replica.Writing;
 import io.minidote.state.StrongKeys;
@@ -36,10 +36,10 @@ public final class RequestConditions implements Writing.Conditions {
     }
 
     @Override
-    public @Nullable Seat seat() {
+    public @Nullable Shareholder shareholder() {
         request.strongWrites().noteLimit();
-        var seat = request.surroundings.seat();
-        return seat == null || request.view != null ? null : seat.get();
+        var shareholder = request.surroundings.shareholder();
+        return shareholder == null || request.view != null ? null : shareholder.get();
     }
 
     @Override

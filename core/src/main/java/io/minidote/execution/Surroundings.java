@@ -1,6 +1,6 @@
 package io.minidote.execution;
 
-import io.minidote.membership.Seat;
+import io.minidote.membership.Shareholder;
 import io.minidote.replica.ReadMark;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -11,11 +11,11 @@ import org.jspecify.annotations.Nullable;
 /// The facts of a replica beyond its state that a request may ask for.
 ///
 /// @param touched whether one of these keys has been changed since it was read
-/// @param seat null if requests can use no limit
+/// @param shareholder null if requests can use no limit
 /// @param allowsParts whether a transaction may be logged in [Parts]
 public record Surroundings(
         Predicate<List<ReadMark>> touched,
-        @Nullable Supplier<Seat> seat,
+        @Nullable Supplier<Shareholder> shareholder,
         BooleanSupplier allowsParts) {
 
     /// Without limits and parts.

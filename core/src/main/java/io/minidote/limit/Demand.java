@@ -3,7 +3,7 @@ package io.minidote.limit;
 import io.minidote.base.Bytes;
 import io.minidote.clock.ReplicaId;
 import io.minidote.crdt.RecursiveResetMap;
-import io.minidote.membership.Seat;
+import io.minidote.membership.Shareholder;
 import io.minidote.replica.Writing;
 import io.minidote.transaction.Effect;
 import org.jspecify.annotations.Nullable;
@@ -28,10 +28,10 @@ public record Demand(Bytes key, ReplicaId peer, boolean hasAsked) {
     }
 
     /// Lends the rights that this replica can spare.
-    public void answer(Writing writing, Seat seat) {
+    public void answer(Writing writing, Shareholder shareholder) {
         var window = Limit.Window.of(key);
         if (window != null) {
-            new Ledger(writing, seat, window).lend(peer, hasAsked);
+            new Ledger(writing, shareholder, window).lend(peer, hasAsked);
         }
     }
 }

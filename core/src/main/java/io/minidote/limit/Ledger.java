@@ -8,7 +8,7 @@ import io.minidote.crdt.Key;
 import io.minidote.crdt.Prepared;
 import io.minidote.crdt.RecursiveResetMap;
 import io.minidote.crdt.ResettableCounter;
-import io.minidote.membership.Seat;
+import io.minidote.membership.Shareholder;
 import io.minidote.replica.Change;
 import io.minidote.replica.Writing;
 import io.minidote.state.Location;
@@ -60,7 +60,7 @@ final class Ledger {
     }
 
     private final Writing writing;
-    private final Seat seat;
+    private final Shareholder shareholder;
     private final Limit.Window window;
     private final Location location;
     private final RecursiveResetMap counters;
@@ -68,23 +68,30 @@ final class Ledger {
     /// By the names of the members, and of former members that have counters.
     private final Map<String, Long> free = new TreeMap<>();
 
-    /// Records [Seat#isKnown], which a replica that starts during a partition can't find out.
+    /// Records [Shareholder#isKnown], which a replica that starts during a partition can't find
+    /// out.
     private final Key<ResettableCounter, ResettableCounter.Operation, ResettableCounter.Effect>
             known;
 
     private long used;
     private @Nullable String refusal;
 
-    Ledger(Writing writing, Seat seat, Limit.Window window) {
+    Ledger(Writing writing, Shareholder shareholder, Limit.Window window) {
         this.writing = writing;
-        this.seat = seat;
+        this.shareholder = shareholder;
         this.window = window;
         location = window.location();
         counters = writing.read(location.map());
-        known = new Key<>(Limit.BUCKET, Bytes.of("known " + seat.self()), ResettableCounter.TYPE);
-        for (var member : seat.members()) {
+        known =
+                new Key<>(
+                        Limit.BUCKET,
+                        Bytes.of("known " + shareholder.self()),
+                        ResettableCounter.TYPE);
+        for (var member : shareholder.members()) {
             var waits =
-                    member.equals(seat.self()) && !seat.isKnown() && !writing.read(known).exists();
+                    member.equals(shareholder.self())
+                            && !shareholder.isKnown()
+                            && !writing.read(known).exists();
             free.put(member.toString(), waits ? 0 : share(member));
         }
         counters.forEach(
@@ -101,10 +108,10 @@ final class Ledger {
     /// The first members get the remainder. A join raises no share.
     private long share(ReplicaId member) {
         var before = 0;
-        for (var other : seat.members()) {
+        for (var other : shareholder.members()) {
             before += other.compareTo(member) < 0 ? 1 : 0;
         }
-        return Math.ceilDiv(window.limit().most() - before, seat.members().size());
+        return Math.ceilDiv(window.limit().most() - before, shareholder.members().size());
     }
 
     private long free(ReplicaId replica) {
@@ -122,7 +129,7 @@ final class Ledger {
 
     /// The rights that this replica may use or lend.
     long available() {
-        var available = free(seat.self());
+        var available = free(shareholder.self());
         for (long rights : free.values()) {
             available += Math.min(0, rights);
         }
@@ -131,7 +138,7 @@ final class Ledger {
 
     void use(long rights) {
         if (rights > 0) {
-            add(Column.USED, seat.self(), rights);
+            add(Column.USED, shareholder.self(), rights);
             recordSeat();
         }
     }
@@ -140,10 +147,13 @@ final class Ledger {
     ///
     /// @param now in milliseconds of the window
     void ask(long lacking, long now) {
-        var next = get(Column.NEXT_REQUEST, seat.self());
+        var next = get(Column.NEXT_REQUEST, shareholder.self());
         if (now >= next) {
-            add(Column.LACKING, seat.self(), lacking - get(Column.LACKING, seat.self()));
-            add(Column.NEXT_REQUEST, seat.self(), now + ASK_MILLIS - next);
+            add(
+                    Column.LACKING,
+                    shareholder.self(),
+                    lacking - get(Column.LACKING, shareholder.self()));
+            add(Column.NEXT_REQUEST, shareholder.self(), now + ASK_MILLIS - next);
         }
     }
 
@@ -151,20 +161,22 @@ final class Ledger {
     /// refused a client gets the last rights.
     void lend(ReplicaId to, boolean hasAsked) {
         recordSeat();
-        if (counters.exists() && seat.members().contains(to)) {
+        if (counters.exists() && shareholder.members().contains(to)) {
             var available = available();
             var ahead =
-                    2 * free(to) <= share(to) ? (available - free(to)) / seat.members().size() : 0;
+                    2 * free(to) <= share(to)
+                            ? (available - free(to)) / shareholder.members().size()
+                            : 0;
             var rights =
                     Math.clamp(
                             Math.max(ahead, hasAsked ? get(Column.LACKING, to) : 0), 0, available);
-            add(Column.LENT, seat.self(), rights);
+            add(Column.LENT, shareholder.self(), rights);
             add(Column.LENT, to, -rights);
         }
     }
 
     private void recordSeat() {
-        if (seat.isKnown() && !writing.read(known).exists()) {
+        if (shareholder.isKnown() && !writing.read(known).exists()) {
             make(new Change<>(known, new ResettableCounter.Operation.Increment(1)));
         }
     }

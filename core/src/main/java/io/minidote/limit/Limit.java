@@ -46,14 +46,14 @@ public record Limit(Location name, long most, long millis) {
     }
 
     private Intent.Outcome take(Writing writing, long cost) {
-        var seat = writing.conditions().seat();
-        if (seat == null) {
+        var shareholder = writing.conditions().shareholder();
+        if (shareholder == null) {
             return new Intent.Outcome.Refused(
                     "a limit can't be used in an interactive transaction or together with strong keys: use it before them");
         }
         var now = writing.time().millis();
         var window = new Window(this, now - now % millis);
-        var ledger = new Ledger(writing, seat, window);
+        var ledger = new Ledger(writing, shareholder, window);
         var remaining = ledger.remaining();
         var lacking = cost - ledger.available();
         var reset = window.end() - now;

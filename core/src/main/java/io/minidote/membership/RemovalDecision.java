@@ -45,7 +45,7 @@ public final class RemovalDecision {
     private Instant nextSilence = Instant.MIN;
 
     /// The latest membership for which this replica has no transaction left to issue.
-    private Membership settled = Membership.NONE;
+    private Membership decided = Membership.NONE;
 
     /// The members when all of them were heard; nothing once a replica has fallen silent.
     private Optional<Membership> complete = Optional.empty();
@@ -340,7 +340,7 @@ public final class RemovalDecision {
             Membership membership,
             VectorClock delivered,
             Function<ReplicaId, VectorClock> counted) {
-        if (membership.equals(settled) || !membership.remains(self)) {
+        if (membership.equals(decided) || !membership.remains(self)) {
             return Optional.empty();
         }
         for (var member : membership.remaining()) {
@@ -357,7 +357,7 @@ public final class RemovalDecision {
             return Optional.of(new Transaction.Ceased(upTo));
         }
         if (membership.leaving().isEmpty()) {
-            settled = membership;
+            decided = membership;
             return Optional.empty();
         }
         return membership.isReadyToRetire(counted) && isLowestHeard(membership)

@@ -30,15 +30,15 @@ public final class OperationWalk {
 
     private OperationWalk() {}
 
-    /// Passes `part` to `action`, then everything in it, in a fixed order.
-    public static void forEach(Object part, Consumer<Object> action) {
-        action.accept(part);
-        switch (part) {
+    /// Passes `item` to `action`, then everything in it, in a fixed order.
+    public static void forEach(Object item, Consumer<Object> action) {
+        action.accept(item);
+        switch (item) {
             case Bytes _ -> {}
             case Record _ ->
                     COMPONENTS
-                            .get(part.getClass())
-                            .forEach(each -> forEach(read(each, part), action));
+                            .get(item.getClass())
+                            .forEach(each -> forEach(read(each, item), action));
             case Collection<?> all -> all.forEach(each -> forEach(each, action));
             case Map<?, ?> all ->
                     all.forEach((key, value) -> {
@@ -68,10 +68,10 @@ public final class OperationWalk {
     public static Fingerprint addTo(Fingerprint print, Object whole) {
         forEach(
                 whole,
-                part -> {
-                    switch (part) {
+                item -> {
+                    switch (item) {
                         case Bytes bytes -> print.add(bytes);
-                        case Record _ -> print.add(part.getClass().getSimpleName());
+                        case Record _ -> print.add(item.getClass().getSimpleName());
                         case Collection<?> all -> print.add(all.size());
                         case Map<?, ?> all -> print.add(all.size());
                         case Map.Entry<?, ?> _ -> {}
@@ -79,7 +79,7 @@ public final class OperationWalk {
                         case DataType<?, ?, ?> type -> print.add(type.name());
                         case Elements elements -> elements.addTo(print);
                         case Registers registers -> print.add(registers.hashCode());
-                        default -> print.add(part.toString());
+                        default -> print.add(item.toString());
                     }
                 });
         return print;

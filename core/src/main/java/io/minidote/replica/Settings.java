@@ -1,6 +1,6 @@
 package io.minidote.replica;
 
-import io.minidote.broadcast.Limits;
+import io.minidote.broadcast.ExchangeLimits;
 import io.minidote.eviction.Eviction;
 import io.minidote.membership.Release;
 import io.minidote.membership.Seeds;
@@ -34,7 +34,7 @@ public record Settings(
         Seeds seeds,
         boolean startedOver,
         long freshCluster,
-        Limits limits,
+        ExchangeLimits limits,
         Duration maxDrift,
         int waitingRequests,
         int expectingRequests,
@@ -66,7 +66,7 @@ public record Settings(
                 seeds,
                 false,
                 freshCluster,
-                Limits.DEFAULT,
+                ExchangeLimits.DEFAULT,
                 Duration.ofSeconds(60),
                 10_000,
                 10_000,

@@ -8,7 +8,7 @@ import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.Prepared;
-import io.minidote.membership.Seat;
+import io.minidote.membership.Shareholder;
 import io.minidote.state.Bucket;
 import io.minidote.state.StrongKeys;
 import io.minidote.transaction.Announcement;
@@ -82,7 +82,7 @@ public interface Writing {
 
         /// Null if the transaction does not run on the newest state of its replica, and so can use
         /// no limit.
-        @Nullable Seat seat();
+        @Nullable Shareholder shareholder();
 
         /// The rules of strong keys.
         StrongKeys strong();

@@ -33,8 +33,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// The next entry while its calls run. Each call that changes something is a transaction of the
-/// group, and sees those before it. A last transaction has the [Answers] and the [Progress] of each
-/// asking node. The working state is not changed.
+/// group, and sees those before it. A last transaction has the [Answers] and the [CallProgress] of
+/// each asking node. The working state is not changed.
 final class EntryDraft {
     /// An entry of this length takes no further call.
     private static final int ENOUGH_BYTES = 256 << 10;
@@ -67,7 +67,7 @@ final class EntryDraft {
         this(host, group, groupTime, host.delivered());
     }
 
-    /// @param after the dependencies; see [Backlog] if they lack delivered events
+    /// @param after the dependencies; see [LeaderBacklog] if they lack delivered events
     EntryDraft(Host host, ReplicaId group, HybridTime groupTime, VectorClock after) {
         this.host = host;
         this.group = group;
@@ -200,10 +200,11 @@ final class EntryDraft {
         if (given.results().isEmpty()) {
             return;
         }
-        var before = Progress.of(host.state(), group, asker);
+        var before = CallProgress.of(host.state(), group, asker);
         var since = before.process() == given.process() ? before.since() : after.get(group) + 1;
         var progress =
-                new Progress(given.process(), given.first() + given.results().size() - 1, since);
+                new CallProgress(
+                        given.process(), given.first() + given.results().size() - 1, since);
         notes.add(progress.effect(notes.size(), group, asker));
         answers.add(given.announcement());
         bytes += ASKER_BYTES;

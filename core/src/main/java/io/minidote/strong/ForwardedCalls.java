@@ -66,7 +66,7 @@ final class ForwardedCalls {
     ///
     /// @return whether the first one needs a turn of its node
     boolean runOn(EntryDraft draft) {
-        var progress = Progress.of(host.state(), group, asker);
+        var progress = CallProgress.of(host.state(), group, asker);
         skipTo(progress.doneOf(process) + 1);
         if (!progress.accepts(process, known)) {
             return false;

@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// The replica, as the parts of this package use it.
+/// The replica, as the classes of this package use it.
 public interface Host {
     ReplicaId self();
 
@@ -63,7 +63,7 @@ public interface Host {
     /// The intent of a command; null if this replica has no door that reads commands.
     @Nullable Intent intent(Bytes command);
 
-    /// See [io.minidote.replica.Writing#touched].
+    /// See [io.minidote.replica.Writing.Conditions#touched].
     boolean touched(List<ReadMark> marks);
 
     /// Whether a delivered event that `since` lacks may have changed an object at such a key.

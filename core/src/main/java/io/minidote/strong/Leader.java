@@ -27,7 +27,7 @@ final class Leader {
     private final Quorum quorum;
     private final OwnCalls own;
     private final GroupTime time;
-    private final Backlog backlog;
+    private final LeaderBacklog backlog;
     private final EndedQueues ended;
 
     /// By the name of the node.
@@ -35,7 +35,7 @@ final class Leader {
 
     private @Nullable GroupEntry entry;
 
-    /// Whether the entry is not proposed, and one without the [Backlog] could replace it.
+    /// Whether the entry is not proposed, and one without the [LeaderBacklog] could replace it.
     private boolean mayYield;
 
     private Instant made = Instant.MIN;
@@ -56,7 +56,7 @@ final class Leader {
         this.quorum = quorum;
         this.own = own;
         this.time = time;
-        backlog = new Backlog(host, quorum);
+        backlog = new LeaderBacklog(host, quorum);
         ended = new EndedQueues(host, quorum.group);
     }
 

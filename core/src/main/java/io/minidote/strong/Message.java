@@ -19,12 +19,12 @@ sealed interface Message {
     int HAS = 4;
     int LEAVING = 5;
     int RELAYED = 6;
-    int PROBE = 7;
+    int ROUTE_CHECK = 7;
     int CONSENSUS = 8;
 
     /// Calls with consecutive numbers.
     ///
-    /// @param process see [Progress]
+    /// @param process see [CallProgress]
     /// @param clock the events on the sender's disk; the calls run after them
     /// @param oldest the sender no longer waits for calls with lower numbers
     /// @param commands absent for a call that only the sender can run
@@ -50,14 +50,14 @@ sealed interface Message {
     /// The sender is about to leave the cluster, and gives up its vote.
     record Leaving() implements Message {}
 
-    /// A message on its way through other members: see [Routes].
+    /// A message on its way through other members: see [GroupRoutes].
     ///
     /// @param relays the number of nodes that have passed it on
     /// @param message of any other kind
     record Relayed(ReplicaId from, ReplicaId to, int relays, Message message) implements Message {}
 
     /// The sender does not hear the receiver directly, and asks for an echo.
-    record Probe(boolean isEcho) implements Message {}
+    record RouteCheck(boolean isEcho) implements Message {}
 
     /// A message of the consensus library.
     record Consensus(Bytes message) implements Message {}
@@ -106,8 +106,8 @@ sealed interface Message {
                 out.writeVarint(relays);
                 message.write(out);
             }
-            case Probe(var isEcho) -> {
-                out.writeByte(PROBE);
+            case RouteCheck(var isEcho) -> {
+                out.writeByte(ROUTE_CHECK);
                 out.writeBoolean(isEcho);
             }
             case Consensus(var message) -> {
@@ -127,7 +127,7 @@ sealed interface Message {
                 ? new Relayed(
                         in.readReplica(),
                         in.readReplica(),
-                        (int) in.readVarint(Routes.MOST_RELAYS, "a number of relays"),
+                        (int) in.readVarint(GroupRoutes.MOST_RELAYS, "a number of relays"),
                         readDirect(in, in.readByte()))
                 : readDirect(in, kind);
     }
@@ -146,7 +146,7 @@ sealed interface Message {
             case CONFIRM -> new Confirm(in.readClock());
             case HAS -> new Has(in.readClock());
             case LEAVING -> new Leaving();
-            case PROBE -> new Probe(in.readBoolean());
+            case ROUTE_CHECK -> new RouteCheck(in.readBoolean());
             case CONSENSUS -> new Consensus(in.readBytes());
             default -> throw in.malformed(0, "a kind of message", "kind " + kind);
         };

@@ -201,7 +201,7 @@ final class OwnCalls {
         for (var message : delivered) {
             Answers.read(message, process).ifPresent(this::answerEach);
         }
-        skipTo(Progress.of(host.state(), group, host.self()).doneOf(process) + 1);
+        skipTo(CallProgress.of(host.state(), group, host.self()).doneOf(process) + 1);
     }
 
     private void answerEach(Answers answers) {

@@ -185,7 +185,7 @@ public final class Participant {
                     received(relayed.from(), relayed.message());
                 }
             }
-            case Message.Probe _ -> {}
+            case Message.RouteCheck _ -> {}
             case Message.Consensus(var bytes) -> host.emit(new Action.Relayed(from, bytes));
             case Message.Calls calls -> {
                 quorum.told(from, calls.clock());

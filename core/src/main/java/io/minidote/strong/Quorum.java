@@ -14,7 +14,7 @@ import java.util.function.Predicate;
 final class Quorum {
     private final Host host;
     final ReplicaId group;
-    final Routes routes;
+    final GroupRoutes routes;
     GroupStatus status;
 
     /// The clocks in [Message]s, which come sooner than the regular reports.
@@ -23,7 +23,7 @@ final class Quorum {
     Quorum(Host host, ReplicaId group) {
         this.host = host;
         this.group = group;
-        routes = new Routes(host, group);
+        routes = new GroupRoutes(host, group);
         status = new GroupStatus(group, 0, Optional.empty(), new TreeSet<>(), false);
     }
 

@@ -1,7 +1,7 @@
 package io.minidote.transfer;
 
 import io.minidote.base.Durations;
-import io.minidote.broadcast.Limits;
+import io.minidote.broadcast.ExchangeLimits;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.broadcast.Transit;
 import io.minidote.clock.ReplicaId;
@@ -92,7 +92,7 @@ public final class Donor {
 
     /// @param firstNumber random, so that no transfer has the number of one before a restart.
     ///   Otherwise a receiver that continues an old transfer could get chunks of another state
-    public Donor(long firstNumber, Limits limits, Transit transit, TransferOutput out) {
+    public Donor(long firstNumber, ExchangeLimits limits, Transit transit, TransferOutput out) {
         nextNumber = firstNumber;
         most = limits.transfers();
         retryAfter = limits.retryAfter();

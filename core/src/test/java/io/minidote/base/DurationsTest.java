@@ -16,7 +16,7 @@ class DurationsTest {
             var duration = Duration.ofSeconds(seconds, random.nextInt(1_000_000_000));
             var n = 1 + random.nextInt(1 << random.nextInt(20));
             assertThat(Durations.times(duration, n)).isEqualTo(duration.multipliedBy(n));
-            assertThat(Durations.part(duration, n)).isEqualTo(duration.dividedBy(n));
+            assertThat(Durations.fraction(duration, n)).isEqualTo(duration.dividedBy(n));
         }
     }
 }

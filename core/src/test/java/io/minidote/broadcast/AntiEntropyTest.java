@@ -23,8 +23,8 @@ class AntiEntropyTest {
     private static final ReplicaId OTHER = new ReplicaId("other", 3);
     private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
 
-    private static final Limits LIMITS =
-            new Limits(
+    private static final ExchangeLimits LIMITS =
+            new ExchangeLimits(
                     1_024,
                     1_024,
                     10_240,
@@ -32,9 +32,9 @@ class AntiEntropyTest {
                     11_000,
                     2_100,
                     2,
-                    Limits.DEFAULT.reportEvery(),
-                    Limits.DEFAULT.helloEvery(),
-                    Limits.DEFAULT.retryAfter());
+                    ExchangeLimits.DEFAULT.reportEvery(),
+                    ExchangeLimits.DEFAULT.helloEvery(),
+                    ExchangeLimits.DEFAULT.retryAfter());
 
     private final List<String> out = new ArrayList<>();
     private final List<AntiEntropy.Fetch> fetches = new ArrayList<>();
@@ -50,7 +50,7 @@ class AntiEntropyTest {
                     (_, probe) -> probes.add(((PeerMessage.Probe) probe).number()));
     private final AntiEntropy antiEntropy = exchange(LIMITS);
 
-    private AntiEntropy exchange(Limits limits) {
+    private AntiEntropy exchange(ExchangeLimits limits) {
         return new AntiEntropy(
                 SELF,
                 0,

@@ -53,7 +53,7 @@ class PeerCodecTest {
                     new PeerMessage.Pruned(B, 300),
                     new PeerMessage.AskForState(0x77, 300),
                     new PeerMessage.State(
-                            0x77, 300, new StateChunk(End.PART, 43, Bytes.of("chunk"))),
+                            0x77, 300, new StateChunk(End.UNIT, 43, Bytes.of("chunk"))),
                     new PeerMessage.YouAreForgotten(B, both()),
                     new PeerMessage.Refused("not now"),
                     new PeerMessage.Brief(B, List.of(new Frame(new Dot(B, 3), 2, Bytes.of("one")))),

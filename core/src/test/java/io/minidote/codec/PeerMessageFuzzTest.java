@@ -71,7 +71,7 @@ class PeerMessageFuzzTest extends FuzzTarget {
                 "chunk-of-a-state",
                 bytes(
                         new PeerMessage.State(
-                                7, 3, new StateChunk(StateChunk.End.PART, 43, Bytes.of("chunk")))));
+                                7, 3, new StateChunk(StateChunk.End.UNIT, 43, Bytes.of("chunk")))));
         seeds.put("you-are-forgotten", bytes(new PeerMessage.YouAreForgotten(B, both)));
         seeds.put(
                 "asks-for-rights",

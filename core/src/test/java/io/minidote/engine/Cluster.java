@@ -4,8 +4,8 @@ import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
 import io.minidote.broadcast.AntiEntropy;
 import io.minidote.broadcast.Envelope;
+import io.minidote.broadcast.ExchangeLimits;
 import io.minidote.broadcast.Frame;
-import io.minidote.broadcast.Limits;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
@@ -54,7 +54,7 @@ final class Cluster {
     Layout layout = InEachLayout.Runs.LAYOUT.get();
 
     /// The same.
-    Limits limits = Limits.DEFAULT;
+    ExchangeLimits limits = ExchangeLimits.DEFAULT;
 
     record Asked(String what) implements CallId {}
 

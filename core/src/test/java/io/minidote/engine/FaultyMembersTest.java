@@ -14,7 +14,7 @@ import io.minidote.codec.PeerCodec;
 import io.minidote.engine.Cluster.Machine;
 import io.minidote.membership.Bans;
 import io.minidote.membership.Release;
-import io.minidote.membership.Runs;
+import io.minidote.membership.RunHistory;
 import io.minidote.replica.Faults;
 import io.minidote.replica.Input;
 import io.minidote.replica.Response;
@@ -221,7 +221,8 @@ class FaultyMembersTest extends RemovalScenario {
         cluster.settle();
         b.step(new Input.Disconnected("c"));
         assertContradicted(
-                new PeerMessage.RunsKnown(b.id, 1, new Runs(List.of(new Runs.Run(7, 0))).text()),
+                new PeerMessage.RunsKnown(
+                        b.id, 1, new RunHistory(List.of(new RunHistory.Run(7, 0))).text()),
                 20);
     }
 

@@ -3,7 +3,7 @@ package io.minidote.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
-import io.minidote.broadcast.Limits;
+import io.minidote.broadcast.ExchangeLimits;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Field;
@@ -45,9 +45,9 @@ class PartsTest {
     /// A removal must name each counter.
     @BeforeEach
     void buildAHashOfCounters() {
-        var usual = Limits.DEFAULT;
+        var usual = ExchangeLimits.DEFAULT;
         cluster.limits =
-                new Limits(
+                new ExchangeLimits(
                         2_048,
                         2_048,
                         usual.waitingBytes(),

@@ -82,7 +82,9 @@ class StrongFuzzTest extends FuzzTarget {
                 "has",
                 new Message.Has(clock).bytes().toArray(),
                 "probe",
-                new Message.Relayed(GROUP, GROUP, 1, new Message.Probe(true)).bytes().toArray(),
+                new Message.Relayed(GROUP, GROUP, 1, new Message.RouteCheck(true))
+                        .bytes()
+                        .toArray(),
                 "consensus",
                 new Message.Relayed(GROUP, GROUP, 0, new Message.Consensus(text)).bytes().toArray(),
                 "leaving",

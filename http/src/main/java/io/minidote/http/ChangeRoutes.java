@@ -47,7 +47,7 @@ final class ChangeRoutes {
 
     /// A browser does not reconnect after an error. So if this node still lacks something that the
     /// clock covers, the reply is a feed that ends at once.
-    private Answer follow(Call call) {
+    private HttpAnswer follow(Call call) {
         var resumed = Optional.ofNullable(call.headers().get(LAST_EVENT));
         try {
             var from =

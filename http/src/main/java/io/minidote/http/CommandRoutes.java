@@ -224,7 +224,7 @@ final class CommandRoutes {
             case Answer.Status(var word) -> Json.object().put("status", word);
             case Answer.Failure(var error) -> Json.object().put("error", error);
             case Answer.Whole(var number) ->
-                    Json.object().set("integer", Values.of(BigInteger.valueOf(number)));
+                    Json.object().set("integer", ValueJson.of(BigInteger.valueOf(number)));
             case Answer.Bulk(var bytes) -> Json.of(bytes);
             case Answer.Many(var elements) ->
                     Json.array().addAll(elements.stream().map(CommandRoutes::json).toList());

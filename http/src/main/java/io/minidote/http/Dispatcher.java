@@ -44,14 +44,14 @@ final class Dispatcher {
     }
 
     /// @param origin the other web page that may read the answer; empty if there is none
-    record Answered(Answer answer, Optional<String> origin) {}
+    record Answered(HttpAnswer answer, Optional<String> origin) {}
 
     /// Runs on a virtual thread.
     Answered answer(Call call) {
         var began = System.nanoTime();
         var route = Optional.<Route>empty();
         var origin = Optional.<String>empty();
-        Answer answer;
+        HttpAnswer answer;
         try {
             origin = guard.check(call.headers());
             if (origin.isPresent() && call.method().equals("OPTIONS")) {
@@ -76,7 +76,7 @@ final class Dispatcher {
         return new Answered(answer, origin);
     }
 
-    private Answer answer(Router.Found found) {
+    private HttpAnswer answer(Router.Found found) {
         found.route().demandKnown(found.call());
         var needsUser = found.route().right() != Right.NONE;
         var call = needsUser ? found.call().as(gate.login(found.call())) : found.call();

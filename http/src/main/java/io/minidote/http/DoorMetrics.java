@@ -25,7 +25,7 @@ final class DoorMetrics implements MultiCollector {
 
     @Override
     public MetricSnapshots collect() {
-        var metrics = new Snapshots();
+        var metrics = new MetricsBuilder();
         backend.redis().ifPresent(redis -> redis(redis, metrics));
         metrics.gauge(
                 "minidote_redis_writes_refused",
@@ -35,7 +35,7 @@ final class DoorMetrics implements MultiCollector {
         return metrics.build();
     }
 
-    private static void redis(DoorStatistics redis, Snapshots metrics) {
+    private static void redis(DoorStatistics redis, MetricsBuilder metrics) {
         metrics.gauge("minidote_redis_clients", "Connected Redis clients.", redis.clients());
         metrics.gauge(
                 "minidote_redis_blocked_clients",
@@ -59,7 +59,7 @@ final class DoorMetrics implements MultiCollector {
         redis.commands()
                 .forEach((command, calls) -> {
                     var labels = Labels.of(COMMAND, command);
-                    durations.add(Snapshots.doubling(labels, calls.counts(), calls.seconds()));
+                    durations.add(MetricsBuilder.doubling(labels, calls.counts(), calls.seconds()));
                     failed.put(command, calls.failed() + calls.rejected());
                 });
         metrics.histogram(
@@ -78,7 +78,7 @@ final class DoorMetrics implements MultiCollector {
                 redis.errors());
     }
 
-    private void http(Snapshots metrics) {
+    private void http(MetricsBuilder metrics) {
         metrics.gauge("minidote_http_clients", "Connected HTTP clients.", http.clients.get());
         metrics.gauge("minidote_http_feeds", "Feeds of changes.", http.feeds.get());
         metrics.counter(
@@ -110,6 +110,6 @@ final class DoorMetrics implements MultiCollector {
             buckets.bucket(HttpStatistics.BUCKETS[i], requests.took(i));
         }
         buckets.bucket(Double.POSITIVE_INFINITY, requests.took(HttpStatistics.BUCKETS.length));
-        return Snapshots.point(labels, buckets.build(), requests.seconds());
+        return MetricsBuilder.point(labels, buckets.build(), requests.seconds());
     }
 }

@@ -89,7 +89,7 @@ public record HttpDoorOptions(
                 Optional.empty(),
                 configuration.get(Setting.SESSION_TIMEOUT),
                 // The node gets the other half of the time.
-                Durations.part(configuration.get(Setting.SHUTDOWN_TIMEOUT), 2),
+                Durations.fraction(configuration.get(Setting.SHUTDOWN_TIMEOUT), 2),
                 version);
     }
 

@@ -216,7 +216,7 @@ final class KeyRoutes {
         var key = call.variable(KEY);
         Gate.demandOpen(bucket);
         var view = replica.view(call, Gate.READ, List.of(new KeyUse(key, true, false)));
-        var most = call.number("elements", Values.ALL, 0, Values.ALL);
+        var most = call.number("elements", ValueJson.ALL, 0, ValueJson.ALL);
         var body = Json.object();
         body.set(BUCKET, Json.of(bucket));
         body.set(KEY, Json.of(key));

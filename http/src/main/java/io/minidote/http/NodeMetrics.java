@@ -37,7 +37,7 @@ final class NodeMetrics implements MultiCollector {
 
     @Override
     public MetricSnapshots collect() {
-        var metrics = new Snapshots();
+        var metrics = new MetricsBuilder();
         metrics.gauge(
                 "minidote_ready",
                 "1 while the node serves clients, else 0.",
@@ -74,7 +74,7 @@ final class NodeMetrics implements MultiCollector {
         return metrics.build();
     }
 
-    private void identity(NodeStatistics node, Snapshots metrics) {
+    private void identity(NodeStatistics node, MetricsBuilder metrics) {
         metrics.info(
                 "minidote",
                 "The replica, its cluster and the version of the program.",
@@ -85,18 +85,18 @@ final class NodeMetrics implements MultiCollector {
         metrics.gauge("minidote_uptime_seconds", "Age of the node.", seconds(node.up()));
     }
 
-    private static void updates(NodeStatistics node, Snapshots metrics) {
+    private static void updates(NodeStatistics node, MetricsBuilder metrics) {
         metrics.histogram(
                 "minidote_update_duration_seconds",
                 "Time from the request of an update to its answer, with the sync of the log.",
                 List.of(
-                        Snapshots.doubling(
+                        MetricsBuilder.doubling(
                                 Labels.EMPTY, node.updates().counts(), node.updates().seconds())));
         metrics.histogram(
                 "minidote_log_sync_duration_seconds",
                 "Duration of syncs of the operation log.",
                 List.of(
-                        Snapshots.doubling(
+                        MetricsBuilder.doubling(
                                 Labels.EMPTY, node.syncs().counts(), node.syncs().seconds())));
         metrics.counter(
                 "minidote_refusals",
@@ -120,7 +120,7 @@ final class NodeMetrics implements MultiCollector {
                 node.replica().lost().count());
     }
 
-    private static void comparison(NodeStatistics node, Snapshots metrics) {
+    private static void comparison(NodeStatistics node, MetricsBuilder metrics) {
         var comparison = node.replica().comparison();
         var latest = comparison.latest();
         metrics.gauge(
@@ -149,7 +149,7 @@ final class NodeMetrics implements MultiCollector {
                 comparison.sentBytes());
     }
 
-    private static void strong(Status replica, Snapshots metrics) {
+    private static void strong(Status replica, MetricsBuilder metrics) {
         var strong = replica.strong();
         var group = strong.group();
         metrics.gauge(
@@ -192,7 +192,7 @@ final class NodeMetrics implements MultiCollector {
                                 strong.unknown())));
     }
 
-    private static void members(NodeStatistics node, Snapshots metrics) {
+    private static void members(NodeStatistics node, MetricsBuilder metrics) {
         var replica = node.replica();
         var shown = replica.persisted();
         metrics.gauge(
@@ -270,7 +270,7 @@ final class NodeMetrics implements MultiCollector {
                 .sum();
     }
 
-    private static void links(NodeStatistics node, Snapshots metrics) {
+    private static void links(NodeStatistics node, MetricsBuilder metrics) {
         var up = ofLinks(node, link -> link.connected() ? 1 : 0);
         up.keySet().removeIf(node::hasDeparted);
         metrics.gauge(
@@ -301,7 +301,7 @@ final class NodeMetrics implements MultiCollector {
                 ofLinks(node, LinkStatus.Peer::dropped));
     }
 
-    private static void lines(NodeStatistics node, Snapshots metrics) {
+    private static void lines(NodeStatistics node, MetricsBuilder metrics) {
         var roundTrips =
                 ofLinks(
                         node,
@@ -356,7 +356,7 @@ final class NodeMetrics implements MultiCollector {
         return values;
     }
 
-    private static void disk(NodeStatistics node, Snapshots metrics) {
+    private static void disk(NodeStatistics node, MetricsBuilder metrics) {
         var disk = node.disk();
         metrics.gauge("minidote_log_bytes", "Size of the operation log.", disk.logBytes());
         metrics.counter(
@@ -385,7 +385,7 @@ final class NodeMetrics implements MultiCollector {
                 disk.full());
     }
 
-    private void memory(NodeStatistics node, Snapshots metrics) {
+    private void memory(NodeStatistics node, MetricsBuilder metrics) {
         var replica = node.replica();
         var bytes = new TreeMap<String, Number>();
         bytes.put("data", replica.memory().used());
@@ -424,7 +424,7 @@ final class NodeMetrics implements MultiCollector {
                 replica.memory().evictedKeys());
     }
 
-    private static void transfers(NodeStatistics node, Snapshots metrics) {
+    private static void transfers(NodeStatistics node, MetricsBuilder metrics) {
         var states = node.replica().states();
         metrics.counter(
                 "minidote_state_transfers",
@@ -438,7 +438,7 @@ final class NodeMetrics implements MultiCollector {
                 new TreeMap<>(Map.of("in", states.bytesFetched(), "out", states.bytesGiven())));
     }
 
-    private static void faults(Faults faults, Snapshots metrics) {
+    private static void faults(Faults faults, MetricsBuilder metrics) {
         metrics.gauge(
                 "minidote_held_origins",
                 "Origins whose updates wait behind one that can't be decoded or applied.",
@@ -457,7 +457,7 @@ final class NodeMetrics implements MultiCollector {
                 faults.banned().size());
     }
 
-    private static void troubles(NodeStatistics node, Snapshots metrics) {
+    private static void troubles(NodeStatistics node, MetricsBuilder metrics) {
         var replica = node.replica();
         var counts = new TreeMap<String, Number>();
         counts.put("message dropped", node.droppedMessages());

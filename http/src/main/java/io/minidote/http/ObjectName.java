@@ -93,11 +93,11 @@ final class ObjectName {
 
     /// The object with its value.
     ///
-    /// @param most the maximum number of elements. Unless it is [Values#ALL], the size is added
+    /// @param most the maximum number of elements. Unless it is [ValueJson#ALL], the size is added
     ObjectNode json(Crdt<?, ?, ?> state, int most) {
         var json = json();
-        json.set("value", Values.of(state, most));
-        if (most != Values.ALL) {
+        json.set("value", ValueJson.of(state, most));
+        if (most != ValueJson.ALL) {
             json.put("size", Extent.elements(state));
         }
         return json;

@@ -83,7 +83,7 @@ final class ObjectRoutes {
         var key = named(call);
         var view =
                 replica.viewOf(List.of(key), call, call.parameter(ReplicaRequests.AT).orElse(""));
-        var most = call.number(ELEMENTS, Values.ALL, 0, Values.ALL);
+        var most = call.number(ELEMENTS, ValueJson.ALL, 0, ValueJson.ALL);
         return Reply.json(ObjectName.of(key).json(view.read(key), most)).at(view);
     }
 
@@ -99,7 +99,7 @@ final class ObjectRoutes {
     static Reply objects(View view, List<Key<?, ?, ?>> keys) {
         var reply = Json.object();
         var objects = reply.putArray("objects");
-        keys.forEach(key -> objects.add(ObjectName.of(key).json(view.read(key), Values.ALL)));
+        keys.forEach(key -> objects.add(ObjectName.of(key).json(view.read(key), ValueJson.ALL)));
         return Reply.json(reply).at(view);
     }
 

@@ -217,7 +217,7 @@ final class ObjectUpdate {
     private byte[] print(List<Crdt<?, ?, ?>> after) {
         var objects = Json.array();
         for (var i = 0; i < keys.size(); i++) {
-            objects.add(ObjectName.of(keys.get(i)).json(after.get(i), Values.ALL));
+            objects.add(ObjectName.of(keys.get(i)).json(after.get(i), ValueJson.ALL));
         }
         return Json.write(
                 form == Form.OBJECT ? objects.path(0) : Json.object().set("objects", objects));

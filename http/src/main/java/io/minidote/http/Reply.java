@@ -13,7 +13,7 @@ import tools.jackson.databind.JsonNode;
 ///
 /// @param type of the content, such as `application/json`
 record Reply(int status, String type, byte[] body, SortedMap<String, String> headers)
-        implements Answer {
+        implements HttpAnswer {
 
     static final String JSON = "application/json";
 

@@ -16,13 +16,13 @@ final class ResourceMetrics implements MultiCollector {
 
     @Override
     public MetricSnapshots collect() {
-        var metrics = new Snapshots();
+        var metrics = new MetricsBuilder();
         backend.node().ifPresent(node -> disk(DiskSpace.of(node), metrics));
         certificates(metrics);
         return metrics.build();
     }
 
-    private static void disk(DiskSpace disk, Snapshots metrics) {
+    private static void disk(DiskSpace disk, MetricsBuilder metrics) {
         metrics.gauge(
                 "minidote_disk_size_bytes",
                 "Size of the file system of data.dir; absent if it reports none.",
@@ -41,7 +41,7 @@ final class ResourceMetrics implements MultiCollector {
                 disk.largestSnapshot());
     }
 
-    private void certificates(Snapshots metrics) {
+    private void certificates(MetricsBuilder metrics) {
         var ends = new TreeMap<>(backend.certificateEnds());
         backend.node().ifPresent(node -> ends.putAll(node.certificateEnds()));
         var seconds = new TreeMap<String, Long>();

@@ -48,7 +48,7 @@ record Route(
     /// Runs on a virtual thread and may wait.
     @FunctionalInterface
     interface Handler {
-        Answer answer(Call call);
+        HttpAnswer answer(Call call);
     }
 
     Route {

@@ -38,7 +38,7 @@ record ShardRouting(ShardMap shards) {
 
     /// Shows a route only this shard's part of the client's token, and adds the other parts to the
     /// reply.
-    Answer answer(Call call, Function<Call, Answer> route) {
+    HttpAnswer answer(Call call, Function<Call, HttpAnswer> route) {
         var token = call.headers().get(Call.CLOCK, "0");
         call.headers()
                 .set(

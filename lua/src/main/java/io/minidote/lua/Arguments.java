@@ -6,10 +6,10 @@ import static io.minidote.lua.Nil.NIL;
 /// error that Lua has for it.
 public final class Arguments {
 
-    final Run run;
+    final LuaRun run;
     private final Object[] values;
 
-    Arguments(Run run, Object[] values) {
+    Arguments(LuaRun run, Object[] values) {
         this.run = run;
         this.values = values;
     }
@@ -61,7 +61,7 @@ public final class Arguments {
                 "%s expected, got %s"
                         .formatted(
                                 expected,
-                                place <= values.length ? Values.type(get(place)) : "no value"));
+                                place <= values.length ? LuaValues.type(get(place)) : "no value"));
     }
 
     Object any(int place) {
@@ -72,8 +72,8 @@ public final class Arguments {
     }
 
     public LuaString string(int place) {
-        if (Values.isText(get(place))) {
-            return Values.text(get(place));
+        if (LuaValues.isText(get(place))) {
+            return LuaValues.text(get(place));
         }
         throw wrongType(place, "string");
     }
@@ -83,7 +83,7 @@ public final class Arguments {
     }
 
     public double number(int place) {
-        if (Values.number(get(place)) instanceof Double number) {
+        if (LuaValues.number(get(place)) instanceof Double number) {
             return number;
         }
         throw wrongType(place, "number");

@@ -31,14 +31,14 @@ final class BaseLibrary {
         globals.set("next", NEXT);
         add(globals, "pairs", a -> Results.of(NEXT, a.table(1), NIL));
         add(globals, "pcall", BaseLibrary::protectedCall);
-        add(globals, "rawequal", a -> Values.truth(Values.equal(a.any(1), a.any(2))));
+        add(globals, "rawequal", a -> LuaValues.truth(LuaValues.equal(a.any(1), a.any(2))));
         add(globals, "rawget", BaseLibrary::rawGet);
         add(globals, "rawset", BaseLibrary::rawSet);
         add(globals, "select", BaseLibrary::select);
         add(globals, "setmetatable", BaseLibrary::setMetatable);
         add(globals, "tonumber", BaseLibrary::toNumber);
         add(globals, "tostring", a -> text(a.run, a.any(1)));
-        add(globals, "type", a -> LuaString.of(Values.type(a.any(1))));
+        add(globals, "type", a -> LuaString.of(LuaValues.type(a.any(1))));
         add(globals, "unpack", BaseLibrary::unpack);
         add(globals, "xpcall", BaseLibrary::callWithHandler);
         globals.set("_VERSION", LuaString.of("Lua 5.1"));
@@ -48,8 +48,8 @@ final class BaseLibrary {
         globals.set(name, new Builtin(body));
     }
 
-    static Object text(Run run, Object value) {
-        var handler = Operations.metamethod(value, TO_STRING);
+    static Object text(LuaRun run, Object value) {
+        var handler = Operators.metamethod(value, TO_STRING);
         if (handler != NIL) {
             return Results.first(run.call(handler, value));
         }
@@ -57,14 +57,14 @@ final class BaseLibrary {
             case LuaString string -> string;
             case Double number -> Numbers.format(number);
             case Boolean _, Nil _ -> LuaString.of(value.toString());
-            default -> LuaString.of(Values.identity(value));
+            default -> LuaString.of(LuaValues.identity(value));
         };
     }
 
     // --- errors
 
     private static Object check(Arguments arguments) {
-        if (Values.isTrue(arguments.any(1))) {
+        if (LuaValues.isTrue(arguments.any(1))) {
             return Results.of(arguments.all());
         }
         throw arguments.error(arguments.string(2, LuaString.of("assertion failed!")).toString());
@@ -73,9 +73,9 @@ final class BaseLibrary {
     private static Object error(Arguments arguments) {
         var level = arguments.small(2, 1);
         var value = arguments.get(1);
-        if (level > 0 && Values.isText(value)) {
+        if (level > 0 && LuaValues.isText(value)) {
             var position = LuaString.of(arguments.run.position(level));
-            value = Operations.join(arguments.run, new Object[] {position, value}, 0, 2);
+            value = Operators.join(arguments.run, new Object[] {position, value}, 0, 2);
         }
         throw arguments.run.raise(value);
     }
@@ -94,7 +94,7 @@ final class BaseLibrary {
                 return Results.of(Boolean.FALSE, failure.value());
             }
             var text = table.get(ERROR);
-            return Values.isText(text)
+            return LuaValues.isText(text)
                     ? Results.of(Boolean.FALSE, text)
                     : Results.of(Boolean.FALSE, table, text);
         }
@@ -111,10 +111,11 @@ final class BaseLibrary {
         }
     }
 
-    private static Object succeeded(Run run, Object function, Object[] arguments, Run.Mark before) {
+    private static Object succeeded(
+            LuaRun run, Object function, Object[] arguments, LuaRun.Mark before) {
         try {
             var result = run.call(function, arguments);
-            return Results.of(Operations.before(Boolean.TRUE, Results.all(result)));
+            return Results.of(Operators.before(Boolean.TRUE, Results.all(result)));
         } catch (StackOverflowError _) {
             throw run.error("stack overflow");
         } finally {
@@ -148,12 +149,12 @@ final class BaseLibrary {
     private static Object rawSet(Arguments arguments) {
         var table = arguments.table(1);
         arguments.any(2);
-        Operations.setRaw(arguments.run, table, arguments.get(2), arguments.any(3));
+        Operators.setRaw(arguments.run, table, arguments.get(2), arguments.any(3));
         return table;
     }
 
     private static Object metatable(Arguments arguments) {
-        var metatable = Operations.metatable(arguments.any(1));
+        var metatable = Operators.metatable(arguments.any(1));
         if (metatable == null) {
             return NIL;
         }
@@ -167,7 +168,7 @@ final class BaseLibrary {
         if (arguments.count() < 2 || !(metatable instanceof LuaTable || metatable == NIL)) {
             throw arguments.bad(2, "nil or table expected");
         }
-        if (Operations.metamethod(table, METATABLE) != NIL) {
+        if (Operators.metamethod(table, METATABLE) != NIL) {
             throw arguments.error("cannot change a protected metatable");
         }
         if (table.isReadOnly()) {
@@ -216,7 +217,7 @@ final class BaseLibrary {
     private static Object toNumber(Arguments arguments) {
         var base = arguments.small(2, 10);
         if (base == 10) {
-            return Values.number(arguments.any(1));
+            return LuaValues.number(arguments.any(1));
         }
         var text = arguments.string(1);
         if (base < 2 || base > 36) {
@@ -268,15 +269,15 @@ final class BaseLibrary {
             if (piece == NIL || piece instanceof LuaString text && text.length() == 0) {
                 return compile(arguments.run, LuaString.owning(source.toByteArray()), name);
             }
-            if (!Values.isText(piece)) {
+            if (!LuaValues.isText(piece)) {
                 return Results.of(NIL, LuaString.of("reader function must return a string"));
             }
-            arguments.run.build((long) source.size() + Values.text(piece).length());
-            source.writeBytes(Values.text(piece).array());
+            arguments.run.build((long) source.size() + LuaValues.text(piece).length());
+            source.writeBytes(LuaValues.text(piece).array());
         }
     }
 
-    private static Object compile(Run run, LuaString source, LuaString name) {
+    private static Object compile(LuaRun run, LuaString source, LuaString name) {
         if (source.length() > 0 && source.at(0) == 0x1b) {
             return Results.of(NIL, LuaString.of("bytecode is not accepted"));
         }

@@ -17,7 +17,7 @@ public final class Builtin extends LuaFunction {
     }
 
     @Override
-    Object call(Run run, Object[] arguments) {
+    Object call(LuaRun run, Object[] arguments) {
         run.step();
         return body.call(new Arguments(run, arguments));
     }

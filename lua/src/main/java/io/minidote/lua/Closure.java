@@ -44,7 +44,7 @@ final class Closure extends LuaFunction {
     /// A call at the end of a function takes its place, so that such calls never overflow the
     /// stack.
     @Override
-    Object call(Run run, Object[] arguments) {
+    Object call(LuaRun run, Object[] arguments) {
         var caller = run.top;
         run.enter();
         try {
@@ -68,8 +68,8 @@ final class Closure extends LuaFunction {
         }
     }
 
-    private Frame frame(
-            Run run, Object[] arguments, @org.jspecify.annotations.Nullable Frame caller) {
+    private CallFrame frame(
+            LuaRun run, Object[] arguments, @org.jspecify.annotations.Nullable CallFrame caller) {
         var named = code.parameters;
         var slots = new Object[Math.max(code.slots, named)];
         var given = Math.min(arguments.length, named);
@@ -93,6 +93,6 @@ final class Closure extends LuaFunction {
             table.set("n", (double) more.length);
             slots[code.argSlot] = code.captured[code.argSlot] ? new Cell(table) : table;
         }
-        return new Frame(run, this, slots, more, caller);
+        return new CallFrame(run, this, slots, more, caller);
     }
 }

@@ -16,7 +16,7 @@ final class Coroutine {
         DEAD
     }
 
-    private final Run run;
+    private final LuaRun run;
     private final LuaFunction function;
     private final Semaphore turn = new Semaphore(0);
     private final Semaphore back = new Semaphore(0);
@@ -29,9 +29,9 @@ final class Coroutine {
     private Object[] values = Results.NONE.values();
 
     private @Nullable Throwable failure;
-    private @Nullable Frame top;
+    private @Nullable CallFrame top;
 
-    Coroutine(Run run, LuaFunction function) {
+    Coroutine(LuaRun run, LuaFunction function) {
         this.run = run;
         this.function = function;
     }
@@ -44,7 +44,7 @@ final class Coroutine {
         return status == Status.DEAD;
     }
 
-    @Nullable Frame top() {
+    @Nullable CallFrame top() {
         return top;
     }
 
@@ -59,7 +59,7 @@ final class Coroutine {
             outer.status = Status.NORMAL;
         }
         run.current = this;
-        run.reset(new Run.Mark(top, 0, 0));
+        run.reset(new LuaRun.Mark(top, 0, 0));
         status = Status.RUNNING;
         values = arguments;
         if (thread == null) {

@@ -47,7 +47,7 @@ final class CoroutineLibrary {
         }
         try {
             return Results.of(
-                    Operations.before(
+                    Operators.before(
                             Boolean.TRUE, coroutine.resume(Results.after(arguments.all(), 1))));
         } catch (LuaError error) {
             return Results.of(Boolean.FALSE, error.value());
@@ -68,8 +68,8 @@ final class CoroutineLibrary {
             try {
                 return Results.of(coroutine.resume(call.all()));
             } catch (LuaError error) {
-                throw Values.isText(error.value())
-                        ? call.error(Values.text(error.value()).toString())
+                throw LuaValues.isText(error.value())
+                        ? call.error(LuaValues.text(error.value()).toString())
                         : error;
             }
         });

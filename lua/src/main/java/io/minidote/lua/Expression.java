@@ -9,10 +9,10 @@ import java.util.List;
 abstract class Expression {
 
     /// Its value; of several, the first.
-    abstract Object evaluate(Frame frame);
+    abstract Object evaluate(CallFrame frame);
 
     /// All its values, where it may have none or several.
-    Object evaluateAll(Frame frame) {
+    Object evaluateAll(CallFrame frame) {
         return evaluate(frame);
     }
 
@@ -20,8 +20,8 @@ abstract class Expression {
         return false;
     }
 
-    boolean test(Frame frame) {
-        return Values.isTrue(evaluate(frame));
+    boolean test(CallFrame frame) {
+        return LuaValues.isTrue(evaluate(frame));
     }
 
     /// What an error calls the value: `local 'x'`; empty where it has no name.
@@ -33,12 +33,12 @@ abstract class Expression {
     final String describe(Object value) {
         var name = description();
         return name.isEmpty()
-                ? "a %s value".formatted(Values.type(value))
-                : "%s (a %s value)".formatted(name, Values.type(value));
+                ? "a %s value".formatted(LuaValues.type(value))
+                : "%s (a %s value)".formatted(name, LuaValues.type(value));
     }
 
     /// The values of several expressions; the last one may have any number.
-    static Object[] evaluateAll(Expression[] expressions, Frame frame) {
+    static Object[] evaluateAll(Expression[] expressions, CallFrame frame) {
         var count = expressions.length;
         if (count == 0) {
             return Results.NONE.values();
@@ -63,7 +63,7 @@ abstract class Expression {
         }
 
         @Override
-        Object evaluate(Frame frame) {
+        Object evaluate(CallFrame frame) {
             return value;
         }
     }
@@ -78,7 +78,7 @@ abstract class Expression {
         }
 
         @Override
-        Object evaluate(Frame frame) {
+        Object evaluate(CallFrame frame) {
             var value = frame.slots[slot];
             return value instanceof Cell cell ? cell.value : value;
         }
@@ -100,11 +100,11 @@ abstract class Expression {
         }
 
         @Override
-        Object evaluate(Frame frame) {
+        Object evaluate(CallFrame frame) {
             return cell(frame).value;
         }
 
-        Cell cell(Frame frame) {
+        Cell cell(CallFrame frame) {
             return java.util.Objects.requireNonNull(frame.function).cells[index];
         }
 
@@ -124,13 +124,13 @@ abstract class Expression {
         }
 
         @Override
-        Object evaluate(Frame frame) {
+        Object evaluate(CallFrame frame) {
             var value = frame.run.globals().get(name);
             if (value != NIL) {
                 return value;
             }
             frame.line = line;
-            return Operations.index(frame.run, frame.run.globals(), name);
+            return Operators.index(frame.run, frame.run.globals(), name);
         }
 
         @Override
@@ -151,21 +151,21 @@ abstract class Expression {
         }
 
         @Override
-        Object evaluate(Frame frame) {
+        Object evaluate(CallFrame frame) {
             return get(frame, table.evaluate(frame), key.evaluate(frame));
         }
 
-        Object get(Frame frame, Object from, Object at) {
+        Object get(CallFrame frame, Object from, Object at) {
             if (from instanceof LuaTable fields) {
                 var value = fields.get(at);
                 if (value != NIL || fields.metatable() == null) {
                     return value;
                 }
-            } else if (!Operations.canIndex(from)) {
+            } else if (!Operators.canIndex(from)) {
                 throw frame.error(line, "attempt to index " + table.describe(from));
             }
             frame.line = line;
-            return Operations.index(frame.run, from, at);
+            return Operators.index(frame.run, from, at);
         }
 
         @Override
@@ -179,12 +179,12 @@ abstract class Expression {
     /// `...`
     static final class More extends Expression {
         @Override
-        Object evaluate(Frame frame) {
+        Object evaluate(CallFrame frame) {
             return frame.more.length == 0 ? NIL : frame.more[0];
         }
 
         @Override
-        Object evaluateAll(Frame frame) {
+        Object evaluateAll(CallFrame frame) {
             return Results.of(frame.more);
         }
 
@@ -203,13 +203,13 @@ abstract class Expression {
         }
 
         @Override
-        Object evaluate(Frame frame) {
+        Object evaluate(CallFrame frame) {
             return inside.evaluate(frame);
         }
 
         @Override
         String description() {
-            return inside instanceof Call ? "" : inside.description();
+            return inside instanceof LuaCall ? "" : inside.description();
         }
     }
 
@@ -223,13 +223,13 @@ abstract class Expression {
         }
 
         @Override
-        Object evaluate(Frame frame) {
+        Object evaluate(CallFrame frame) {
             var value = left.evaluate(frame);
-            return Values.isTrue(value) ? right.evaluate(frame) : value;
+            return LuaValues.isTrue(value) ? right.evaluate(frame) : value;
         }
 
         @Override
-        boolean test(Frame frame) {
+        boolean test(CallFrame frame) {
             return left.test(frame) && right.test(frame);
         }
     }
@@ -244,13 +244,13 @@ abstract class Expression {
         }
 
         @Override
-        Object evaluate(Frame frame) {
+        Object evaluate(CallFrame frame) {
             var value = left.evaluate(frame);
-            return Values.isTrue(value) ? value : right.evaluate(frame);
+            return LuaValues.isTrue(value) ? value : right.evaluate(frame);
         }
 
         @Override
-        boolean test(Frame frame) {
+        boolean test(CallFrame frame) {
             return left.test(frame) || right.test(frame);
         }
     }
@@ -263,12 +263,12 @@ abstract class Expression {
         }
 
         @Override
-        Object evaluate(Frame frame) {
-            return Values.truth(!operand.test(frame));
+        Object evaluate(CallFrame frame) {
+            return LuaValues.truth(!operand.test(frame));
         }
 
         @Override
-        boolean test(Frame frame) {
+        boolean test(CallFrame frame) {
             return !operand.test(frame);
         }
     }
@@ -296,12 +296,12 @@ abstract class Expression {
         }
 
         @Override
-        Object evaluate(Frame frame) {
-            return Values.truth(test(frame));
+        Object evaluate(CallFrame frame) {
+            return LuaValues.truth(test(frame));
         }
 
         @Override
-        boolean test(Frame frame) {
+        boolean test(CallFrame frame) {
             var a = left.evaluate(frame);
             var b = right.evaluate(frame);
             if (a instanceof Double x && b instanceof Double y) {
@@ -309,12 +309,12 @@ abstract class Expression {
             }
             frame.line = line;
             return switch (operator) {
-                case EQUAL -> Operations.equal(frame.run, a, b);
-                case NOT_EQUAL -> !Operations.equal(frame.run, a, b);
-                case LESS -> Operations.less(frame.run, a, b);
-                case AT_MOST -> Operations.atMost(frame.run, a, b);
-                case GREATER -> Operations.less(frame.run, b, a);
-                case AT_LEAST -> Operations.atMost(frame.run, b, a);
+                case EQUAL -> Operators.equal(frame.run, a, b);
+                case NOT_EQUAL -> !Operators.equal(frame.run, a, b);
+                case LESS -> Operators.less(frame.run, a, b);
+                case AT_MOST -> Operators.atMost(frame.run, a, b);
+                case GREATER -> Operators.less(frame.run, b, a);
+                case AT_LEAST -> Operators.atMost(frame.run, b, a);
             };
         }
 
@@ -331,12 +331,12 @@ abstract class Expression {
     }
 
     static final class Arithmetic extends Expression {
-        private final Operations.Operator operator;
+        private final Operators.Operator operator;
         private final Expression left;
         private final Expression right;
         private final int line;
 
-        Arithmetic(Operations.Operator operator, Expression left, Expression right, int line) {
+        Arithmetic(Operators.Operator operator, Expression left, Expression right, int line) {
             this.operator = operator;
             this.left = left;
             this.right = right;
@@ -344,18 +344,18 @@ abstract class Expression {
         }
 
         @Override
-        Object evaluate(Frame frame) {
+        Object evaluate(CallFrame frame) {
             var a = left.evaluate(frame);
             var b = right.evaluate(frame);
             if (a instanceof Double x && b instanceof Double y) {
                 return operator.of(x, y);
             }
             frame.line = line;
-            var result = Operations.arithmetic(frame.run, operator, a, b);
+            var result = Operators.arithmetic(frame.run, operator, a, b);
             if (result != Signal.NEXT) {
                 return result;
             }
-            var wrong = Values.number(a) == NIL ? left.describe(a) : right.describe(b);
+            var wrong = LuaValues.number(a) == NIL ? left.describe(a) : right.describe(b);
             throw frame.error(line, "attempt to perform arithmetic on " + wrong);
         }
     }
@@ -370,13 +370,13 @@ abstract class Expression {
         }
 
         @Override
-        Object evaluate(Frame frame) {
+        Object evaluate(CallFrame frame) {
             var value = operand.evaluate(frame);
             if (value instanceof Double number) {
                 return Numbers.negate(number);
             }
             frame.line = line;
-            var result = Operations.minus(frame.run, value);
+            var result = Operators.minus(frame.run, value);
             if (result != Signal.NEXT) {
                 return result;
             }
@@ -394,7 +394,7 @@ abstract class Expression {
         }
 
         @Override
-        Object evaluate(Frame frame) {
+        Object evaluate(CallFrame frame) {
             return switch (operand.evaluate(frame)) {
                 case LuaTable table -> (double) table.length();
                 case LuaString string -> (double) string.length();
@@ -428,7 +428,7 @@ abstract class Expression {
         }
 
         @Override
-        Object evaluate(Frame frame) {
+        Object evaluate(CallFrame frame) {
             var values = new Object[operands.length];
             for (var at = 0; at < values.length; at++) {
                 values[at] = operands[at].evaluate(frame);
@@ -437,19 +437,19 @@ abstract class Expression {
             var right = values.length;
             while (right > 1) {
                 var first = right;
-                while (first > 0 && Values.isText(values[first - 1])) {
+                while (first > 0 && LuaValues.isText(values[first - 1])) {
                     first--;
                 }
                 if (first <= right - 2) {
-                    values[first] = Operations.join(frame.run, values, first, right);
+                    values[first] = Operators.join(frame.run, values, first, right);
                     right = first + 1;
                 } else {
                     var a = values[right - 2];
                     var b = values[right - 1];
-                    var result = Operations.concatenate(frame.run, a, b);
+                    var result = Operators.concatenate(frame.run, a, b);
                     if (result == Signal.NEXT) {
                         var wrong =
-                                Values.isText(a)
+                                LuaValues.isText(a)
                                         ? operands[right - 1].describe(b)
                                         : operands[right - 2].describe(a);
                         throw frame.error(line, "attempt to concatenate " + wrong);
@@ -470,7 +470,7 @@ abstract class Expression {
         }
 
         @Override
-        Object evaluate(Frame frame) {
+        Object evaluate(CallFrame frame) {
             var captures = code.captures;
             var cells = new Cell[captures.size()];
             for (var at = 0; at < cells.length; at++) {
@@ -525,7 +525,7 @@ abstract class Expression {
         }
 
         @Override
-        Object evaluate(Frame frame) {
+        Object evaluate(CallFrame frame) {
             var table = new LuaTable(arraySize, hashSize);
             frame.run.allocate(64 + 24L * items.size());
             var pending = new Object[Math.min(GROUP, arraySize + 1)];

@@ -33,7 +33,7 @@ final class Heap {
     private final long limit;
     private long untilLook;
 
-    /// @param process see [Run.Limits#heap]
+    /// @param process see [LuaRun.Limits#heap]
     Heap(long limit, LongConsumer process) {
         this.process = process;
         this.limit = limit;
@@ -55,7 +55,7 @@ final class Heap {
         }
     }
 
-    void allocate(long bytes, Run run) {
+    void allocate(long bytes, LuaRun run) {
         checkLimit(bytes);
         unchecked += bytes;
         if (unchecked >= CHECK_EVERY) {
@@ -79,7 +79,7 @@ final class Heap {
         private final ArrayDeque<Object> open = new ArrayDeque<>();
         private long bytes;
 
-        long from(Run run) {
+        long from(LuaRun run) {
             add(run.globals());
             frames(run.top);
             for (var coroutine : run.coroutines()) {
@@ -100,7 +100,7 @@ final class Heap {
             return bytes;
         }
 
-        private void frames(@org.jspecify.annotations.Nullable Frame top) {
+        private void frames(@org.jspecify.annotations.Nullable CallFrame top) {
             for (var frame = top; frame != null; frame = frame.caller) {
                 bytes += 64 + 8L * frame.slots.length;
                 addAll(frame.slots);

@@ -25,7 +25,7 @@ final class JsonLibrary {
 
     private JsonLibrary() {}
 
-    private static LuaTable with(Function<Run, JsonOptions> options) {
+    private static LuaTable with(Function<LuaRun, JsonOptions> options) {
         return Builtin.library(
                 "_NAME",
                 LuaString.of("cjson"),
@@ -79,14 +79,14 @@ final class JsonLibrary {
                         a -> {
                             var set = options.apply(a.run);
                             set.keepBuffer = truth(a, 1, set.keepBuffer);
-                            return Values.truth(set.keepBuffer);
+                            return LuaValues.truth(set.keepBuffer);
                         },
                 "decode_array_with_array_mt",
                 (Body)
                         a -> {
                             var set = options.apply(a.run);
                             set.marksArrays = truth(a, 1, set.marksArrays);
-                            return Values.truth(set.marksArrays);
+                            return LuaValues.truth(set.marksArrays);
                         },
                 "encode_invalid_numbers",
                 (Body) a -> encodeInvalid(a, options.apply(a.run)),
@@ -95,7 +95,7 @@ final class JsonLibrary {
                         a -> {
                             var set = options.apply(a.run);
                             set.decodeInvalid = truth(a, 1, set.decodeInvalid);
-                            return Values.truth(set.decodeInvalid);
+                            return LuaValues.truth(set.decodeInvalid);
                         });
     }
 
@@ -150,7 +150,7 @@ final class JsonLibrary {
         options.sparseRatio = integer(arguments, 2, options.sparseRatio, 0, MOST);
         options.sparseSafe = integer(arguments, 3, options.sparseSafe, 0, MOST);
         return Results.of(
-                Values.truth(options.convertSparse),
+                LuaValues.truth(options.convertSparse),
                 (double) options.sparseRatio,
                 (double) options.sparseSafe);
     }

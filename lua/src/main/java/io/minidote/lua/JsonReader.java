@@ -21,7 +21,7 @@ final class JsonReader {
         T_ERROR
     }
 
-    private final Run run;
+    private final LuaRun run;
     private final JsonOptions options;
     private final LuaString text;
     private int at;
@@ -32,7 +32,7 @@ final class JsonReader {
     private int start;
     private String problem = "";
 
-    JsonReader(Run run, JsonOptions options, LuaString text) {
+    JsonReader(LuaRun run, JsonOptions options, LuaString text) {
         this.run = run;
         this.options = options;
         this.text = text;

@@ -6,12 +6,12 @@ import java.util.HexFormat;
 /// Writes a value as JSON, as `cjson.encode` does.
 final class JsonWriter {
 
-    private final Run run;
+    private final LuaRun run;
     private final JsonOptions options;
     private final Buffer out = new Buffer();
     private int depth;
 
-    JsonWriter(Run run, JsonOptions options) {
+    JsonWriter(LuaRun run, JsonOptions options) {
         this.run = run;
         this.options = options;
     }
@@ -27,7 +27,7 @@ final class JsonWriter {
     }
 
     private LuaError failure(Object value, String why) {
-        return run.error("Cannot serialise %s: %s".formatted(Values.type(value), why));
+        return run.error("Cannot serialise %s: %s".formatted(LuaValues.type(value), why));
     }
 
     private void add(Object value) {

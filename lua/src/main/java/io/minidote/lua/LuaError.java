@@ -21,8 +21,8 @@ public final class LuaError extends RuntimeException {
 
     private static String text(Object value) {
         return value instanceof LuaString || value instanceof Double
-                ? Values.text(value).toString()
-                : "(error object is a " + Values.type(value) + " value)";
+                ? LuaValues.text(value).toString()
+                : "(error object is a " + LuaValues.type(value) + " value)";
     }
 
     /// What the script threw: mostly a string.

@@ -6,5 +6,5 @@ package io.minidote.lua;
 /// [Results].
 public abstract class LuaFunction {
 
-    abstract Object call(Run run, Object[] arguments);
+    abstract Object call(LuaRun run, Object[] arguments);
 }

@@ -58,7 +58,7 @@ public final class LuaString implements Comparable<LuaString> {
         return from == 0 && to == bytes.length ? this : copyOf(bytes, from, to);
     }
 
-    int indexOf(LuaString other, int from, Run run) {
+    int indexOf(LuaString other, int from, LuaRun run) {
         var last = bytes.length - other.bytes.length;
         for (var start = from; start <= last; start++) {
             run.step();

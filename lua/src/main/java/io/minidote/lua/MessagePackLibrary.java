@@ -39,7 +39,7 @@ final class MessagePackLibrary {
         return LuaString.owning(out.toByteArray());
     }
 
-    private static void write(Run run, Object value, int depth, Buffer out) {
+    private static void write(LuaRun run, Object value, int depth, Buffer out) {
         run.step();
         run.build(out.size());
         switch (value) {
@@ -110,7 +110,7 @@ final class MessagePackLibrary {
         }
     }
 
-    private static void table(Run run, LuaTable table, int depth, Buffer out) {
+    private static void table(LuaRun run, LuaTable table, int depth, Buffer out) {
         var length = arrayLength(table);
         if (length >= 0) {
             if (length <= 15) {
@@ -185,11 +185,11 @@ final class MessagePackLibrary {
 
         private static final int DEEPEST_INPUT = 1_000;
 
-        private final Run run;
+        private final LuaRun run;
         private final LuaString text;
         private int at;
 
-        Reader(Run run, LuaString text, int at) {
+        Reader(LuaRun run, LuaString text, int at) {
             this.run = run;
             this.text = text;
             this.at = at;
@@ -237,7 +237,7 @@ final class MessagePackLibrary {
             var table = new LuaTable();
             for (var entry = 0L; entry < entries; entry++) {
                 var key = value(depth + 1);
-                Operations.setRaw(run, table, key, value(depth + 1));
+                Operators.setRaw(run, table, key, value(depth + 1));
             }
             return table;
         }

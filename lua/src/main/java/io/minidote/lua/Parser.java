@@ -4,7 +4,7 @@ import io.minidote.lua.Expression.Comparison;
 import io.minidote.lua.Expression.Constant;
 import io.minidote.lua.Expression.TableExpression;
 import io.minidote.lua.Lexer.Kind;
-import io.minidote.lua.Operations.Operator;
+import io.minidote.lua.Operators.Operator;
 import java.util.ArrayList;
 
 /// Turns a script into a tree, by recursive descent.
@@ -15,13 +15,13 @@ final class Parser {
 
     private final Lexer lexer;
     private final String chunk;
-    private Scope scope;
+    private LocalScope scope;
     private int depth;
 
     Parser(Lexer lexer, String chunk) {
         this.chunk = chunk;
         this.lexer = lexer;
-        scope = new Scope(null, new Closure.Code(chunk), 0);
+        scope = new LocalScope(null, new Closure.Code(chunk), 0);
     }
 
     Closure.Code parse() {
@@ -272,7 +272,7 @@ final class Parser {
 
     private Statement expressionStatement() {
         var first = suffixedExpression();
-        if (first instanceof Call call) {
+        if (first instanceof LuaCall call) {
             return new Statement.CallStatement(call);
         }
         var targets = new ArrayList<Expression>();
@@ -452,11 +452,11 @@ final class Parser {
                     lexer.advance();
                     var method = name();
                     var line = lexer.token.line();
-                    expression = new Call(expression, method, arguments(), line);
+                    expression = new LuaCall(expression, method, arguments(), line);
                 }
                 case OPEN, STRING, OPEN_BRACE -> {
                     var line = lexer.token.line();
-                    expression = new Call(expression, null, arguments(), line);
+                    expression = new LuaCall(expression, null, arguments(), line);
                 }
                 default -> {
                     return expression;
@@ -522,7 +522,7 @@ final class Parser {
     /// @param method whether its first parameter is `self`
     private Expression function(boolean method, int line) {
         var outer = scope;
-        scope = new Scope(outer, new Closure.Code(chunk), line);
+        scope = new LocalScope(outer, new Closure.Code(chunk), line);
         scope.open();
         if (method) {
             scope.declare(LuaString.of("self"), lexer);

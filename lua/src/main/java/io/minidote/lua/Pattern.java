@@ -14,7 +14,7 @@ final class Pattern {
     /// Deeper searches would overflow the stack of a thread.
     private static final int DEEPEST = 15_000;
 
-    private final Run run;
+    private final LuaRun run;
     private final LuaString text;
     private final LuaString pattern;
 
@@ -23,7 +23,7 @@ final class Pattern {
     private int captures;
     private int depth;
 
-    Pattern(Run run, LuaString text, LuaString pattern) {
+    Pattern(LuaRun run, LuaString text, LuaString pattern) {
         this.run = run;
         this.text = text;
         this.pattern = pattern;

@@ -4,6 +4,6 @@ package io.minidote.lua;
 enum Signal {
     NEXT,
     BREAK,
-    /// The function ends with the call in [Run#next].
+    /// The function ends with the call in [LuaRun#next].
     TAIL_CALL
 }

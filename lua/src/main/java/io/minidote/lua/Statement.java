@@ -9,7 +9,7 @@ import java.util.Objects;
 abstract class Statement {
 
     /// @return a [Signal], or the values that the function returns
-    abstract Object execute(Frame frame);
+    abstract Object execute(CallFrame frame);
 
     static final Statement NOTHING = new Block(List.of());
 
@@ -21,7 +21,7 @@ abstract class Statement {
         }
 
         @Override
-        Object execute(Frame frame) {
+        Object execute(CallFrame frame) {
             for (var statement : statements) {
                 var outcome = statement.execute(frame);
                 if (outcome != Signal.NEXT) {
@@ -44,7 +44,7 @@ abstract class Statement {
             this.slot = slot;
         }
 
-        void begin(Frame frame, Object value) {
+        void begin(CallFrame frame, Object value) {
             frame.slots[slot] = captured ? new Cell(value) : value;
         }
     }
@@ -59,7 +59,7 @@ abstract class Statement {
         }
 
         @Override
-        Object execute(Frame frame) {
+        Object execute(CallFrame frame) {
             if (variables.length == 1 && values.length == 1) {
                 variables[0].begin(frame, values[0].evaluate(frame));
                 return Signal.NEXT;
@@ -83,7 +83,7 @@ abstract class Statement {
         }
 
         @Override
-        Object execute(Frame frame) {
+        Object execute(CallFrame frame) {
             variable.begin(frame, NIL);
             var value = function.evaluate(frame);
             if (frame.slots[variable.slot] instanceof Cell cell) {
@@ -107,7 +107,7 @@ abstract class Statement {
         }
 
         @Override
-        Object execute(Frame frame) {
+        Object execute(CallFrame frame) {
             if (target instanceof Expression.Index index) {
                 var table = index.table.evaluate(frame);
                 var key = index.key.evaluate(frame);
@@ -118,7 +118,7 @@ abstract class Statement {
             return Signal.NEXT;
         }
 
-        static void store(Frame frame, Expression target, Object value, int line) {
+        static void store(CallFrame frame, Expression target, Object value, int line) {
             switch (target) {
                 case Expression.Local local -> {
                     if (frame.slots[local.slot] instanceof Cell cell) {
@@ -130,14 +130,14 @@ abstract class Statement {
                 case Expression.Outer outer -> outer.cell(frame).value = value;
                 case Expression.Global global -> {
                     frame.line = line;
-                    Operations.set(frame.run, frame.run.globals(), global.name, value);
+                    Operators.set(frame.run, frame.run.globals(), global.name, value);
                 }
                 default -> throw new IllegalStateException("only variables are assigned to");
             }
         }
 
         static void store(
-                Frame frame,
+                CallFrame frame,
                 Expression.Index target,
                 Object table,
                 Object key,
@@ -145,9 +145,9 @@ abstract class Statement {
                 int line) {
             frame.line = line;
             if (table instanceof LuaTable into && into.metatable() == null) {
-                Operations.setRaw(frame.run, into, key, value);
+                Operators.setRaw(frame.run, into, key, value);
             } else if (table instanceof LuaTable) {
-                Operations.set(frame.run, table, key, value);
+                Operators.set(frame.run, table, key, value);
             } else {
                 throw frame.error(line, "attempt to index " + target.table.describe(table));
             }
@@ -167,7 +167,7 @@ abstract class Statement {
         }
 
         @Override
-        Object execute(Frame frame) {
+        Object execute(CallFrame frame) {
             var places = new Object[2 * targets.length];
             for (var at = 0; at < targets.length; at++) {
                 if (targets[at] instanceof Expression.Index index) {
@@ -189,14 +189,14 @@ abstract class Statement {
     }
 
     static final class CallStatement extends Statement {
-        private final Call call;
+        private final LuaCall call;
 
-        CallStatement(Call call) {
+        CallStatement(LuaCall call) {
             this.call = call;
         }
 
         @Override
-        Object execute(Frame frame) {
+        Object execute(CallFrame frame) {
             var _ = call.evaluateAll(frame);
             return Signal.NEXT;
         }
@@ -213,7 +213,7 @@ abstract class Statement {
         }
 
         @Override
-        Object execute(Frame frame) {
+        Object execute(CallFrame frame) {
             for (var at = 0; at < conditions.length; at++) {
                 if (conditions[at].test(frame)) {
                     return blocks[at].execute(frame);
@@ -235,7 +235,7 @@ abstract class Statement {
         }
 
         @Override
-        Object execute(Frame frame) {
+        Object execute(CallFrame frame) {
             while (condition.test(frame)) {
                 frame.run.step();
                 var outcome = body.execute(frame);
@@ -259,7 +259,7 @@ abstract class Statement {
         }
 
         @Override
-        Object execute(Frame frame) {
+        Object execute(CallFrame frame) {
             do {
                 frame.run.step();
                 var outcome = body.execute(frame);
@@ -298,7 +298,7 @@ abstract class Statement {
         }
 
         @Override
-        Object execute(Frame frame) {
+        Object execute(CallFrame frame) {
             var first = from.evaluate(frame);
             var last = to.evaluate(frame);
             var stride = step.evaluate(frame);
@@ -318,8 +318,8 @@ abstract class Statement {
             return Signal.NEXT;
         }
 
-        private double number(Frame frame, Object value, String name) {
-            if (Values.number(value) instanceof Double number) {
+        private double number(CallFrame frame, Object value, String name) {
+            if (LuaValues.number(value) instanceof Double number) {
                 return number;
             }
             throw frame.error(line, name + " must be a number");
@@ -341,7 +341,7 @@ abstract class Statement {
         }
 
         @Override
-        Object execute(Frame frame) {
+        Object execute(CallFrame frame) {
             var given = Expression.evaluateAll(iterator, frame);
             var next = given.length > 0 ? given[0] : NIL;
             var state = given.length > 1 ? given[1] : NIL;
@@ -350,11 +350,11 @@ abstract class Statement {
                 frame.run.step();
                 frame.line = line;
                 if (!(next instanceof LuaFunction)
-                        && Operations.metamethod(next, Operations.CALL) == NIL) {
+                        && Operators.metamethod(next, Operators.CALL) == NIL) {
                     throw frame.error(
-                            line, "attempt to call a %s value".formatted(Values.type(next)));
+                            line, "attempt to call a %s value".formatted(LuaValues.type(next)));
                 }
-                var values = Operations.call(frame.run, next, new Object[] {state, control});
+                var values = Operators.call(frame.run, next, new Object[] {state, control});
                 control = Results.first(values);
                 if (control == NIL) {
                     return Signal.NEXT;
@@ -377,7 +377,7 @@ abstract class Statement {
 
     static final class Break extends Statement {
         @Override
-        Object execute(Frame frame) {
+        Object execute(CallFrame frame) {
             return Signal.BREAK;
         }
     }
@@ -390,9 +390,9 @@ abstract class Statement {
         }
 
         @Override
-        Object execute(Frame frame) {
+        Object execute(CallFrame frame) {
             if (values.length == 1) {
-                return values[0] instanceof Call call
+                return values[0] instanceof LuaCall call
                         ? call.callLast(frame)
                         : Objects.requireNonNull(values[0]).evaluateAll(frame);
             }

@@ -129,7 +129,7 @@ final class StringLibrary {
         var pattern = arguments.string(2);
         var start = place(arguments.integer(3, 1), text.length()) - 1;
         var from = (int) Math.clamp(start, 0, text.length());
-        if (wantsPlace && (Values.isTrue(arguments.get(4)) || isPlain(pattern))) {
+        if (wantsPlace && (LuaValues.isTrue(arguments.get(4)) || isPlain(pattern))) {
             var found = text.indexOf(pattern, from, arguments.run);
             return found < 0 ? NIL : Results.of(found + 1.0, (double) (found + pattern.length()));
         }
@@ -146,7 +146,7 @@ final class StringLibrary {
                                 ? Results.NONE.values()
                                 : matcher.allCaptures(at, end);
                 return Results.of(
-                        Operations.before(at + 1.0, Operations.before((double) end, captures)));
+                        Operators.before(at + 1.0, Operators.before((double) end, captures)));
             }
             if (anchored) {
                 break;
@@ -187,7 +187,7 @@ final class StringLibrary {
         var text = arguments.string(1);
         var pattern = arguments.string(2);
         var replacement = arguments.get(3);
-        if (!(Values.isText(replacement)
+        if (!(LuaValues.isText(replacement)
                 || replacement instanceof LuaTable
                 || replacement instanceof LuaFunction)) {
             throw arguments.bad(3, "string/function/table expected");
@@ -225,7 +225,7 @@ final class StringLibrary {
     }
 
     private static void addReplacement(
-            Run run,
+            LuaRun run,
             Pattern matcher,
             Object replacement,
             LuaString text,
@@ -235,26 +235,32 @@ final class StringLibrary {
         var value =
                 switch (replacement) {
                     case LuaTable table ->
-                            Operations.index(run, table, matcher.capture(0, start, end));
+                            Operators.index(run, table, matcher.capture(0, start, end));
                     case LuaFunction function ->
                             Results.first(run.call(function, matcher.allCaptures(start, end)));
                     default -> {
                         addTemplate(
-                                run, matcher, Values.text(replacement), text, start, end, result);
+                                run,
+                                matcher,
+                                LuaValues.text(replacement),
+                                text,
+                                start,
+                                end,
+                                result);
                         yield LuaString.EMPTY;
                     }
                 };
-        if (!Values.isTrue(value)) {
+        if (!LuaValues.isTrue(value)) {
             result.write(text.array(), start, end - start);
-        } else if (Values.isText(value)) {
-            result.writeBytes(Values.text(value).array());
+        } else if (LuaValues.isText(value)) {
+            result.writeBytes(LuaValues.text(value).array());
         } else {
-            throw run.error("invalid replacement value (a %s)".formatted(Values.type(value)));
+            throw run.error("invalid replacement value (a %s)".formatted(LuaValues.type(value)));
         }
     }
 
     private static void addTemplate(
-            Run run,
+            LuaRun run,
             Pattern matcher,
             LuaString template,
             LuaString text,
@@ -274,7 +280,7 @@ final class StringLibrary {
                 result.write(text.array(), start, end - start);
             } else if (Numbers.isDigit(name)) {
                 var capture = matcher.capture(name - '1', start, end);
-                result.writeBytes(Values.text(capture).array());
+                result.writeBytes(LuaValues.text(capture).array());
             } else {
                 result.write(name);
             }

@@ -30,12 +30,12 @@ final class TableLibrary {
         var text = new Buffer();
         for (var at = from; at <= to; at++) {
             var value = table.get(at);
-            if (!Values.isText(value)) {
+            if (!LuaValues.isText(value)) {
                 throw arguments.error(
                         "invalid value (%s) at index %d in table for 'concat'"
-                                .formatted(Values.type(value), at));
+                                .formatted(LuaValues.type(value), at));
             }
-            var item = Values.text(value);
+            var item = LuaValues.text(value);
             arguments.run.build(text.size() + (long) item.length() + separator.length());
             arguments.run.step();
             text.writeBytes(item.array());
@@ -101,12 +101,12 @@ final class TableLibrary {
                 place = arguments.small(2);
                 end = Math.max(end, place);
                 for (var at = end; at > place; at--) {
-                    Operations.setRaw(arguments.run, table, (double) at, table.get(at - 1));
+                    Operators.setRaw(arguments.run, table, (double) at, table.get(at - 1));
                 }
             }
             default -> throw arguments.error("wrong number of arguments to 'insert'");
         }
-        Operations.setRaw(arguments.run, table, (double) place, arguments.get(arguments.count()));
+        Operators.setRaw(arguments.run, table, (double) place, arguments.get(arguments.count()));
         return Results.NONE;
     }
 
@@ -119,9 +119,9 @@ final class TableLibrary {
         }
         var removed = table.get(place);
         for (var at = place; at < end; at++) {
-            Operations.setRaw(arguments.run, table, (double) at, table.get(at + 1));
+            Operators.setRaw(arguments.run, table, (double) at, table.get(at + 1));
         }
-        Operations.setRaw(arguments.run, table, (double) end, NIL);
+        Operators.setRaw(arguments.run, table, (double) end, NIL);
         return removed;
     }
 
@@ -136,17 +136,17 @@ final class TableLibrary {
     }
 
     /// Quicksort as Lua does it: with an order that contradicts itself, the result is the same too.
-    private record Sorting(Run run, LuaTable table, Object order) {
+    private record Sorting(LuaRun run, LuaTable table, Object order) {
 
         private boolean less(Object a, Object b) {
             run.step();
             return order == NIL
-                    ? Operations.less(run, a, b)
-                    : Values.isTrue(Results.first(run.call(order, a, b)));
+                    ? Operators.less(run, a, b)
+                    : LuaValues.isTrue(Results.first(run.call(order, a, b)));
         }
 
         private void set(int index, Object value) {
-            Operations.setRaw(run, table, (double) index, value);
+            Operators.setRaw(run, table, (double) index, value);
         }
 
         private void swapIfLess(int later, int earlier) {

@@ -15,16 +15,16 @@ class LimitsTest {
 
     private static final long MIB = 1 << 20;
 
-    private static Run run() {
-        return new Run(
-                Globals.create().seal(), new Run.Limits(16 * MIB, 10), new RedisRandom(), "");
+    private static LuaRun run() {
+        return new LuaRun(
+                Globals.create().seal(), new LuaRun.Limits(16 * MIB, 10), new RedisRandom(), "");
     }
 
     private static Object execute(String script) throws Exception {
         return execute(run(), script);
     }
 
-    private static Object execute(Run run, String script) throws Exception {
+    private static Object execute(LuaRun run, String script) throws Exception {
         var result =
                 new FutureTask<>(
                         () -> run.execute(Chunk.parse(LuaString.of(script), "user_script")));

@@ -43,7 +43,7 @@ class SameAsRedisTest {
     private String run(String script) {
         try {
             var chunk = Chunk.parse(LuaString.ofLatin(SHOW + script + END), "user_script");
-            var run = new Run(globals(), Run.Limits.USUAL, random, "");
+            var run = new LuaRun(globals(), LuaRun.Limits.USUAL, random, "");
             return ((LuaString) run.execute(chunk)).toString();
         } catch (LuaError error) {
             return "-" + ((LuaString) error.value()).toString();

@@ -7,20 +7,20 @@ import java.util.SortedSet;
 /// A `set_aw`: of an add and a remove at the same time, the add wins.
 public final class AddWins {
 
-    private final Place<AddWinsSet, AddWinsSet.Operation> place;
+    private final ObjectPlace<AddWinsSet, AddWinsSet.Operation> place;
 
-    AddWins(Place<AddWinsSet, AddWinsSet.Operation> place) {
+    AddWins(ObjectPlace<AddWinsSet, AddWinsSet.Operation> place) {
         this.place = place;
     }
 
     /// @param elements one or more
     public void add(String... elements) {
-        place.update(new AddWinsSet.Operation.Add(Texts.bytes(elements)));
+        place.update(new AddWinsSet.Operation.Add(TextBytes.bytes(elements)));
     }
 
     /// @param elements one or more
     public void remove(String... elements) {
-        place.update(new AddWinsSet.Operation.Remove(Texts.bytes(elements)));
+        place.update(new AddWinsSet.Operation.Remove(TextBytes.bytes(elements)));
     }
 
     public void reset() {

@@ -10,9 +10,9 @@ import java.util.TreeMap;
 /// A `counter_b`: never below zero, because each replica spends only the rights it holds.
 public final class Bounded {
 
-    private final Place<BoundedCounter, BoundedCounter.Operation> place;
+    private final ObjectPlace<BoundedCounter, BoundedCounter.Operation> place;
 
-    Bounded(Place<BoundedCounter, BoundedCounter.Operation> place) {
+    Bounded(ObjectPlace<BoundedCounter, BoundedCounter.Operation> place) {
         this.place = place;
     }
 

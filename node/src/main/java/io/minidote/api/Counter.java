@@ -6,9 +6,9 @@ import java.math.BigInteger;
 /// A `counter_pn`.
 public final class Counter {
 
-    private final Place<ResettableCounter, ResettableCounter.Operation> place;
+    private final ObjectPlace<ResettableCounter, ResettableCounter.Operation> place;
 
-    Counter(Place<ResettableCounter, ResettableCounter.Operation> place) {
+    Counter(ObjectPlace<ResettableCounter, ResettableCounter.Operation> place) {
         this.place = place;
     }
 

@@ -55,10 +55,10 @@ public abstract sealed class Database permits Minidote, Session, Transaction, Ea
     abstract <S extends Crdt<S, O, E>, O, E, R> R inOneStep(
             Change<S, O, E> sample, Function<OpenObject<S, O>, R> step);
 
-    private <S extends Crdt<S, O, E>, O, E> Place<S, O> place(
+    private <S extends Crdt<S, O, E>, O, E> ObjectPlace<S, O> place(
             String bucket, String name, DataType<S, O, E> type) {
         var key = new Key<>(Bytes.of(bucket), Bytes.of(name), type);
-        return new Place<>() {
+        return new ObjectPlace<>() {
             @Override
             public S read() {
                 return Database.this.read(key);

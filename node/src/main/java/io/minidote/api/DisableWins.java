@@ -5,9 +5,9 @@ import io.minidote.crdt.DisableWinsFlag;
 /// A `flag_dw`: of an enable and a disable at the same time, the disable wins.
 public final class DisableWins {
 
-    private final Place<DisableWinsFlag, DisableWinsFlag.Operation> place;
+    private final ObjectPlace<DisableWinsFlag, DisableWinsFlag.Operation> place;
 
-    DisableWins(Place<DisableWinsFlag, DisableWinsFlag.Operation> place) {
+    DisableWins(ObjectPlace<DisableWinsFlag, DisableWinsFlag.Operation> place) {
         this.place = place;
     }
 

@@ -5,14 +5,14 @@ import io.minidote.crdt.HyperLogLog;
 /// A `hyperloglog`: about how many different elements were added.
 public final class Distinct {
 
-    private final Place<HyperLogLog, HyperLogLog.Operation> place;
+    private final ObjectPlace<HyperLogLog, HyperLogLog.Operation> place;
 
-    Distinct(Place<HyperLogLog, HyperLogLog.Operation> place) {
+    Distinct(ObjectPlace<HyperLogLog, HyperLogLog.Operation> place) {
         this.place = place;
     }
 
     public void add(String... elements) {
-        place.update(new HyperLogLog.Operation.Add(Texts.bytes(elements)));
+        place.update(new HyperLogLog.Operation.Add(TextBytes.bytes(elements)));
     }
 
     /// Lets the elements count, too, that another one has seen.

@@ -5,9 +5,9 @@ import io.minidote.crdt.EnableWinsFlag;
 /// A `flag_ew`: of an enable and a disable at the same time, the enable wins.
 public final class EnableWins {
 
-    private final Place<EnableWinsFlag, EnableWinsFlag.Operation> place;
+    private final ObjectPlace<EnableWinsFlag, EnableWinsFlag.Operation> place;
 
-    EnableWins(Place<EnableWinsFlag, EnableWinsFlag.Operation> place) {
+    EnableWins(ObjectPlace<EnableWinsFlag, EnableWinsFlag.Operation> place) {
         this.place = place;
     }
 

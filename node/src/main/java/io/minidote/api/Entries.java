@@ -13,9 +13,9 @@ import java.util.function.Predicate;
 /// elsewhere stays.
 public final class Entries extends Fields {
 
-    private final Place<RecursiveResetMap, Operation> place;
+    private final ObjectPlace<RecursiveResetMap, Operation> place;
 
-    Entries(Place<RecursiveResetMap, Operation> place) {
+    Entries(ObjectPlace<RecursiveResetMap, Operation> place) {
         this.place = place;
     }
 

@@ -49,9 +49,9 @@ public final class EventLog {
         }
     }
 
-    private final Place<EntryStream, StreamOperation> place;
+    private final ObjectPlace<EntryStream, StreamOperation> place;
 
-    EventLog(Place<EntryStream, StreamOperation> place) {
+    EventLog(ObjectPlace<EntryStream, StreamOperation> place) {
         this.place = place;
     }
 

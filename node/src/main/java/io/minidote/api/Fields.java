@@ -27,16 +27,17 @@ public abstract sealed class Fields permits Entries, GrowingEntries {
 
     public abstract <S extends Crdt<S, O, E>, O, E> void update(Field<S, O, E> field, O operation);
 
-    /// See [Place#updateIf].
+    /// See [ObjectPlace#updateIf].
     abstract <S extends Crdt<S, O, E>, O, E> boolean updateIf(
             Field<S, O, E> field, Predicate<S> condition, O operation);
 
     /// How many objects there are.
     public abstract int size();
 
-    final <S extends Crdt<S, O, E>, O, E> Place<S, O> place(String key, DataType<S, O, E> type) {
+    final <S extends Crdt<S, O, E>, O, E> ObjectPlace<S, O> place(
+            String key, DataType<S, O, E> type) {
         var field = new Field<>(Bytes.of(key), type);
-        return new Place<>() {
+        return new ObjectPlace<>() {
             @Override
             public S read() {
                 return Fields.this.read(field);

@@ -7,15 +7,15 @@ import java.util.SortedSet;
 /// A `set_go`: what is in it stays.
 public final class GrowOnly {
 
-    private final Place<GrowOnlySet, GrowOnlySet.Operation> place;
+    private final ObjectPlace<GrowOnlySet, GrowOnlySet.Operation> place;
 
-    GrowOnly(Place<GrowOnlySet, GrowOnlySet.Operation> place) {
+    GrowOnly(ObjectPlace<GrowOnlySet, GrowOnlySet.Operation> place) {
         this.place = place;
     }
 
     /// @param elements one or more
     public void add(String... elements) {
-        place.update(new GrowOnlySet.Operation.Add(Texts.bytes(elements)));
+        place.update(new GrowOnlySet.Operation.Add(TextBytes.bytes(elements)));
     }
 
     public boolean contains(String element) {

@@ -10,9 +10,9 @@ import java.util.function.Predicate;
 /// A `map_go`: what is in it stays.
 public final class GrowingEntries extends Fields {
 
-    private final Place<GrowOnlyMap, Field.Change<?, ?, ?>> place;
+    private final ObjectPlace<GrowOnlyMap, Field.Change<?, ?, ?>> place;
 
-    GrowingEntries(Place<GrowOnlyMap, Field.Change<?, ?, ?>> place) {
+    GrowingEntries(ObjectPlace<GrowOnlyMap, Field.Change<?, ?, ?>> place) {
         this.place = place;
     }
 

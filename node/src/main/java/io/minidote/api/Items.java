@@ -8,15 +8,15 @@ import java.util.List;
 /// backwards: the last element, or for what is put somewhere behind the last.
 public final class Items {
 
-    private final Place<Sequence, Sequence.Operation> place;
+    private final ObjectPlace<Sequence, Sequence.Operation> place;
 
-    Items(Place<Sequence, Sequence.Operation> place) {
+    Items(ObjectPlace<Sequence, Sequence.Operation> place) {
         this.place = place;
     }
 
     /// @param elements one or more
     public void insert(long index, String... elements) {
-        place.update(Sequence.Operation.Insert.elements(index, Texts.bytes(elements)));
+        place.update(Sequence.Operation.Insert.elements(index, TextBytes.bytes(elements)));
     }
 
     /// @param text one or more characters, each of which becomes an element

@@ -8,9 +8,9 @@ import java.util.Optional;
 /// had never been; where nothing is, nothing expires.
 public final class Lifetime {
 
-    private final Place<Expiry, Expiry.Operation> place;
+    private final ObjectPlace<Expiry, Expiry.Operation> place;
 
-    Lifetime(Place<Expiry, Expiry.Operation> place) {
+    Lifetime(ObjectPlace<Expiry, Expiry.Operation> place) {
         this.place = place;
     }
 

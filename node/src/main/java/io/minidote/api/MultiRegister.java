@@ -7,9 +7,9 @@ import java.util.List;
 /// A `register_mv`: of several assignments at the same time, all show.
 public final class MultiRegister {
 
-    private final Place<MultiValueRegister, MultiValueRegister.Operation> place;
+    private final ObjectPlace<MultiValueRegister, MultiValueRegister.Operation> place;
 
-    MultiRegister(Place<MultiValueRegister, MultiValueRegister.Operation> place) {
+    MultiRegister(ObjectPlace<MultiValueRegister, MultiValueRegister.Operation> place) {
         this.place = place;
     }
 

@@ -6,9 +6,9 @@ import io.minidote.crdt.LastWriterWinsRegister;
 /// A `register_lww`: of several assignments at the same time, the newest shows.
 public final class Register {
 
-    private final Place<LastWriterWinsRegister, LastWriterWinsRegister.Operation> place;
+    private final ObjectPlace<LastWriterWinsRegister, LastWriterWinsRegister.Operation> place;
 
-    Register(Place<LastWriterWinsRegister, LastWriterWinsRegister.Operation> place) {
+    Register(ObjectPlace<LastWriterWinsRegister, LastWriterWinsRegister.Operation> place) {
         this.place = place;
     }
 

@@ -7,20 +7,20 @@ import java.util.SortedSet;
 /// A `set_rw`: of an add and a remove at the same time, the remove wins.
 public final class RemoveWins {
 
-    private final Place<RemoveWinsSet, RemoveWinsSet.Operation> place;
+    private final ObjectPlace<RemoveWinsSet, RemoveWinsSet.Operation> place;
 
-    RemoveWins(Place<RemoveWinsSet, RemoveWinsSet.Operation> place) {
+    RemoveWins(ObjectPlace<RemoveWinsSet, RemoveWinsSet.Operation> place) {
         this.place = place;
     }
 
     /// @param elements one or more
     public void add(String... elements) {
-        place.update(new RemoveWinsSet.Operation.Add(Texts.bytes(elements)));
+        place.update(new RemoveWinsSet.Operation.Add(TextBytes.bytes(elements)));
     }
 
     /// @param elements one or more
     public void remove(String... elements) {
-        place.update(new RemoveWinsSet.Operation.Remove(Texts.bytes(elements)));
+        place.update(new RemoveWinsSet.Operation.Remove(TextBytes.bytes(elements)));
     }
 
     public void reset() {

@@ -11,9 +11,9 @@ import java.util.SequencedMap;
 /// elsewhere add to it.
 public final class Scores {
 
-    private final Place<ScoredSet, ScoredSet.Operation> place;
+    private final ObjectPlace<ScoredSet, ScoredSet.Operation> place;
 
-    Scores(Place<ScoredSet, ScoredSet.Operation> place) {
+    Scores(ObjectPlace<ScoredSet, ScoredSet.Operation> place) {
         this.place = place;
     }
 
@@ -62,7 +62,7 @@ public final class Scores {
 
     /// @param members one or more
     public void remove(String... members) {
-        place.update(new ScoredSet.Operation.Remove(Texts.bytes(members)));
+        place.update(new ScoredSet.Operation.Remove(TextBytes.bytes(members)));
     }
 
     public void reset() {

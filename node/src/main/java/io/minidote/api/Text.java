@@ -10,9 +10,9 @@ import java.math.BigDecimal;
 /// A `string`: what Redis clients see as a string.
 public final class Text {
 
-    private final Place<StringValue, StringValue.Operation> place;
+    private final ObjectPlace<StringValue, StringValue.Operation> place;
 
-    Text(Place<StringValue, StringValue.Operation> place) {
+    Text(ObjectPlace<StringValue, StringValue.Operation> place) {
         this.place = place;
     }
 

@@ -7,20 +7,20 @@ import java.util.SortedSet;
 /// A `set_2p`: what was removed never comes back.
 public final class TwoPhase {
 
-    private final Place<TwoPhaseSet, TwoPhaseSet.Operation> place;
+    private final ObjectPlace<TwoPhaseSet, TwoPhaseSet.Operation> place;
 
-    TwoPhase(Place<TwoPhaseSet, TwoPhaseSet.Operation> place) {
+    TwoPhase(ObjectPlace<TwoPhaseSet, TwoPhaseSet.Operation> place) {
         this.place = place;
     }
 
     /// @param elements one or more
     public void add(String... elements) {
-        place.update(new TwoPhaseSet.Operation.Add(Texts.bytes(elements)));
+        place.update(new TwoPhaseSet.Operation.Add(TextBytes.bytes(elements)));
     }
 
     /// @param elements one or more
     public void remove(String... elements) {
-        place.update(new TwoPhaseSet.Operation.Remove(Texts.bytes(elements)));
+        place.update(new TwoPhaseSet.Operation.Remove(TextBytes.bytes(elements)));
     }
 
     public boolean contains(String element) {

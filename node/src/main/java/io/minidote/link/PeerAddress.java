@@ -48,9 +48,9 @@ public record PeerAddress(String name, String host, int port) {
     /// Reads a list with commas between: `a@127.0.0.1:7801,b@127.0.0.1:7802`.
     public static List<PeerAddress> parseList(String text) {
         var addresses = new ArrayList<PeerAddress>();
-        for (var part : text.split(",", -1)) {
-            if (!part.isBlank()) {
-                addresses.add(parse(part.strip()));
+        for (var item : text.split(",", -1)) {
+            if (!item.isBlank()) {
+                addresses.add(parse(item.strip()));
             }
         }
         return List.copyOf(addresses);

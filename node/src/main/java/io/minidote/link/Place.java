@@ -51,9 +51,9 @@ public record Place(String host, int port) {
     /// Reads a list with commas between: `10.0.0.1:7800,10.0.0.2:7800`.
     public static List<Place> parseList(String text) {
         var places = new ArrayList<Place>();
-        for (var part : text.split(",", -1)) {
-            if (!part.isBlank()) {
-                places.add(parse(part.strip()));
+        for (var item : text.split(",", -1)) {
+            if (!item.isBlank()) {
+                places.add(parse(item.strip()));
             }
         }
         return List.copyOf(places);

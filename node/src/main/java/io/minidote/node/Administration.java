@@ -6,7 +6,7 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.codec.ClockText;
 import io.minidote.link.CuttableLink;
-import io.minidote.node.report.JsonText;
+import io.minidote.node.report.ReportJson;
 import io.minidote.node.report.ShardReport;
 import io.minidote.node.report.StatusReport;
 import io.minidote.node.report.StatusText;
@@ -95,7 +95,7 @@ public final class Administration {
                             word,
                             more,
                             report -> report.comparison().text(),
-                            report -> JsonText.write(report.comparison().values()),
+                            report -> ReportJson.write(report.comparison().values()),
                             answer);
             case "rebuild" -> rebuild(more, answer);
             case "digest" -> digest(more, answer);
@@ -359,7 +359,7 @@ public final class Administration {
         }
         try {
             return words.getFirst().equals("--timeout")
-                    ? Optional.of(Durations.parse(said(words.subList(1, words.size()))))
+                    ? Optional.of(DurationText.parse(said(words.subList(1, words.size()))))
                     : Optional.empty();
         } catch (IllegalArgumentException nonsense) {
             return Optional.empty();

@@ -1,7 +1,7 @@
 package io.minidote.node;
 
 import io.minidote.base.Excerpt;
-import io.minidote.broadcast.Limits;
+import io.minidote.broadcast.ExchangeLimits;
 import io.minidote.consensus.GroupOptions;
 import io.minidote.eviction.Eviction;
 import io.minidote.link.LinkOptions;
@@ -297,7 +297,8 @@ public final class Configuration {
         return linked() ? this : with(Setting.PEER_PORT, get(Setting.PEER_PORT));
     }
 
-    /// What the parts of a node refuse for themselves, and what they cannot know of each other.
+    /// What the components of a node refuse for themselves, and what they cannot know of each
+    /// other.
     private void check() {
         try {
             limits();
@@ -432,9 +433,9 @@ public final class Configuration {
         }
     }
 
-    Limits limits() {
-        var usual = Limits.DEFAULT;
-        return new Limits(
+    ExchangeLimits limits() {
+        var usual = ExchangeLimits.DEFAULT;
+        return new ExchangeLimits(
                 get(Setting.LIMIT_TRANSACTION).intValue(),
                 ValueLimits.earlier(this),
                 get(Setting.LIMIT_WAITING),

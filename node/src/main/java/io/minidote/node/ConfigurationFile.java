@@ -96,9 +96,9 @@ final class ConfigurationFile {
     private static String text(TomlParseResult toml, String key) {
         var value = toml.get(key);
         if (value instanceof TomlArray array) {
-            var parts = new ArrayList<String>();
-            array.toList().forEach(part -> parts.add(String.valueOf(part)));
-            return String.join(",", parts);
+            var items = new ArrayList<String>();
+            array.toList().forEach(item -> items.add(String.valueOf(item)));
+            return String.join(",", items);
         }
         return String.valueOf(value);
     }

@@ -16,11 +16,11 @@ public record DiskSpace(
 
     /// @param node has been started
     public static DiskSpace of(Node node) {
-        var parts = node.started();
-        var log = parts.loop().log();
-        var archive = parts.loop().archive();
+        var runtime = node.started();
+        var log = runtime.loop().log();
+        var archive = runtime.loop().archive();
         return new DiskSpace(
-                parts.storage().folder().map(FileDisk::size).orElseGet(OptionalLong::empty),
+                runtime.storage().folder().map(FileDisk::size).orElseGet(OptionalLong::empty),
                 free(log),
                 archive.newestBytes(),
                 archive.largestSnapshot(log));

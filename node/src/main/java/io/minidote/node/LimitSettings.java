@@ -6,7 +6,7 @@ import static io.minidote.node.SettingType.MIB;
 import static io.minidote.node.SettingType.MOST;
 import static io.minidote.node.SettingType.MOST_INT;
 
-import io.minidote.broadcast.Limits;
+import io.minidote.broadcast.ExchangeLimits;
 import io.minidote.link.LinkOptions;
 import io.minidote.replica.ExpirySettings;
 import io.minidote.replica.WatchLimits;
@@ -33,7 +33,7 @@ interface LimitSettings {
             new Setting<>(
                     "limit.waiting",
                     SettingType.bytes(KIB, MOST),
-                    Limits.DEFAULT.waitingBytes(),
+                    ExchangeLimits.DEFAULT.waitingBytes(),
                     "maximum size of peers' transactions that wait for earlier ones");
 
     Setting<Long> LIMIT_WINDOW =
@@ -47,14 +47,14 @@ interface LimitSettings {
             new Setting<>(
                     "limit.tail",
                     SettingType.bytes(KIB, MOST),
-                    Limits.DEFAULT.tailBytes(),
+                    ExchangeLimits.DEFAULT.tailBytes(),
                     "size of this node's newest transactions kept in memory for its peers");
 
     Setting<Long> LIMIT_MESSAGE =
             new Setting<>(
                     "limit.message",
                     SettingType.bytes(KIB, GIB),
-                    (long) Limits.DEFAULT.messageBytes(),
+                    (long) ExchangeLimits.DEFAULT.messageBytes(),
                     "maximum size of the transactions in one message to a peer; a larger "
                             + "transaction travels alone");
 
@@ -62,7 +62,7 @@ interface LimitSettings {
             new Setting<>(
                     "limit.transfers",
                     SettingType.count(1),
-                    Limits.DEFAULT.transfers(),
+                    ExchangeLimits.DEFAULT.transfers(),
                     "maximum peers that receive this node's whole state at the same time");
 
     Setting<Long> LIMIT_INBOX =

@@ -96,7 +96,7 @@ record SettingType<T>(String right, Function<String, T> parse, Function<T, Strin
     static final SettingType<Duration> DURATION_LIKE_5_S =
             new SettingType<>(
                     "a duration, such as 500 ms, 5 s, 2 min, 1 h or 7 d",
-                    Durations::parse,
+                    DurationText::parse,
                     SettingType::printDuration);
 
     static final SettingType<List<PeerAddress>> NODES =
@@ -182,7 +182,7 @@ record SettingType<T>(String right, Function<String, T> parse, Function<T, Strin
                 "a duration from %s on, such as 500 ms, 5 s, 2 min, 1 h or 7 d"
                         .formatted(printDuration(least)),
                 text -> {
-                    var duration = Durations.parse(text);
+                    var duration = DurationText.parse(text);
                     require(duration.compareTo(least) >= 0);
                     return duration;
                 },

@@ -2,7 +2,7 @@ package io.minidote.node;
 
 import io.minidote.base.Bytes;
 import io.minidote.node.Administration.Answer;
-import io.minidote.node.report.JsonText;
+import io.minidote.node.report.ReportJson;
 import io.minidote.replica.CallId;
 import io.minidote.replica.GroupStatus;
 import io.minidote.replica.Input;
@@ -173,7 +173,7 @@ final class StrongAdministration {
 
     private String list(boolean json) throws Refusal {
         var report = Reports.strong(node, status());
-        return json ? JsonText.write(report.values()) : report.list();
+        return json ? ReportJson.write(report.values()) : report.list();
     }
 
     private String restart(boolean force) throws Refusal {
@@ -250,7 +250,7 @@ final class StrongAdministration {
 
     private static Duration duration(String text) throws Refusal {
         try {
-            return Durations.parse(text);
+            return DurationText.parse(text);
         } catch (IllegalArgumentException _) {
             throw new Refusal("--timeout takes a duration, such as 30s, not '%s'".formatted(text));
         }

@@ -33,16 +33,16 @@ final class FlightRecorder {
             DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss.SSS").withZone(ZoneOffset.UTC);
 
     /// The summary of an input. It becomes text only when the recording is written.
-    private record Entry(List<Object> parts) {
-        static Entry of(Object... parts) {
-            return new Entry(List.of(parts));
+    private record Entry(List<Object> items) {
+        static Entry of(Object... items) {
+            return new Entry(List.of(items));
         }
 
         @Override
         public String toString() {
             var words = new StringBuilder();
-            for (var part : parts) {
-                words.append(words.isEmpty() ? "" : " ").append(part);
+            for (var item : items) {
+                words.append(words.isEmpty() ? "" : " ").append(item);
             }
             return words.toString();
         }

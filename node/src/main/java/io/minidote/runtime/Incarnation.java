@@ -73,7 +73,7 @@ public record Incarnation(
                         storage.replica(),
                         storage.setAside().isEmpty() ? settings : settings.afterStartingOver(),
                         saved);
-        var replay = new Replay(replica, saved.heads(), storage.log().path(""));
+        var replay = new LogReplay(replica, saved.heads(), storage.log().path(""));
         var log =
                 OperationLog.open(
                         storage.log(),

@@ -10,8 +10,8 @@ import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The parts of a running node that outlive a turn: their creation, the change of incarnation, and
-/// their end by a stop or a failure.
+/// The components of a running node that outlive a turn: their creation, the change of incarnation,
+/// and their end by a stop or a failure.
 final class Lifecycle {
 
     private static final Logger LOG = LoggerFactory.getLogger("io.minidote.node.Node");

@@ -222,7 +222,7 @@ public final class Mailbox {
         if (length > MessageQuota.LEAST
                 && content instanceof PeerMessage.Updates updates
                 && updates.frames().size() > 1) {
-            offerInParts(message.envelope(), updates);
+            offerInPortions(message.envelope(), updates);
         } else {
             offer(message, length, content instanceof PeerMessage.TimeOfDay);
         }
@@ -230,7 +230,7 @@ public final class Mailbox {
 
     /// Divides a large message as its sender could have done, so that a turn need not take all of
     /// it.
-    private void offerInParts(Envelope envelope, PeerMessage.Updates updates) {
+    private void offerInPortions(Envelope envelope, PeerMessage.Updates updates) {
         var frames = updates.frames();
         var from = 0;
         var length = 0;
@@ -238,13 +238,14 @@ public final class Mailbox {
             length += frames.get(to - 1).bytes().length() + FRAME_OVERHEAD;
             var isLast = to == frames.size();
             if (isLast || length >= MessageQuota.LEAST) {
-                var part =
+                var portion =
                         new PeerMessage.Updates(
                                 updates.origin(),
                                 List.copyOf(frames.subList(from, to)),
                                 isLast && updates.end());
                 offer(
-                        new Input.Received(new Envelope(envelope.from(), envelope.cluster(), part)),
+                        new Input.Received(
+                                new Envelope(envelope.from(), envelope.cluster(), portion)),
                         length,
                         false);
                 from = to;

@@ -92,10 +92,10 @@ final class MemoryDisk implements Disk {
             for (var done = 0; done < length; ) {
                 var number = (int) ((at + done) / PAGE);
                 var from = (int) ((at + done) % PAGE);
-                var part = Math.min(PAGE - from, length - done);
+                var step = Math.min(PAGE - from, length - done);
                 var page = number < pages.size() ? pages.get(number) : null;
-                into.put(page == null ? new byte[part] : page, page == null ? 0 : from, part);
-                done += part;
+                into.put(page == null ? new byte[step] : page, page == null ? 0 : from, step);
+                done += step;
             }
             return length;
         }
@@ -105,7 +105,7 @@ final class MemoryDisk implements Disk {
             while (from.hasRemaining()) {
                 var number = (int) (position / PAGE);
                 var offset = (int) (position % PAGE);
-                var part = Math.min(PAGE - offset, from.remaining());
+                var step = Math.min(PAGE - offset, from.remaining());
                 while (pages.size() <= number) {
                     pages.add(null);
                 }
@@ -114,8 +114,8 @@ final class MemoryDisk implements Disk {
                     page = new byte[PAGE];
                     pages.set(number, page);
                 }
-                from.get(page, offset, part);
-                position += part;
+                from.get(page, offset, step);
+                position += step;
             }
             size = Math.max(size, position);
         }

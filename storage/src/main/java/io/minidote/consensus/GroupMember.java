@@ -19,11 +19,11 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// A member's part in one group. Every member learns the leader and the voters; a member with a
-/// seat also runs a [Participant].
+/// seat also runs a [GuardedRaft].
 final class GroupMember {
 
     private static final long PRESENCE_MILLIS = 400;
-    private static final long SILENCE_MILLIS = Participant.SILENCE_SECONDS * 1000L;
+    private static final long SILENCE_MILLIS = GuardedRaft.SILENCE_SECONDS * 1000L;
 
     /// The longest time for which the founder takes no proposals while it adds voters.
     private static final long FOUNDING_MILLIS = 10_000;
@@ -50,7 +50,7 @@ final class GroupMember {
     private Seats seats;
 
     private long seat = Presence.NO_SEAT;
-    private @Nullable Participant participant;
+    private @Nullable GuardedRaft participant;
     private @Nullable GroupStatus status;
     private List<String> unknownVoters = List.of();
     private boolean wasReady;
@@ -96,7 +96,7 @@ final class GroupMember {
     void propose(Bytes entry) throws IOException {
         if (participant != null) {
             participant.propose(entry);
-            settle(false);
+            reconcile(false);
         }
     }
 
@@ -115,7 +115,7 @@ final class GroupMember {
                     nextPresence = 0;
                 }
                 learn(presence.seats());
-                settle(!presence.equals(before));
+                reconcile(!presence.equals(before));
             }
             case GroupMessage.Raft raft -> {
                 if (!raft.to().replica().equals(self)) {
@@ -126,7 +126,7 @@ final class GroupMember {
                 }
                 if (participant != null && raft.to().number() == seat) {
                     participant.receive(raft);
-                    settle(false);
+                    reconcile(false);
                 }
             }
         }
@@ -141,7 +141,7 @@ final class GroupMember {
             participant.runTimers();
         }
         var own = present.get(self);
-        settle(now >= nextPresence || own == null || own.mayLead() != mayLead.getAsBoolean());
+        reconcile(now >= nextPresence || own == null || own.mayLead() != mayLead.getAsBoolean());
     }
 
     /// A founder that has lost its file must not found the group a second time.
@@ -160,7 +160,7 @@ final class GroupMember {
     private void start(SeatStore store) throws IOException {
         stop();
         seat = store.seat().number();
-        participant = new Participant(plan, options, store, random, host);
+        participant = new GuardedRaft(plan, options, store, random, host);
     }
 
     void stop() throws IOException {
@@ -177,7 +177,7 @@ final class GroupMember {
     }
 
     /// Draws the consequences of a call, if it has changed more than the log.
-    private void settle(boolean hasChanged) throws IOException {
+    private void reconcile(boolean hasChanged) throws IOException {
         var running = participant;
         if (hasChanged
                 || running != null

@@ -14,11 +14,11 @@ final class Checksums {
         return (int) crc.getValue();
     }
 
-    /// The checksum of all parts, one behind the other.
-    static int of(ByteBuffer... parts) {
+    /// The checksum of all buffers, one behind the other.
+    static int of(ByteBuffer... buffers) {
         var crc = new CRC32C();
-        for (var part : parts) {
-            crc.update(part);
+        for (var buffer : buffers) {
+            crc.update(buffer);
         }
         return (int) crc.getValue();
     }

@@ -96,20 +96,21 @@ public final class Inspection {
         }
         var offset = header.length();
         var index = header.firstIndex();
-        var reader = new GroupReader(file, header, WINDOW);
+        var reader = new FrameGroupReader(file, header, WINDOW);
         while (until.isEmpty() || index < until.getAsLong()) {
             var found = reader.at(offset, header.size());
             if (!isFrames(found)) {
                 // Nothing that was read before may hide what has been written since.
-                var remains = new GroupReader(file, header, WINDOW).remains(behind(found, offset));
-                reader = new GroupReader(file, header, WINDOW);
+                var remains =
+                        new FrameGroupReader(file, header, WINDOW).remains(behind(found, offset));
+                reader = new FrameGroupReader(file, header, WINDOW);
                 found = reader.at(offset, header.size());
                 if (!isFrames(found)) {
                     end(found, offset, remains, header, until.isEmpty());
                     return;
                 }
             }
-            var whole = (GroupReader.Found.Whole) found;
+            var whole = (FrameGroupReader.Found.Whole) found;
             group(whole, numbered, content);
             offset = whole.group().end();
             index += whole.group().frames();
@@ -117,18 +118,18 @@ public final class Inspection {
         line("  @%d end, %d bytes free", offset, header.size() - offset);
     }
 
-    private static boolean isFrames(GroupReader.Found found) {
-        return found instanceof GroupReader.Found.Whole whole
-                && whole.group().kind() == Group.Kind.FRAMES;
+    private static boolean isFrames(FrameGroupReader.Found found) {
+        return found instanceof FrameGroupReader.Found.Whole whole
+                && whole.group().kind() == FrameGroup.Kind.FRAMES;
     }
 
     /// The position after a group, or that of a mark, which the next group overwrites.
-    private static int behind(GroupReader.Found found, int offset) {
-        return found instanceof GroupReader.Found.Whole whole ? whole.group().end() : offset;
+    private static int behind(FrameGroupReader.Found found, int offset) {
+        return found instanceof FrameGroupReader.Found.Whole whole ? whole.group().end() : offset;
     }
 
     private void group(
-            GroupReader.Found.Whole whole,
+            FrameGroupReader.Found.Whole whole,
             List<ReplicaId> numbered,
             Function<Frame, String> content)
             throws IOException {
@@ -167,19 +168,19 @@ public final class Inspection {
     /// @param found the content at `offset`: a mark, or no complete group
     /// @param remains the bytes behind it, as read before
     private void end(
-            GroupReader.Found found,
+            FrameGroupReader.Found found,
             int offset,
-            GroupReader.Remains remains,
+            FrameGroupReader.Remains remains,
             SegmentHeader header,
             boolean last)
             throws IOException {
         var end = behind(found, offset);
-        if (found instanceof GroupReader.Found.Whole whole) {
-            var mark = whole.group().kind() == Group.Kind.OPENED ? "opened" : "closed";
+        if (found instanceof FrameGroupReader.Found.Whole whole) {
+            var mark = whole.group().kind() == FrameGroup.Kind.OPENED ? "opened" : "closed";
             line("  @%d %s here", offset, mark);
         }
         var why =
-                found instanceof GroupReader.Found.Broken(var broken)
+                found instanceof FrameGroupReader.Found.Broken(var broken)
                         ? broken
                         : "a group behind the end";
         if (remains.vouched() > end || !last) {

@@ -50,8 +50,8 @@ public final class OperationLog implements Closeable {
     /// Held while segments are deleted; taken before [#writing].
     private final Object pruning = new Object();
 
-    private final Origins origins;
-    private final GroupWriter writer;
+    private final OriginIndex origins;
+    private final FrameGroupWriter writer;
     private final Segments segments;
     private volatile Optional<IOException> failure = Optional.empty();
     private volatile long appended;
@@ -63,7 +63,7 @@ public final class OperationLog implements Closeable {
         this.disk = disk;
         this.options = options;
         this.origins = found.origins();
-        this.writer = new GroupWriter(origins, this::makeRoom);
+        this.writer = new FrameGroupWriter(origins, this::makeRoom);
         this.segments = new Segments(disk, options, origins, found.segments());
         this.appended = found.appended();
     }
@@ -157,7 +157,7 @@ public final class OperationLog implements Closeable {
             found.repair();
             origins.numberAsIn(segments.last());
         }
-        GroupWriter.mark(segments.last(), Group.Kind.OPENED, appended);
+        FrameGroupWriter.mark(segments.last(), FrameGroup.Kind.OPENED, appended);
         persisted = appended;
         if (fromIndex > appended) {
             adopt(fromIndex, clock);
@@ -218,7 +218,7 @@ public final class OperationLog implements Closeable {
 
     /// The maximum room that `frame` takes: see [#room].
     public static int cost(Frame frame) {
-        return frame.bytes().length() + GroupWriter.FRAME_OVERHEAD;
+        return frame.bytes().length() + FrameGroupWriter.FRAME_OVERHEAD;
     }
 
     /// The bytes of frames, by their [#cost], that can be appended even if the disk is full.
@@ -306,7 +306,7 @@ public final class OperationLog implements Closeable {
     /// Appends as many frames as fit into one group, from `frames[from]` on. Returns the position
     /// of the next one.
     private int appendGroup(List<Frame> frames, int from) throws IOException {
-        if (!GroupWriter.fits(frames.get(from), segments.last())) {
+        if (!FrameGroupWriter.fits(frames.get(from), segments.last())) {
             rollOver();
         }
         var first = appended;
@@ -587,7 +587,7 @@ public final class OperationLog implements Closeable {
         try {
             if (failure.isEmpty()) {
                 sync();
-                GroupWriter.mark(segments.last(), Group.Kind.CLOSED, appended);
+                FrameGroupWriter.mark(segments.last(), FrameGroup.Kind.CLOSED, appended);
             }
         } finally {
             closed = true;

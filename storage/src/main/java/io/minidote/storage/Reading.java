@@ -61,13 +61,13 @@ final class Reading {
         if (index.isEmpty()) {
             return true;
         }
-        var reader = new GroupReader(segment.file, segment.header, WINDOW);
+        var reader = new FrameGroupReader(segment.file, segment.header, WINDOW);
         var offset = index.offsetFor(counter);
         while (offset < limit) {
             switch (reader.at(offset, limit)) {
-                case GroupReader.Found.Broken(var why) ->
+                case FrameGroupReader.Found.Broken(var why) ->
                         throw new CorruptFile(segment.path, offset, why);
-                case GroupReader.Found.Whole whole -> {
+                case FrameGroupReader.Found.Whole whole -> {
                     if (!collect(segment, whole, index.number())) {
                         return false;
                     }
@@ -78,7 +78,7 @@ final class Reading {
         return true;
     }
 
-    private boolean collect(Segment segment, GroupReader.Found.Whole whole, int number)
+    private boolean collect(Segment segment, FrameGroupReader.Found.Whole whole, int number)
             throws CorruptFile {
         var cursor = new FrameCursor(whole.bytes(), whole.from(), whole.to());
         try {

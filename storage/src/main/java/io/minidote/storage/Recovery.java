@@ -18,10 +18,10 @@ final class Recovery {
 
     /// The state of the end of the last segment.
     ///
-    /// @param mark the kind of mark at its end, [Group.Kind#FRAMES] if there is none
+    /// @param mark the kind of mark at its end, [FrameGroup.Kind#FRAMES] if there is none
     /// @param vouched the furthest position that is known to be on disk
     /// @param lastByte the end of the bytes after the log that are not all zero
-    private record Tail(Group.Kind mark, int vouched, int lastByte) {}
+    private record Tail(FrameGroup.Kind mark, int vouched, int lastByte) {}
 
     private final Disk disk;
     private final long fromIndex;
@@ -29,9 +29,9 @@ final class Recovery {
     private final Progress progress;
 
     private final List<Segment> segments = new ArrayList<>();
-    private final Origins origins = new Origins();
+    private final OriginIndex origins = new OriginIndex();
     private long index;
-    private Tail tail = new Tail(Group.Kind.FRAMES, 0, 0);
+    private Tail tail = new Tail(FrameGroup.Kind.FRAMES, 0, 0);
 
     /// Bytes read so far.
     private long done;
@@ -71,7 +71,7 @@ final class Recovery {
         return segments;
     }
 
-    Origins origins() {
+    OriginIndex origins() {
         return origins;
     }
 
@@ -82,7 +82,7 @@ final class Recovery {
 
     /// Whether the log was closed properly.
     boolean stoppedCleanly() {
-        return tail.mark == Group.Kind.CLOSED && tail.lastByte <= segments.getLast().end;
+        return tail.mark == FrameGroup.Kind.CLOSED && tail.lastByte <= segments.getLast().end;
     }
 
     // ---- reading -------------------------------------------------------------------------------
@@ -161,14 +161,14 @@ final class Recovery {
     /// it must be there.
     private void readRolled(Segment segment, SegmentHeader next) throws IOException {
         var until = next.firstIndex() - (next.adopted() ? 1 : 0);
-        var reader = new GroupReader(segment.file, segment.header, WINDOW);
+        var reader = new FrameGroupReader(segment.file, segment.header, WINDOW);
         while (index < until) {
             switch (reader.at(segment.end, segment.header.size())) {
-                case GroupReader.Found.Whole whole
-                        when whole.group().kind() == Group.Kind.FRAMES
+                case FrameGroupReader.Found.Whole whole
+                        when whole.group().kind() == FrameGroup.Kind.FRAMES
                                 && whole.group().index() == index ->
                         replayGroup(segment, whole);
-                case GroupReader.Found.Whole whole ->
+                case FrameGroupReader.Found.Whole whole ->
                         throw new CorruptFile(
                                 segment.path,
                                 segment.end,
@@ -177,7 +177,7 @@ final class Recovery {
                                                 whole.group().kind(),
                                                 whole.group().index(),
                                                 index));
-                case GroupReader.Found.Broken(var why) ->
+                case FrameGroupReader.Found.Broken(var why) ->
                         throw new CorruptFile(
                                 segment.path,
                                 segment.end,
@@ -191,14 +191,14 @@ final class Recovery {
     }
 
     private void readLast(Segment segment) throws IOException {
-        var reader = new GroupReader(segment.file, segment.header, WINDOW);
+        var reader = new FrameGroupReader(segment.file, segment.header, WINDOW);
         var vouched = segment.header.length();
         while (true) {
             var found = reader.at(segment.end, segment.header.size());
             progress.at(done + segment.end, total);
-            if (found instanceof GroupReader.Found.Whole whole
+            if (found instanceof FrameGroupReader.Found.Whole whole
                     && whole.group().index() == index
-                    && whole.group().kind() == Group.Kind.FRAMES) {
+                    && whole.group().kind() == FrameGroup.Kind.FRAMES) {
                 vouched = Math.max(vouched, whole.group().synced());
                 replayGroup(segment, whole);
                 continue;
@@ -209,18 +209,20 @@ final class Recovery {
         }
     }
 
-    private Tail tail(Segment segment, GroupReader reader, GroupReader.Found found, int vouched)
+    private Tail tail(
+            Segment segment, FrameGroupReader reader, FrameGroupReader.Found found, int vouched)
             throws IOException {
         var mark =
-                found instanceof GroupReader.Found.Whole whole && whole.group().index() == index
+                found instanceof FrameGroupReader.Found.Whole whole
+                                && whole.group().index() == index
                         ? whole.group().kind()
-                        : Group.Kind.FRAMES;
-        if (mark == Group.Kind.FRAMES) {
+                        : FrameGroup.Kind.FRAMES;
+        if (mark == FrameGroup.Kind.FRAMES) {
             var remains = reader.remains(segment.end);
             refuseDamage(segment, found, remains);
             return new Tail(mark, vouched, remains.lastByte());
         }
-        var behind = segment.end + Group.HEADER;
+        var behind = segment.end + FrameGroup.HEADER;
         var remains = reader.remains(behind);
         refuseDamage(segment, found, remains);
         var lastByte = remains.lastByte() == behind ? segment.end : remains.lastByte();
@@ -230,11 +232,13 @@ final class Recovery {
     /// Refuses damage, unless a crash may have torn the end of the log: then no later group may
     /// know this position to be synced.
     private static void refuseDamage(
-            Segment segment, GroupReader.Found found, GroupReader.Remains remains)
+            Segment segment, FrameGroupReader.Found found, FrameGroupReader.Remains remains)
             throws CorruptFile {
         if (remains.vouched() > segment.end) {
             var why =
-                    found instanceof GroupReader.Found.Broken(var broken) ? broken : "the log ends";
+                    found instanceof FrameGroupReader.Found.Broken(var broken)
+                            ? broken
+                            : "the log ends";
             throw new CorruptFile(
                     segment.path,
                     segment.end,
@@ -243,7 +247,8 @@ final class Recovery {
         }
     }
 
-    private void replayGroup(Segment segment, GroupReader.Found.Whole whole) throws CorruptFile {
+    private void replayGroup(Segment segment, FrameGroupReader.Found.Whole whole)
+            throws CorruptFile {
         var group = whole.group();
         var cursor = new FrameCursor(whole.bytes(), whole.from(), whole.to());
         try {
@@ -310,17 +315,18 @@ final class Recovery {
     /// memory for written, so it may not be on disk. The data is read again for that, because
     /// wrongly read bytes must not be written.
     private static void rewrite(Segment segment, int from) throws IOException {
-        var reader = new GroupReader(segment.file, segment.header, WINDOW);
+        var reader = new FrameGroupReader(segment.file, segment.header, WINDOW);
         var at = from;
         while (at < segment.end) {
             switch (reader.at(at, segment.end)) {
-                case GroupReader.Found.Broken(var why) ->
+                case FrameGroupReader.Found.Broken(var why) ->
                         throw new CorruptFile(segment.path, at, why + "; it was just read, whole");
-                case GroupReader.Found.Whole whole -> {
+                case FrameGroupReader.Found.Whole whole -> {
                     var end = whole.group().end();
                     segment.file.write(
                             at,
-                            ByteBuffer.wrap(whole.bytes(), whole.from() - Group.HEADER, end - at));
+                            ByteBuffer.wrap(
+                                    whole.bytes(), whole.from() - FrameGroup.HEADER, end - at));
                     at = end;
                 }
             }
@@ -330,9 +336,9 @@ final class Recovery {
     private static void zero(Segment segment, int from, int to) throws IOException {
         var at = from;
         while (at < to) {
-            var part = ByteBuffer.allocate(Math.min(WINDOW, to - at));
-            segment.file.write(at, part);
-            at += part.limit();
+            var zeros = ByteBuffer.allocate(Math.min(WINDOW, to - at));
+            segment.file.write(at, zeros);
+            at += zeros.limit();
         }
     }
 }

@@ -65,7 +65,7 @@ final class Segment {
 
     /// Free bytes for groups. There is always room for a mark after them.
     int room() {
-        return header.size() - Group.HEADER - end;
+        return header.size() - FrameGroup.HEADER - end;
     }
 
     /// Syncs the file. The system reports a failed write to one sync only: another one at the same

@@ -147,10 +147,10 @@ record SegmentHeader(
     }
 
     private boolean isSound() {
-        return size % Group.ALIGNMENT == 0
+        return size % FrameGroup.ALIGNMENT == 0
                 && size <= LogOptions.MAX_SEGMENT_BYTES
-                && length % Group.ALIGNMENT == 0
-                && length <= size - Group.HEADER
+                && length % FrameGroup.ALIGNMENT == 0
+                && length <= size - FrameGroup.HEADER
                 && number > 0
                 && firstIndex >= 0;
     }

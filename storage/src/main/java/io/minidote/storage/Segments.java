@@ -24,12 +24,12 @@ final class Segments {
     private final boolean inPlace;
 
     private final LogOptions options;
-    private final Origins origins;
+    private final OriginIndex origins;
     private volatile List<Segment> all;
     private volatile Optional<DiskFile> spare = Optional.empty();
 
     /// @param found the open segments on the disk, the oldest first
-    Segments(Disk disk, LogOptions options, Origins origins, List<Segment> found) {
+    Segments(Disk disk, LogOptions options, OriginIndex origins, List<Segment> found) {
         this.disk = disk;
         inPlace = disk.overwritesInPlace();
         this.options = options;
@@ -187,7 +187,7 @@ final class Segments {
 
     private int spareRoom() {
         var headerBytes = 128 + origins.size() * (ReplicaId.MAX_NAME_LENGTH + 32);
-        return Math.max(0, options.segmentBytes() - headerBytes - Group.HEADER);
+        return Math.max(0, options.segmentBytes() - headerBytes - FrameGroup.HEADER);
     }
 
     /// Bytes that can be written over the zeros of a segment. Only file systems that need new room

@@ -55,14 +55,14 @@ final class Walk {
     /// Visits the frames of a segment. Returns whether to continue with the next one.
     private boolean visit(Segment segment) throws IOException {
         var limit = segment.readable;
-        var reader = new GroupReader(segment.file, segment.header, WINDOW);
+        var reader = new FrameGroupReader(segment.file, segment.header, WINDOW);
         var numbered = new ArrayList<ReplicaId>();
         segment.header.origins().forEach(origin -> numbered.add(origin.replica()));
         for (var offset = segment.header.length(); offset < limit; ) {
             switch (reader.at(offset, limit)) {
-                case GroupReader.Found.Broken(var why) ->
+                case FrameGroupReader.Found.Broken(var why) ->
                         throw new CorruptFile(segment.path, offset, why);
-                case GroupReader.Found.Whole whole -> {
+                case FrameGroupReader.Found.Whole whole -> {
                     var cursor = new FrameCursor(whole.bytes(), whole.from(), whole.to());
                     try {
                         while (cursor.next()) {

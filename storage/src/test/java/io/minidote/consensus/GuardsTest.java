@@ -26,7 +26,7 @@ class GuardsTest implements Group.Host {
     private static final Seat C = new Seat(new ReplicaId("c", 1), 2);
     private static final List<RaftEndpoint> ALL = List.of(A, B, C);
 
-    private final Map<Seat, Participant> running = new LinkedHashMap<>();
+    private final Map<Seat, GuardedRaft> running = new LinkedHashMap<>();
     private final ArrayDeque<GroupMessage.Raft> messages = new ArrayDeque<>();
     private long now;
 
@@ -92,10 +92,10 @@ class GuardsTest implements Group.Host {
                                 .build()));
     }
 
-    private Participant start(SeatStore store) {
+    private GuardedRaft start(SeatStore store) {
         var plan = new GroupPlan(Groups.GROUP, A.replica(), new TreeSet<>(), new TreeSet<>());
         var participant =
-                new Participant(plan, GroupOptions.of(List.of()), store, new Random(1), this);
+                new GuardedRaft(plan, GroupOptions.of(List.of()), store, new Random(1), this);
         running.put(store.seat(), participant);
         return participant;
     }
@@ -128,7 +128,7 @@ class GuardsTest implements Group.Host {
 
     private void run() {
         for (; now < 10_000; now += 10) {
-            running.values().forEach(Participant::runTimers);
+            running.values().forEach(GuardedRaft::runTimers);
             var message = messages.poll();
             if (message != null && running.containsKey(message.to())) {
                 running.get(message.to()).receive(message);

@@ -129,8 +129,8 @@ class DamageTest {
         append(log, frame(A, 1, 1, "kept"));
         var name = disk.list().getFirst();
         var end = dataEnd(name);
-        var header = new byte[Group.HEADER];
-        new Group(Group.Kind.FRAMES, end, Integer.MAX_VALUE, 0, Integer.MAX_VALUE, 0, 1)
+        var header = new byte[FrameGroup.HEADER];
+        new FrameGroup(FrameGroup.Kind.FRAMES, end, Integer.MAX_VALUE, 0, Integer.MAX_VALUE, 0, 1)
                 .encode(header, OPTIONS.salt(), 1);
         overwrite(name, end, header);
         assertThat(replay()).containsExactly(frame(A, 1, 1, "kept"));
@@ -144,12 +144,12 @@ class DamageTest {
         var end = dataEnd(name);
         try (var file = disk.open(name)) {
             var segment = SegmentHeader.read(file, name);
-            for (var length : List.of(segment.size() - end - Group.HEADER + 1, -1)) {
-                var header = new byte[Group.HEADER];
-                new Group(Group.Kind.FRAMES, end, length, 0, 1, 0, 1)
+            for (var length : List.of(segment.size() - end - FrameGroup.HEADER + 1, -1)) {
+                var header = new byte[FrameGroup.HEADER];
+                new FrameGroup(FrameGroup.Kind.FRAMES, end, length, 0, 1, 0, 1)
                         .encode(header, segment.salt(), segment.number());
                 assertThat(
-                                Group.decode(
+                                FrameGroup.decode(
                                         header,
                                         0,
                                         end,
@@ -166,9 +166,9 @@ class DamageTest {
     void aGroupOfALongerListThanItHoldsIsDamage() throws IOException {
         open().close();
         var name = disk.list().getFirst();
-        var group = new byte[Group.HEADER];
+        var group = new byte[FrameGroup.HEADER];
         var end = dataEnd(name);
-        new Group(Group.Kind.FRAMES, end, 0, 0, 1_000_000_000, 0, 0)
+        new FrameGroup(FrameGroup.Kind.FRAMES, end, 0, 0, 1_000_000_000, 0, 0)
                 .encode(group, OPTIONS.salt(), 1);
         overwrite(name, end, group);
         assertThatThrownBy(this::open).hasMessageContaining("0 frames in a group of 1000000000");
@@ -179,9 +179,10 @@ class DamageTest {
         var log = open();
         append(log, frame(A, 1, 1, "kept"));
         var name = disk.list().getFirst();
-        var forged = new byte[Group.HEADER];
-        var at = dataEnd(name) + Group.HEADER + 24;
-        new Group(Group.Kind.FRAMES, at, 0, 0, 0, at, 1).encode(forged, OPTIONS.salt() + 1, 1);
+        var forged = new byte[FrameGroup.HEADER];
+        var at = dataEnd(name) + FrameGroup.HEADER + 24;
+        new FrameGroup(FrameGroup.Kind.FRAMES, at, 0, 0, 0, at, 1)
+                .encode(forged, OPTIONS.salt() + 1, 1);
         var content = new byte[200];
         for (var i = 0; i < 8; i++) {
             System.arraycopy(forged, 0, content, i, forged.length);
@@ -256,11 +257,12 @@ class DamageTest {
     private int dataEnd(String name, int groups) throws IOException {
         try (var file = disk.open(name)) {
             var header = SegmentHeader.read(file, name);
-            var reader = new GroupReader(file, header, 1 << 20);
+            var reader = new FrameGroupReader(file, header, 1 << 20);
             var offset = header.length();
             for (var i = 0; i < groups; i++) {
-                if (!(reader.at(offset, header.size()) instanceof GroupReader.Found.Whole whole)
-                        || whole.group().kind() != Group.Kind.FRAMES) {
+                if (!(reader.at(offset, header.size())
+                                instanceof FrameGroupReader.Found.Whole whole)
+                        || whole.group().kind() != FrameGroup.Kind.FRAMES) {
                     break;
                 }
                 offset = whole.group().end();

@@ -182,7 +182,7 @@ class LogFuzzTest extends FuzzTarget {
             covered.writeRaw(Bytes.copyOf(segment, 0, 16));
             covered.writeRaw(Bytes.copyOf(segment, 20, length));
             bytes.putInt(16, Checksums.of(covered.toArray(), 0, covered.length()));
-            for (var at = length; groups && at >= 0 && at + Group.HEADER <= segment.length; ) {
+            for (var at = length; groups && at >= 0 && at + FrameGroup.HEADER <= segment.length; ) {
                 at = group(bytes, at);
             }
         }
@@ -190,15 +190,15 @@ class LogFuzzTest extends FuzzTarget {
         /// Where the next group begins; -1 if this is none.
         private static int group(ByteBuffer bytes, int at) {
             var payload = bytes.getInt(at + 12);
-            if (!Group.mayBeginAt(bytes.array(), at)
+            if (!FrameGroup.mayBeginAt(bytes.array(), at)
                     || payload < 0
-                    || payload > bytes.capacity() - at - Group.HEADER) {
+                    || payload > bytes.capacity() - at - FrameGroup.HEADER) {
                 return -1;
             }
-            var from = at + Group.HEADER;
-            var to = Math.min(bytes.capacity(), from + Group.padded(payload));
-            var header = new byte[Group.HEADER];
-            new Group(
+            var from = at + FrameGroup.HEADER;
+            var to = Math.min(bytes.capacity(), from + FrameGroup.padded(payload));
+            var header = new byte[FrameGroup.HEADER];
+            new FrameGroup(
                             kind(bytes.getInt(at)),
                             at,
                             payload,
@@ -211,8 +211,8 @@ class LogFuzzTest extends FuzzTarget {
             return to;
         }
 
-        private static Group.Kind kind(int magic) {
-            return Arrays.stream(Group.Kind.values())
+        private static FrameGroup.Kind kind(int magic) {
+            return Arrays.stream(FrameGroup.Kind.values())
                     .filter(kind -> kind.magic == magic)
                     .findFirst()
                     .orElseThrow();

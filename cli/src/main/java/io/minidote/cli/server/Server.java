@@ -301,7 +301,7 @@ public final class Server implements AutoCloseable {
                 .withTimeouts(
                         configuration.get(Setting.SESSION_TIMEOUT),
                         // The HTTP door gets the other half of the time for clients.
-                        Durations.part(configuration.get(Setting.SHUTDOWN_TIMEOUT), 2))
+                        Durations.fraction(configuration.get(Setting.SHUTDOWN_TIMEOUT), 2))
                 .withLimits(
                         new Limits(
                                 configuration.get(Setting.LIMIT_CLIENTS),

@@ -15,7 +15,7 @@ import java.util.TreeSet;
 /// inodes, and may be on the same machine. But the other members can tell. They know updates of
 /// this replica that the copy lacks, or different ones, or they hear the original. So a replica
 /// that starts with data issues nothing before each member has compared what it has of this replica
-/// ([io.minidote.membership.Runs]).
+/// ([io.minidote.membership.RunHistory]).
 ///
 /// It waits only briefly for unreachable members. A replica that is cut off must work on its own,
 /// and compares when they are back. It does wait briefly even if it hears none: after a power cut

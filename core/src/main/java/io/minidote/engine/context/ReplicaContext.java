@@ -28,7 +28,7 @@ import io.minidote.membership.JoinDecision;
 import io.minidote.membership.Membership;
 import io.minidote.membership.Release;
 import io.minidote.membership.RemovalDecision;
-import io.minidote.membership.Runs;
+import io.minidote.membership.RunHistory;
 import io.minidote.replica.Action;
 import io.minidote.replica.CallId;
 import io.minidote.replica.Faults;
@@ -409,8 +409,8 @@ public final class ReplicaContext {
     }
 
     /// This replica's own runs.
-    public Runs runs() {
-        return Runs.read(state.get(Runs.key(self)).value());
+    public RunHistory runs() {
+        return RunHistory.read(state.get(RunHistory.key(self)).value());
     }
 
     /// Ends this replica if a peer knows events of it that are missing here: the disk was restored

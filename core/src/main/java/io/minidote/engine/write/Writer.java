@@ -15,7 +15,7 @@ import io.minidote.engine.context.ReplicaContext;
 import io.minidote.execution.Expired;
 import io.minidote.execution.Surroundings;
 import io.minidote.execution.TransactionBuilder;
-import io.minidote.membership.Seat;
+import io.minidote.membership.Shareholder;
 import io.minidote.membership.Upgrade;
 import io.minidote.replica.CallId;
 import io.minidote.replica.Change;
@@ -97,7 +97,10 @@ public final class Writer {
     private List<Key<?, ?, ?>> unchanged = List.of();
 
     /// @param strong gives the path of strong keys, which is made later, because it uses the writer
-    public Writer(ReplicaContext context, Supplier<Seat> seat, Supplier<StrongPath> strong) {
+    public Writer(
+            ReplicaContext context,
+            Supplier<Shareholder> shareholder,
+            Supplier<StrongPath> strong) {
         this.context = context;
         this.strong = strong;
         limit = new FrameLimit(context);
@@ -105,7 +108,7 @@ public final class Writer {
                 new SharedTransaction(
                         context,
                         this,
-                        new Surroundings(context.watches::touched, seat, this::allowsParts));
+                        new Surroundings(context.watches::touched, shareholder, this::allowsParts));
         ids = new RequestIds(context, shared);
         evictor = new Evictor(context, this);
         parts = new PartsWriter(context, this, shared);

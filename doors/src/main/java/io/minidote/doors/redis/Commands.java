@@ -53,8 +53,8 @@ import io.minidote.doors.redis.data.zset.Geo;
 import io.minidote.doors.redis.data.zset.SortedSets;
 import io.minidote.doors.redis.export.Replication;
 import io.minidote.doors.redis.ingest.Ingest;
+import io.minidote.doors.redis.ingest.ItemCodec;
 import io.minidote.doors.redis.ingest.ItemSlots;
-import io.minidote.doors.redis.ingest.Items;
 import io.minidote.doors.redis.rdb.Item;
 import io.minidote.doors.redis.script.Functions;
 import io.minidote.doors.redis.script.Scripts;
@@ -134,6 +134,6 @@ public final class Commands {
 
     /// The reason why a node with this number of databases would skip an item of an import.
     public static Optional<String> obstacle(Item item, int databases) {
-        return Items.obstacle(item, TABLE, databases);
+        return ItemCodec.obstacle(item, TABLE, databases);
     }
 }

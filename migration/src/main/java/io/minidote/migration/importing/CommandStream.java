@@ -1,7 +1,7 @@
 package io.minidote.migration.importing;
 
 import io.minidote.client.RespConnection;
-import io.minidote.doors.redis.ingest.Items;
+import io.minidote.doors.redis.ingest.ItemCodec;
 import io.minidote.doors.redis.rdb.CommandReader;
 import io.minidote.doors.redis.rdb.Item;
 import java.io.IOException;
@@ -161,7 +161,7 @@ final class CommandStream {
                         Locale.ROOT,
                         "%s ran %s at offset %,d",
                         source,
-                        Items.name(item),
+                        ItemCodec.name(item),
                         before.offset());
         if (!mirrors) {
             commit();

@@ -1,7 +1,7 @@
 package io.minidote.migration.importing;
 
 import io.minidote.doors.redis.Commands;
-import io.minidote.doors.redis.ingest.Items;
+import io.minidote.doors.redis.ingest.ItemCodec;
 import io.minidote.doors.redis.rdb.Item;
 import io.minidote.migration.load.NeededRoom;
 import io.minidote.migration.load.Progress;
@@ -51,7 +51,7 @@ final class DryRun implements Import {
             needed.get(shard).add(item);
         } else if (!item.continues() || item.database() < databases) {
             skipped++;
-            progress.note("would skip %s: %s", Items.name(item), obstacle.get());
+            progress.note("would skip %s: %s", ItemCodec.name(item), obstacle.get());
         }
     }
 

@@ -1,7 +1,7 @@
 package io.minidote.migration.importing;
 
 import io.minidote.base.Bytes;
-import io.minidote.doors.redis.ingest.Items;
+import io.minidote.doors.redis.ingest.ItemCodec;
 import io.minidote.doors.redis.rdb.Item;
 import java.nio.charset.StandardCharsets;
 
@@ -19,6 +19,6 @@ record KeyName(long database, Bytes key) {
 
     @Override
     public String toString() {
-        return Items.name(Item.skipped(database, key, ""));
+        return ItemCodec.name(Item.skipped(database, key, ""));
     }
 }

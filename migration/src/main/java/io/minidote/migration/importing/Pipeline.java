@@ -4,7 +4,7 @@ import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
 import io.minidote.client.Reply;
 import io.minidote.doors.redis.ingest.Ingest;
-import io.minidote.doors.redis.ingest.Items;
+import io.minidote.doors.redis.ingest.ItemCodec;
 import io.minidote.doors.redis.rdb.Item;
 import io.minidote.migration.load.Capacity;
 import io.minidote.migration.load.Progress;
@@ -87,7 +87,7 @@ final class Pipeline {
     void add(Item item, long itemWeight) {
         first = first == null ? item : first;
         weight += itemWeight;
-        Items.write(item, batch);
+        ItemCodec.write(item, batch);
     }
 
     /// Sends the waiting items as one transaction.
@@ -189,7 +189,7 @@ final class Pipeline {
                             .formatted(
                                     sent.first() == null
                                             ? "the next item"
-                                            : Items.name(sent.first()),
+                                            : ItemCodec.name(sent.first()),
                                     error,
                                     node.shard().place(),
                                     RESUME));

@@ -8,7 +8,7 @@ import java.util.Optional;
 /// tenth of a second. So the line stays full, and an urgent message finds little before it in the
 /// buffers of sockets and routers.
 ///
-/// The sender puts probes between its frames, and the receiver answers each with a receipt. The
+/// The sender puts pings between its frames, and the receiver answers each with a receipt. The
 /// shortest round trip is that of the empty line; the rest of a round trip was spent in buffers.
 ///
 /// All times are values of [System#nanoTime].
@@ -27,8 +27,8 @@ final class FlowWindow {
     private static final long MOST = 256 << 20;
     private static final int LEAST_STEP = 2 << 10;
 
-    /// A peer that answers none of this many probes gets no more.
-    private static final int MOST_PROBES = 4096;
+    /// A peer that answers none of this many pings gets no more.
+    private static final int MOST_PINGS = 4096;
 
     /// A new connection measures this many round trips at once.
     private static final int FIRST_SAMPLES = 4;
@@ -48,15 +48,15 @@ final class FlowWindow {
     private static final long SLOW_FOR = 60 * SECOND;
 
     /// @param position the bytes sent before it
-    private record Probe(long position, long inFlight, long sentAt) {}
+    private record Sent(long position, long inFlight, long sentAt) {}
 
-    private final ArrayDeque<Probe> probes = new ArrayDeque<>();
+    private final ArrayDeque<Sent> pings = new ArrayDeque<>();
 
     private long window = INITIAL;
     private long sent;
-    private long probed;
+    private long pinged;
     private long received;
-    private long probedAt;
+    private long pingedAt;
     private long fullAt;
 
     private long samples;
@@ -79,7 +79,7 @@ final class FlowWindow {
     private long slowUntil;
 
     FlowWindow(long now) {
-        probedAt = now;
+        pingedAt = now;
         fullAt = now - 1;
         measuredFrom = now;
         fluentAt = now;
@@ -100,39 +100,39 @@ final class FlowWindow {
         return sent - received < 2 * window + INITIAL;
     }
 
-    /// The bytes between two probes: what the line carries in a quarter of [#SLACK].
+    /// The bytes between two pings: what the line carries in a quarter of [#SLACK].
     synchronized int step() {
         return (int) Math.max(LEAST_STEP, window * (SLACK / 4) / (shortest + SLACK));
     }
 
-    synchronized boolean wantsProbe(long now) {
-        return probes.isEmpty() && (samples < FIRST_SAMPLES || now - probedAt >= SECOND)
-                || sent - probed >= step() && probes.size() < MOST_PROBES;
+    synchronized boolean wantsPing(long now) {
+        return pings.isEmpty() && (samples < FIRST_SAMPLES || now - pingedAt >= SECOND)
+                || sent - pinged >= step() && pings.size() < MOST_PINGS;
     }
 
-    /// A probe is about to be sent.
-    synchronized void probing(long now) {
-        probes.add(new Probe(sent, sent - received, now));
-        probed = sent;
-        probedAt = now;
+    /// A ping is about to be sent.
+    synchronized void pinging(long now) {
+        pings.add(new Sent(sent, sent - received, now));
+        pinged = sent;
+        pingedAt = now;
     }
 
-    /// The receipt for the oldest probe has arrived.
+    /// The receipt for the oldest ping has arrived.
     ///
     /// @return whether the sender may have been waiting for it
     synchronized boolean receipt(long now) {
-        var probe = probes.poll();
-        if (probe == null) {
+        var ping = pings.poll();
+        if (ping == null) {
             return false;
         }
         var wasFull = !hasRoom();
-        var confirmed = probe.position() - received;
-        var roundTrip = Math.max(1, now - probe.sentAt());
-        received = probe.position();
-        sample(roundTrip, probe.inFlight());
-        var isLimit = wasFull || fullAt - probe.sentAt() >= 0;
+        var confirmed = ping.position() - received;
+        var roundTrip = Math.max(1, now - ping.sentAt());
+        received = ping.position();
+        sample(roundTrip, ping.inFlight());
+        var isLimit = wasFull || fullAt - ping.sentAt() >= 0;
         var isCalm = roundTrip - shortest < SLACK / 2;
-        var rate = (double) probe.inFlight() / roundTrip;
+        var rate = (double) ping.inFlight() / roundTrip;
         if (isLimit) {
             var fitting = isCalm ? MOST : (long) (rate * (shortest + SLACK));
             window = Math.clamp(fitting, window - confirmed, window + confirmed);

@@ -256,9 +256,9 @@ final class Inbound {
                     LinkFrame.Known _,
                     LinkFrame.Beat _,
                     LinkFrame.Messages _,
-                    LinkFrame.Part _,
+                    LinkFrame.PlainPiece _,
                     LinkFrame.Piece _,
-                    LinkFrame.Probe _,
+                    LinkFrame.Ping _,
                     LinkFrame.Receipt _,
                     LinkFrame.Packed _ ->
                     throw new Refused("expected a hello as the first frame, found another");
@@ -308,12 +308,12 @@ final class Inbound {
                 messages.forEach(message -> hand(from, message, receiver));
                 receiver.flush();
             }
-            case LinkFrame.Part(var piece, var last) ->
+            case LinkFrame.PlainPiece(var piece, var last) ->
                     keep(from, new LinkFrame.Piece(Priority.BULK, piece, last), receiver);
             case LinkFrame.Piece piece when isExtended -> keep(from, piece, receiver);
-            case LinkFrame.Probe(var wantsPacked) when isExtended ->
+            case LinkFrame.Ping(var wantsPacked) when isExtended ->
                     confirm(wantsPacked && acceptPacked());
-            case LinkFrame.Piece _, LinkFrame.Probe _ ->
+            case LinkFrame.Piece _, LinkFrame.Ping _ ->
                     throw new Refused("it sends extended frames, which its hello did not announce");
             case LinkFrame.Packed _ -> throw new Refused("its frame is compressed twice");
         }

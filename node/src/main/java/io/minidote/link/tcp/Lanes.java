@@ -114,7 +114,7 @@ final class Lanes {
         return Optional.of(
                 interleaves
                         ? new LinkFrame.Piece(lane, piece, isLast)
-                        : new LinkFrame.Part(piece, isLast));
+                        : new LinkFrame.PlainPiece(piece, isLast));
     }
 
     /// Waits for a message that [#next] may choose, or for a nudge.

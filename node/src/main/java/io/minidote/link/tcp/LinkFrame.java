@@ -15,7 +15,7 @@ import java.util.function.Supplier;
 /// A unit of data on a connection between two nodes. The first frame is a [Hello], and is answered
 /// by a [Welcome] or a [Refusal]; everything else goes the way of the hello, except a [Receipt].
 ///
-/// [Piece], [Probe], [Receipt] and [Packed] are the *extended frames*. They are sent only between
+/// [Piece], [Ping], [Receipt] and [Packed] are the *extended frames*. They are sent only between
 /// nodes whose introductions show that they read them.
 ///
 /// On the wire: the [Seal] of what follows it (four bytes), the kind (one byte), the content. The
@@ -44,7 +44,7 @@ public sealed interface LinkFrame {
     /// What a frame has besides its content.
     int ENVELOPE = 5;
 
-    /// How much of a message fits into one part: what is left beside the envelope and `last`.
+    /// How much of a message fits into one piece: what is left beside the envelope and `last`.
     int MAX_PIECE = MAX_BYTES - ENVELOPE - 1;
 
     /// The lanes by the numbers that are written for them.
@@ -86,17 +86,18 @@ public sealed interface LinkFrame {
 
     /// A piece of a message that is larger than a frame; the pieces come one after the other, with
     /// nothing but beats between them.
-    record Part(Bytes piece, boolean last) implements LinkFrame {}
+    record PlainPiece(Bytes piece, boolean last) implements LinkFrame {}
 
-    /// Like a [Part], but pieces and messages of other lanes may come between those of one message.
+    /// Like a [PlainPiece], but pieces and messages of other lanes may come between those of one
+    /// message.
     record Piece(Priority lane, Bytes piece, boolean last) implements LinkFrame {}
 
     /// Asks for a [Receipt].
     ///
     /// @param wantsPacked whether the sender would like to compress
-    record Probe(boolean wantsPacked) implements LinkFrame {}
+    record Ping(boolean wantsPacked) implements LinkFrame {}
 
-    /// Answers a [Probe]: everything before it has been read.
+    /// Answers a [Ping]: everything before it has been read.
     ///
     /// @param acceptsPacked whether compression was asked for, and is possible
     record Receipt(boolean acceptsPacked) implements LinkFrame {}
@@ -142,7 +143,7 @@ public sealed interface LinkFrame {
                 out.writeVarint(messages.size());
                 messages.forEach(out::writeBytes);
             }
-            case Part(var piece, var last) -> {
+            case PlainPiece(var piece, var last) -> {
                 out.writeByte(4);
                 out.writeBoolean(last);
                 out.writeRaw(piece);
@@ -153,7 +154,7 @@ public sealed interface LinkFrame {
                 out.writeBoolean(last);
                 out.writeRaw(piece);
             }
-            case Probe(var wantsPacked) -> {
+            case Ping(var wantsPacked) -> {
                 out.writeByte(9);
                 out.writeBoolean(wantsPacked);
             }
@@ -208,7 +209,7 @@ public sealed interface LinkFrame {
             case 3 -> readMessages(in);
             case 4 -> {
                 var last = in.readBoolean();
-                yield new Part(in.readRaw(in.remaining()), last);
+                yield new PlainPiece(in.readRaw(in.remaining()), last);
             }
             case 5 -> readVersioned(in, () -> new Welcome(readIntroduction(in)));
             case 6 -> new Refusal(readVersion(in), readWhy(in));
@@ -218,7 +219,7 @@ public sealed interface LinkFrame {
                 var last = in.readBoolean();
                 yield new Piece(lane, in.readRaw(in.remaining()), last);
             }
-            case 9 -> new Probe(in.readBoolean());
+            case 9 -> new Ping(in.readBoolean());
             case 10 -> new Receipt(in.readBoolean());
             case 11 -> {
                 var length = (int) in.readVarint(MAX_BYTES, "the length of a frame");

@@ -120,9 +120,9 @@ final class PeerClient extends TcpClient implements TlsSockets.Listener {
                 case LinkFrame.Hello _,
                         LinkFrame.Beat _,
                         LinkFrame.Messages _,
-                        LinkFrame.Part _,
+                        LinkFrame.PlainPiece _,
                         LinkFrame.Piece _,
-                        LinkFrame.Probe _,
+                        LinkFrame.Ping _,
                         LinkFrame.Receipt _,
                         LinkFrame.Packed _,
                         LinkFrame.Known _ ->

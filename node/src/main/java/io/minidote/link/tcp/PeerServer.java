@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 
 /// Listens for peers, and refuses strangers.
 ///
-/// Connections are used one way: except for the answers to a hello and to probes, incoming
+/// Connections are used one way: except for the answers to a hello and to pings, incoming
 /// connections are only read. So a stranger cannot take the place of a peer by giving its address.
 /// The thread that accepts connections reads nothing, so a silent caller can't block it.
 final class PeerServer extends TcpServer {

@@ -42,7 +42,7 @@ final class Transmitter implements AutoCloseable {
     /// The time from which on the limited rate allows the next frame.
     private long freeAt = System.nanoTime();
 
-    /// Whether the latest probe asked for compression.
+    /// Whether the latest ping asked for compression.
     private boolean hasAsked;
 
     private volatile boolean isAccepted;
@@ -74,7 +74,7 @@ final class Transmitter implements AutoCloseable {
     boolean transmit(long nanos) throws Exception {
         var now = System.nanoTime();
         if (isExtended) {
-            probeIfDue(now);
+            pingIfDue(now);
         }
         var early = options.maxRate().isLimited() ? freeAt - now : 0;
         var room = room(early);
@@ -94,19 +94,19 @@ final class Transmitter implements AutoCloseable {
             }
             case LinkFrame.Piece(_, var piece, var last) ->
                     send(frame.get(), last ? 1 : 0, piece.length());
-            case LinkFrame.Part(var piece, var last) ->
+            case LinkFrame.PlainPiece(var piece, var last) ->
                     send(frame.get(), last ? 1 : 0, piece.length());
             default -> throw new IllegalStateException("no frame of messages: " + frame.get());
         }
         return true;
     }
 
-    private void probeIfDue(long now) throws Exception {
+    private void pingIfDue(long now) throws Exception {
         var asks = pays(now) && Zstd.isAvailable();
-        if (window.wantsProbe(now) || asks != hasAsked) {
+        if (window.wantsPing(now) || asks != hasAsked) {
             hasAsked = asks;
-            window.probing(System.nanoTime());
-            say(new LinkFrame.Probe(asks), 1);
+            window.pinging(System.nanoTime());
+            say(new LinkFrame.Ping(asks), 1);
         }
     }
 

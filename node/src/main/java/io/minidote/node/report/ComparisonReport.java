@@ -62,25 +62,25 @@ public record ComparisonReport(Status status) {
     }
 
     private String summary(Findings findings) {
-        var parts = new ArrayList<String>();
+        var clauses = new ArrayList<String>();
         var differing = findings.differences().size();
         if (differing == 0) {
-            parts.add(agree(findings) ? AGREE : "no difference");
+            clauses.add(agree(findings) ? AGREE : "no difference");
         } else {
-            parts.add(
+            clauses.add(
                     "DIFFERENT DATA at "
                             + (findings.hasMore() ? "more than " : "")
                             + keys(differing));
-            parts.add(remedy(findings));
+            clauses.add(remedy(findings));
         }
-        parts.add(keys(findings.keys()) + " compared");
+        clauses.add(keys(findings.keys()) + " compared");
         if (findings.skipped() > 0) {
-            parts.add(keys(findings.skipped()) + " changed too often to be compared");
+            clauses.add(keys(findings.skipped()) + " changed too often to be compared");
         }
         if (!absent(findings).isEmpty()) {
-            parts.add("not compared: " + StatusReport.names(absent(findings)));
+            clauses.add("not compared: " + StatusReport.names(absent(findings)));
         }
-        return String.join("; ", parts);
+        return String.join("; ", clauses);
     }
 
     private static String keys(long count) {

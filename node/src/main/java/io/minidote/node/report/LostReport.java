@@ -35,7 +35,7 @@ public record LostReport(Status.Lost lost) {
         var values = new LinkedHashMap<String, Object>();
         values.put("count", lost.count());
         values.put("latest", lost.latest().stream().map(LostReport::values).toList());
-        return JsonText.write(values);
+        return ReportJson.write(values);
     }
 
     private static SequencedMap<String, Object> values(LostWrite write) {

@@ -309,14 +309,14 @@ public record StatusReport(
     }
 
     public String json() {
-        return JsonText.write(values());
+        return ReportJson.write(values());
     }
 
     public String membersJson() {
         var values = new LinkedHashMap<String, Object>();
         values.put("cluster", identity().get("cluster"));
         values.put("members", cluster().members());
-        return JsonText.write(values);
+        return ReportJson.write(values);
     }
 
     /// A section of INFO: one line for each value, those of a group with its name before theirs.

@@ -56,8 +56,8 @@ class FlowWindowTest {
         }
 
         private void probe() {
-            if (window.wantsProbe(now)) {
-                window.probing(now);
+            if (window.wantsPing(now)) {
+                window.pinging(now);
                 var millis = roundTripMillis + chance.nextInt(jitterMillis + 1);
                 receipts.add(freeAt + millis * MILLI);
             }

@@ -122,7 +122,7 @@ class JGroupsLinkTest extends DiscoveryContract {
     void aMessageInPartsIsKeptOnlyUpToTheCap() throws Exception {
         var atB = new Recorder();
         var b = start("b", atB, "a");
-        var part = framed(new LinkFrame.Part(filled(LinkFrame.MAX_PIECE), false));
+        var part = framed(new LinkFrame.PlainPiece(filled(LinkFrame.MAX_PIECE), false));
         var frames = new ArrayList<byte[]>();
         frames.add(framed(hello("a", "b")));
         for (var bytes = 0; bytes <= MAX_MESSAGE; bytes += LinkFrame.MAX_PIECE) {
@@ -166,12 +166,12 @@ class JGroupsLinkTest extends DiscoveryContract {
                 var kinds = new ArrayList<String>();
                 var frame = read(caller);
                 for (;
-                        !(frame instanceof LinkFrame.Part(_, var last) && last);
+                        !(frame instanceof LinkFrame.PlainPiece(_, var last) && last);
                         frame = read(caller)) {
                     kinds.add(frame.getClass().getSimpleName());
                 }
                 kinds.removeIf("Beat"::equals);
-                assertThat(kinds).containsExactly("Messages", "Part", "Part");
+                assertThat(kinds).containsExactly("Messages", "PlainPiece", "PlainPiece");
             }
         }
     }
@@ -184,7 +184,7 @@ class JGroupsLinkTest extends DiscoveryContract {
                 framed(
                         new LinkFrame.Hello(
                                 new Introduction(Introduction.extended(1), 0, address("a")), "b"));
-        var asks = framed(new LinkFrame.Probe(true));
+        var asks = framed(new LinkFrame.Ping(true));
         var good = new LinkFrame.Messages(List.of(Bytes.of("good"))).encode(0);
         var packed = packed(good);
 

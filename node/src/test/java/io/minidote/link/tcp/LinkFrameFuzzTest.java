@@ -45,9 +45,9 @@ class LinkFrameFuzzTest extends FuzzTarget {
             case LinkFrame.Foreign _,
                     LinkFrame.Beat _,
                     LinkFrame.Messages _,
-                    LinkFrame.Part _,
+                    LinkFrame.PlainPiece _,
                     LinkFrame.Piece _,
-                    LinkFrame.Probe _,
+                    LinkFrame.Ping _,
                     LinkFrame.Receipt _,
                     LinkFrame.Packed _ -> {}
         }
@@ -69,7 +69,7 @@ class LinkFrameFuzzTest extends FuzzTarget {
         seeds.put(
                 "two-messages",
                 bytes(new LinkFrame.Messages(List.of(Bytes.of("one"), Bytes.EMPTY))));
-        seeds.put("last-part", bytes(new LinkFrame.Part(Bytes.of("piece"), true)));
+        seeds.put("last-part", bytes(new LinkFrame.PlainPiece(Bytes.of("piece"), true)));
         seeds.put("count-of-4-billion-messages", new byte[] {3, -1, -1, -1, -1, 15});
         return seeds;
     }

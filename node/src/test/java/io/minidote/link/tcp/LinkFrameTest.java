@@ -31,8 +31,8 @@ class LinkFrameTest {
         VERSION_3.put(
                 "1136f0f00302036f6e6500",
                 new LinkFrame.Messages(List.of(Bytes.of("one"), Bytes.EMPTY)));
-        VERSION_3.put("1775d4ec04007069656365", new LinkFrame.Part(Bytes.of("piece"), false));
-        VERSION_3.put("f845bff504017069656365", new LinkFrame.Part(Bytes.of("piece"), true));
+        VERSION_3.put("1775d4ec04007069656365", new LinkFrame.PlainPiece(Bytes.of("piece"), false));
+        VERSION_3.put("f845bff504017069656365", new LinkFrame.PlainPiece(Bytes.of("piece"), true));
         VERSION_3.put(
                 "f145de0c054d494e49444f54450003010203040506070800000000000000c10161033a3a31f93c",
                 new LinkFrame.Welcome(A));
@@ -59,7 +59,7 @@ class LinkFrameTest {
                                 new LinkFrame.Piece(Priority.URGENT, Bytes.of("piece"), false),
                         "0802017069656365",
                                 new LinkFrame.Piece(Priority.BULK, Bytes.of("piece"), true),
-                        "0901", new LinkFrame.Probe(true),
+                        "0901", new LinkFrame.Ping(true),
                         "0a00", new LinkFrame.Receipt(false),
                         "0bac027a", new LinkFrame.Packed(300, Bytes.of("z")))
                 .forEach((hex, frame) -> {

@@ -1,9 +1,9 @@
 package io.minidote.sim;
 
 import io.minidote.base.Invariant;
+import io.minidote.broadcast.ExchangeLimits;
 import io.minidote.broadcast.Frame;
 import io.minidote.broadcast.Head;
-import io.minidote.broadcast.Limits;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.codec.StateChunks;
@@ -57,8 +57,8 @@ final class RunningNode {
     /// Probability of a request for the status after a step, in percent.
     private static final int PROBES = 20;
 
-    private static final Limits LIMITS =
-            new Limits(
+    private static final ExchangeLimits LIMITS =
+            new ExchangeLimits(
                     2_048,
                     2_048,
                     6_000,

@@ -77,7 +77,7 @@ class FaultyMemberTest {
                             sums.round(),
                             sums.range(),
                             sums.keys(),
-                            Collections.nCopies(sums.parts().size(), 0L));
+                            Collections.nCopies(sums.subranges().size(), 0L));
             return new Input.Hashed(
                     new HashJob.Result(
                             result.coordinator(), result.ask(), empty, result.skipped()));

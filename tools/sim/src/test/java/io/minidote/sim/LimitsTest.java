@@ -2,7 +2,7 @@ package io.minidote.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.minidote.membership.Seat;
+import io.minidote.membership.Shareholder;
 import io.minidote.replica.Input;
 import io.minidote.replica.Writing;
 import java.lang.reflect.Proxy;
@@ -16,8 +16,8 @@ class LimitsTest {
         return SimulationOptions.of(Simulation.PACED_FROM + 1 + number * Simulation.LIMIT_EVERY);
     }
 
-    /// Replicas whose requests get a wrong seat.
-    private static Subject.Maker seated(UnaryOperator<Seat> wrong) {
+    /// Replicas whose requests get a wrong shareholder.
+    private static Subject.Maker seated(UnaryOperator<Shareholder> wrong) {
         return BrokenReplicas.breaking(real ->
                 new BrokenReplicas.Broken(real) {
                     @Override
@@ -40,14 +40,16 @@ class LimitsTest {
                 });
     }
 
-    private static Writing seated(Writing writing, UnaryOperator<Seat> wrong) {
+    private static Writing seated(Writing writing, UnaryOperator<Shareholder> wrong) {
         return (Writing)
                 Proxy.newProxyInstance(
                         Writing.class.getClassLoader(),
                         new Class<?>[] {Writing.class},
                         (_, method, arguments) -> {
                             var result = method.invoke(writing, arguments);
-                            return result instanceof Seat seat ? wrong.apply(seat) : result;
+                            return result instanceof Shareholder shareholder
+                                    ? wrong.apply(shareholder)
+                                    : result;
                         });
     }
 
@@ -56,7 +58,10 @@ class LimitsTest {
     void aReplicaThatAllowsTheWholeRemainderIsNoticed() {
         BrokenReplicas.checker("within the limit")
                 .in(LimitsTest::options)
-                .notices(seated(seat -> new Seat(seat.self(), Set.of(seat.self()), true)));
+                .notices(
+                        seated(shareholder ->
+                                new Shareholder(
+                                        shareholder.self(), Set.of(shareholder.self()), true)));
     }
 
     @Test

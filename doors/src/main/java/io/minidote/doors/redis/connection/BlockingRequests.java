@@ -5,9 +5,9 @@ import io.minidote.base.Decoded;
 import io.minidote.clock.VectorClock;
 import io.minidote.codec.SessionToken;
 import io.minidote.doors.redis.client.Client;
+import io.minidote.doors.redis.client.ClientSession;
 import io.minidote.doors.redis.client.Pending;
 import io.minidote.doors.redis.client.ReplyQueue;
-import io.minidote.doors.redis.client.Session;
 import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.protocol.Answer;
@@ -48,7 +48,7 @@ public final class BlockingRequests {
 
     private final Client client;
     private final ReplyQueue replyQueue;
-    private final Session session;
+    private final ClientSession session;
     private final Exports exports;
 
     /// The request at hand, if CLIENT UNBLOCK can end it.
@@ -57,7 +57,7 @@ public final class BlockingRequests {
     /// The latest answer to [#count].
     private volatile Optional<Response> counted = Optional.empty();
 
-    BlockingRequests(Client client, ReplyQueue replyQueue, Session session, Exports exports) {
+    BlockingRequests(Client client, ReplyQueue replyQueue, ClientSession session, Exports exports) {
         this.client = client;
         this.replyQueue = replyQueue;
         this.session = session;

@@ -3,9 +3,9 @@ package io.minidote.doors.redis.connection;
 import io.minidote.clock.HybridTime;
 import io.minidote.doors.redis.access.RequestSlots;
 import io.minidote.doors.redis.client.Client;
+import io.minidote.doors.redis.client.ClientSession;
 import io.minidote.doors.redis.client.RedisRoute;
 import io.minidote.doors.redis.client.ReplyQueue;
-import io.minidote.doors.redis.client.Session;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.command.Request;
@@ -31,7 +31,7 @@ public final class ClientTransaction {
 
     private final Client client;
     private final ReplyQueue replyQueue;
-    private final Session session;
+    private final ClientSession session;
     private final Updates updates;
     private final Tracking tracking;
     private final BlockingRequests blockingRequests;
@@ -56,7 +56,7 @@ public final class ClientTransaction {
     ClientTransaction(
             Client client,
             ReplyQueue replyQueue,
-            Session session,
+            ClientSession session,
             Updates updates,
             Tracking tracking,
             BlockingRequests blockingRequests,

@@ -3,13 +3,13 @@ package io.minidote.doors.redis.connection;
 import io.minidote.doors.heap.OutputBudget;
 import io.minidote.doors.redis.access.Login;
 import io.minidote.doors.redis.client.Client;
+import io.minidote.doors.redis.client.ClientSession;
 import io.minidote.doors.redis.client.Connected;
 import io.minidote.doors.redis.client.DoorContext;
 import io.minidote.doors.redis.client.Incoming;
 import io.minidote.doors.redis.client.Outgoing;
 import io.minidote.doors.redis.client.ReplyMode;
 import io.minidote.doors.redis.client.ReplyQueue;
-import io.minidote.doors.redis.client.Session;
 import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.protocol.RequestDecoder;
@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// Its parts do the rest, and none of them knows the connection. [Incoming] holds the requests, and
 /// [CommandDispatcher] begins them. [Updates] passes them to the writer, with the clock of
-/// [Session]. [ReplyQueue] keeps the order of the replies, and [Outgoing] writes them.
+/// [ClientSession]. [ReplyQueue] keeps the order of the replies, and [Outgoing] writes them.
 /// [ClientTransaction] handles MULTI, [BlockingRequests] handles WAIT and its like.
 ///
 /// All of them run on the connection's event loop. Another thread may only hand over a reply and
@@ -59,7 +59,7 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Co
     private final Exports exports;
     private final Outgoing outgoing;
     private final ReplyQueue replyQueue;
-    private final Session session;
+    private final ClientSession session;
     private final BlockingRequests blockingRequests;
     private final ClientTransaction transaction;
     private final ClientSubscriptions subscriptions;
@@ -89,7 +89,7 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Co
         incoming = new Incoming(decoder);
         replyQueue = new ReplyQueue(client, channel);
         outgoing = replyQueue.outgoing();
-        session = new Session(door.replica());
+        session = new ClientSession(door.replica());
         updates = new Updates(client, incoming, replyQueue, session, flushUpdates);
         tracking = new Tracking(client, replyQueue);
         exports = new Exports(client);
@@ -154,7 +154,7 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Co
         return exports;
     }
 
-    public Session session() {
+    public ClientSession session() {
         return session;
     }
 

@@ -1,7 +1,7 @@
 package io.minidote.doors.redis.connection;
 
 import io.minidote.base.Bytes;
-import io.minidote.broadcast.Limits;
+import io.minidote.broadcast.ExchangeLimits;
 import io.minidote.codec.ClockText;
 import io.minidote.crdt.BoundedCounter;
 import io.minidote.crdt.Crdt;
@@ -48,7 +48,7 @@ public final class Exports {
     private static final int HEADER_BYTES = 512;
 
     /// The limit of a member that has not announced its own.
-    private static final int EARLIER_TRANSACTION = Limits.DEFAULT.earlierTransactionBytes();
+    private static final int EARLIER_TRANSACTION = ExchangeLimits.DEFAULT.earlierTransactionBytes();
 
     /// The number of keys that are read at a time.
     private static final int STEP = 64;

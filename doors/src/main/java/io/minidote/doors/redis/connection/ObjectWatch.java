@@ -7,9 +7,9 @@ import io.minidote.codec.ClockText;
 import io.minidote.codec.SessionToken;
 import io.minidote.doors.redis.access.Login;
 import io.minidote.doors.redis.client.Client;
+import io.minidote.doors.redis.client.ClientSession;
 import io.minidote.doors.redis.client.Pending;
 import io.minidote.doors.redis.client.ReplyQueue;
-import io.minidote.doors.redis.client.Session;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.command.Request;
@@ -94,10 +94,10 @@ public final class ObjectWatch {
 
     private final Client client;
     private final ReplyQueue replyQueue;
-    private final Session session;
+    private final ClientSession session;
     private volatile Optional<Told> told = Optional.empty();
 
-    ObjectWatch(Client client, ReplyQueue replyQueue, Session session) {
+    ObjectWatch(Client client, ReplyQueue replyQueue, ClientSession session) {
         this.client = client;
         this.replyQueue = replyQueue;
         this.session = session;

@@ -2,11 +2,11 @@ package io.minidote.doors.redis.connection;
 
 import io.minidote.base.Bytes;
 import io.minidote.doors.redis.client.Client;
+import io.minidote.doors.redis.client.ClientSession;
 import io.minidote.doors.redis.client.Incoming;
 import io.minidote.doors.redis.client.LongReads;
 import io.minidote.doors.redis.client.RedisRoute;
 import io.minidote.doors.redis.client.ReplyQueue;
-import io.minidote.doors.redis.client.Session;
 import io.minidote.doors.redis.command.Permissions;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
@@ -34,7 +34,7 @@ public final class Reads {
     private final Client client;
     private final Incoming incoming;
     private final ReplyQueue replyQueue;
-    private final Session session;
+    private final ClientSession session;
     private final Updates updates;
     private final CommandRunner.Each runners;
 
@@ -49,7 +49,7 @@ public final class Reads {
             Client client,
             Incoming incoming,
             ReplyQueue replyQueue,
-            Session session,
+            ClientSession session,
             Updates updates,
             CommandRunner.Each runners) {
         this.client = client;

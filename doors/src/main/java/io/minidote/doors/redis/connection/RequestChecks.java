@@ -6,9 +6,9 @@ import io.minidote.doors.redis.access.Login;
 import io.minidote.doors.redis.access.RequestAccess;
 import io.minidote.doors.redis.access.RequestSlots;
 import io.minidote.doors.redis.client.Client;
+import io.minidote.doors.redis.client.ClientSession;
 import io.minidote.doors.redis.client.DoorContext;
 import io.minidote.doors.redis.client.RedisRoute;
-import io.minidote.doors.redis.client.Session;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Command.Action;
 import io.minidote.doors.redis.command.Errors;
@@ -36,7 +36,7 @@ final class RequestChecks {
     private static final int FEW_WORDS = 1_000;
 
     private final Client client;
-    private final Session session;
+    private final ClientSession session;
     private final ClientTransaction transaction;
     private final BooleanSupplier isSubscriber;
     private final DoorContext door;
@@ -49,7 +49,7 @@ final class RequestChecks {
 
     RequestChecks(
             Client client,
-            Session session,
+            ClientSession session,
             ClientTransaction transaction,
             BooleanSupplier isSubscriber) {
         this.client = client;

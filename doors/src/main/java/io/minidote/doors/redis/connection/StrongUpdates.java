@@ -3,7 +3,7 @@ package io.minidote.doors.redis.connection;
 import io.minidote.clock.VectorClock;
 import io.minidote.doors.redis.backpressure.PatientClient;
 import io.minidote.doors.redis.client.Client;
-import io.minidote.doors.redis.client.Session;
+import io.minidote.doors.redis.client.ClientSession;
 import io.minidote.doors.redis.protocol.RespWriter;
 import io.minidote.doors.redis.strong.Asker;
 import io.minidote.doors.redis.strong.Forwarded;
@@ -46,11 +46,11 @@ final class StrongUpdates implements Asker {
     }
 
     private final Client client;
-    private final Session session;
+    private final ClientSession session;
     private final Runnable flush;
     private final StrongPipeline pipeline = new StrongPipeline(this);
 
-    StrongUpdates(Client client, Session session, Runnable flush) {
+    StrongUpdates(Client client, ClientSession session, Runnable flush) {
         this.client = client;
         this.session = session;
         this.flush = flush;

@@ -2,8 +2,8 @@ package io.minidote.doors.redis.connection;
 
 import io.minidote.doors.heap.HeldResults;
 import io.minidote.doors.redis.client.Client;
+import io.minidote.doors.redis.client.ClientSession;
 import io.minidote.doors.redis.client.Pending;
-import io.minidote.doors.redis.client.Session;
 import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.replica.Batch;
@@ -33,7 +33,7 @@ final class UpdateBatch implements Batch, Pending.Batch, Consumer<Response> {
     private static final Answer NO_REPLY = new Answer.Silence();
 
     private final Client client;
-    private final Session session;
+    private final ClientSession session;
     private final Consumer<UpdateBatch> send;
     private final int protocol;
     private final BatchRun run;
@@ -59,7 +59,7 @@ final class UpdateBatch implements Batch, Pending.Batch, Consumer<Response> {
     /// @param expected the probable number of calls
     UpdateBatch(
             Client client,
-            Session session,
+            ClientSession session,
             HeldResults unsent,
             int expected,
             Consumer<UpdateBatch> send) {

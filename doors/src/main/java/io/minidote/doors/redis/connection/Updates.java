@@ -1,10 +1,10 @@
 package io.minidote.doors.redis.connection;
 
 import io.minidote.doors.redis.client.Client;
+import io.minidote.doors.redis.client.ClientSession;
 import io.minidote.doors.redis.client.Incoming;
 import io.minidote.doors.redis.client.Pending;
 import io.minidote.doors.redis.client.ReplyQueue;
-import io.minidote.doors.redis.client.Session;
 import io.minidote.doors.redis.command.Databases;
 import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.command.Request;
@@ -33,7 +33,7 @@ public final class Updates {
     private final Client client;
     private final Incoming incoming;
     private final ReplyQueue replyQueue;
-    private final Session session;
+    private final ClientSession session;
 
     /// Starts the queued updates once the event loop has read all connections of this round.
     private final Runnable flushUpdates;
@@ -59,7 +59,7 @@ public final class Updates {
             Client client,
             Incoming incoming,
             ReplyQueue replyQueue,
-            Session session,
+            ClientSession session,
             Runnable flushUpdates) {
         this.client = client;
         this.incoming = incoming;

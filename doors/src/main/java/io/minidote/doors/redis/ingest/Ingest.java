@@ -301,7 +301,7 @@ public final class Ingest {
         var skipped = new ArrayList<String>();
         var attempt = new Attempt(writing);
         for (var item : fetched(writing, in)) {
-            var obstacle = Items.obstacle(item, request.door().commands(), request.databases());
+            var obstacle = ItemCodec.obstacle(item, request.door().commands(), request.databases());
             if (obstacle.isPresent()) {
                 skip(writing, request, item, obstacle.get(), skipped);
             } else if ((item instanceof Item.Data data
@@ -309,7 +309,7 @@ public final class Ingest {
                             : call(attempt, request, item))
                     instanceof Answer.Failure(var error)) {
                 if (item instanceof Item.Data || attempt.hasFailed()) {
-                    return Answer.error(Items.name(item) + ": " + error);
+                    return Answer.error(ItemCodec.name(item) + ": " + error);
                 }
                 skip(writing, request, item, error, skipped);
             }
@@ -324,7 +324,7 @@ public final class Ingest {
         var keys = new ArrayList<Bytes>();
         while (in.remaining() > 0) {
             FreeHeap.toGrow(items.size());
-            var item = Items.read(in);
+            var item = ItemCodec.read(in);
             items.add(item);
             if (item instanceof Item.Data data) {
                 keys.add(data.key());
@@ -347,7 +347,7 @@ public final class Ingest {
                     request.deleting()
                             .delete(writing, Databases.bucket(data.database()), data.key());
         }
-        skipped.add(Items.name(item) + ": " + why);
+        skipped.add(ItemCodec.name(item) + ": " + why);
     }
 
     /// Each piece sets the expiry, so a key that expires between two pieces leaves no rest.

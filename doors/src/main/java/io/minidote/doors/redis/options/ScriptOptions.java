@@ -1,7 +1,7 @@
 package io.minidote.doors.redis.options;
 
 import io.minidote.doors.heap.FreeHeap;
-import io.minidote.lua.Run;
+import io.minidote.lua.LuaRun;
 import java.time.Duration;
 
 /// The limits of scripts.
@@ -12,9 +12,9 @@ import java.time.Duration;
 public record ScriptOptions(Duration timeout, long memoryBytes) {
 
     public static final ScriptOptions USUAL =
-            new ScriptOptions(Duration.ofSeconds(5), Run.Limits.USUAL.bytes());
+            new ScriptOptions(Duration.ofSeconds(5), LuaRun.Limits.USUAL.bytes());
 
-    public Run.Limits limits() {
-        return new Run.Limits(memoryBytes, Run.Limits.USUAL.coroutines(), FreeHeap::require);
+    public LuaRun.Limits limits() {
+        return new LuaRun.Limits(memoryBytes, LuaRun.Limits.USUAL.coroutines(), FreeHeap::require);
     }
 }

@@ -18,7 +18,7 @@ import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.protocol.Glob;
 import io.minidote.doors.redis.rdb.RedisPayload;
 import io.minidote.doors.redis.script.Library.Unloadable;
-import io.minidote.lua.Run;
+import io.minidote.lua.LuaRun;
 import io.minidote.replica.Writing;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -311,7 +311,7 @@ public final class Functions {
         var host = new ScriptHost();
         var door = ScriptContext.of(request);
         var run =
-                new Run(
+                new LuaRun(
                         ScriptApi.globalsOfFunctions(),
                         door.options().scripts().limits(),
                         door.runningScript().random,
@@ -322,7 +322,7 @@ public final class Functions {
 
     private static Answer call(
             Bytes code,
-            Run run,
+            LuaRun run,
             ScriptHost host,
             Writing writing,
             Request request,

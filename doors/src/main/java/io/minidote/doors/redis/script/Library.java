@@ -4,10 +4,10 @@ import io.minidote.base.Bytes;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.lua.Chunk;
 import io.minidote.lua.LuaError;
+import io.minidote.lua.LuaRun;
 import io.minidote.lua.LuaString;
 import io.minidote.lua.LuaTable;
 import io.minidote.lua.RedisRandom;
-import io.minidote.lua.Run;
 import io.minidote.lua.ScriptStopped;
 import java.util.Locale;
 import java.util.Map;
@@ -38,7 +38,7 @@ record Library(String name, Map<String, FunctionRegistry.Function> functions) {
     static Library examine(Bytes code, ScriptContext door) throws Unloadable {
         var host = new ScriptHost();
         var run =
-                new Run(
+                new LuaRun(
                         ScriptApi.globalsOfFunctions(),
                         door.options().scripts().limits(),
                         new RedisRandom(),

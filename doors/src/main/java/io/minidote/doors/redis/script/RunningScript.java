@@ -1,8 +1,8 @@
 package io.minidote.doors.redis.script;
 
 import io.minidote.doors.redis.command.Attempt;
+import io.minidote.lua.LuaRun;
 import io.minidote.lua.RedisRandom;
-import io.minidote.lua.Run;
 import io.minidote.lua.ScriptStopped;
 import io.minidote.replica.Writing;
 import java.time.Duration;
@@ -22,7 +22,7 @@ import java.util.function.Supplier;
 public final class RunningScript {
 
     /// @param began as [System#nanoTime] says
-    private record Current(Run run, long began) {}
+    private record Current(LuaRun run, long began) {}
 
     /// The time for which the top level of a library may run. No time limit is shorter.
     private static final Duration LOADING = Duration.ofSeconds(1);
@@ -30,7 +30,7 @@ public final class RunningScript {
     private static final String CLOSED = "ERR the script was stopped, because the node stops";
 
     /// The runs with a time limit.
-    private final Set<Run> limited = ConcurrentHashMap.newKeySet();
+    private final Set<LuaRun> limited = ConcurrentHashMap.newKeySet();
 
     private volatile boolean isClosed;
 
@@ -54,7 +54,7 @@ public final class RunningScript {
     }
 
     /// Runs a script in a transaction.
-    <T> T during(Writing writing, Run run, Supplier<T> script) {
+    <T> T during(Writing writing, LuaRun run, Supplier<T> script) {
         if (Attempt.isInteractive(writing)) {
             var limit = timeout.compareTo(LOADING) > 0 ? timeout : LOADING;
             return within(
@@ -73,11 +73,11 @@ public final class RunningScript {
     }
 
     /// Runs the top level of a library, on any thread.
-    <T> T loading(Run run, Supplier<T> library) {
+    <T> T loading(LuaRun run, Supplier<T> library) {
         return within(LOADING, "FUNCTION LOAD timeout", run, library);
     }
 
-    private <T> T within(Duration limit, String why, Run run, Supplier<T> script) {
+    private <T> T within(Duration limit, String why, LuaRun run, Supplier<T> script) {
         var alarm =
                 ForkJoinPool.commonPool()
                         .schedule(
@@ -94,7 +94,7 @@ public final class RunningScript {
         }
     }
 
-    private void stopIfClosed(Run run) {
+    private void stopIfClosed(LuaRun run) {
         if (isClosed) {
             run.stop(new ScriptStopped(CLOSED));
         }

@@ -16,8 +16,8 @@ import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.protocol.Doubles;
 import io.minidote.doors.redis.protocol.RespWriter;
 import io.minidote.lua.Arguments;
+import io.minidote.lua.LuaRun;
 import io.minidote.lua.LuaString;
-import io.minidote.lua.Run;
 import io.minidote.lua.ScriptStopped;
 import io.minidote.replica.Writing;
 import io.minidote.shard.Slots;
@@ -59,7 +59,7 @@ final class ScriptRun {
         writer = new RespWriter(ScriptContext.of(request).options().limits().clientOutput());
     }
 
-    Run.Limits limits() {
+    LuaRun.Limits limits() {
         return ScriptContext.of(request).options().scripts().limits();
     }
 

@@ -15,9 +15,9 @@ import io.minidote.doors.redis.command.Trait;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.script.ScriptCache.Script;
 import io.minidote.lua.LuaError;
+import io.minidote.lua.LuaRun;
 import io.minidote.lua.LuaString;
 import io.minidote.lua.LuaTable;
-import io.minidote.lua.Run;
 import io.minidote.lua.ScriptStopped;
 import io.minidote.replica.Writing;
 import io.minidote.shard.Slots;
@@ -292,7 +292,7 @@ public final class Scripts {
         host.work(work);
         var door = ScriptContext.of(request);
         var run =
-                new Run(
+                new LuaRun(
                         ScriptApi.globals(request, keys),
                         door.options().scripts().limits(),
                         door.runningScript().random,

@@ -76,8 +76,8 @@ class ReleasedTransitTest {
             var out = new ByteWriter();
             var released = new ByteReader(bytes(sample[2]));
             for (var item : items) {
-                Items.write(item, out);
-                assertThat(Items.read(released)).as(sample[1]).isEqualTo(item);
+                ItemCodec.write(item, out);
+                assertThat(ItemCodec.read(released)).as(sample[1]).isEqualTo(item);
                 if (item instanceof Item.Data data && data.piece().verb() != Pieces.Verb.SKIPPED) {
                     assertThat(data.piece().isValid()).as("%s", data).isTrue();
                     kinds.add(RdbValue.Kind.of(data.piece()));

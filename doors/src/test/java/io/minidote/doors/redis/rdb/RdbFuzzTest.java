@@ -1,7 +1,7 @@
 package io.minidote.doors.redis.rdb;
 
 import io.minidote.doors.redis.backup.ImportSize;
-import io.minidote.doors.redis.ingest.Items;
+import io.minidote.doors.redis.ingest.ItemCodec;
 import io.minidote.fuzz.FuzzTarget;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -22,7 +22,7 @@ class RdbFuzzTest extends FuzzTarget {
         var items = bounded(input, 256 << 10, () -> read(input));
         var size = new ImportSize();
         for (var item : items) {
-            presentable(Items.name(item));
+            presentable(ItemCodec.name(item));
             size.add(item, 0);
         }
     }

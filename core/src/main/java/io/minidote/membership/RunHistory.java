@@ -1,0 +1,90 @@
+package io.minidote.membership;
+
+import io.minidote.base.Bytes;
+import io.minidote.clock.ReplicaId;
+import io.minidote.crdt.Key;
+import io.minidote.crdt.LastWriterWinsRegister;
+import java.util.ArrayList;
+import java.util.List;
+
+/// The latest runs of one replica. A run lasts from one start of its node to the next.
+///
+/// Two copies of a disk begin different runs, so their lists show where their histories diverge.
+/// Each replica writes its list when it begins a run, before any other event, and the list reaches
+/// the members like all its events. A member reports the list together with the number of the
+/// replica's events that it has. So the replica sees whether both have the same events.
+///
+/// Example: b has 80 events when its volume is copied. The original continues to 100 in the same
+/// run and stops. The copy starts, cut off from the others, and continues to 90 in a new run. The
+/// others have 100 events of b and don't know that run. So their events after the 80th are
+/// different ones.
+///
+/// @param runs the oldest first, at most [#MOST]
+public record RunHistory(List<Run> runs) {
+
+    /// @param name random
+    /// @param from the number of the replica's events before it
+    public record Run(long name, long from) {}
+
+    static final int MOST = 16;
+
+    private static final RunHistory NONE = new RunHistory(List.of());
+
+    public RunHistory {
+        runs = List.copyOf(runs);
+    }
+
+    /// The key of a replica's list, in a bucket that clients can't use.
+    public static Key<
+                    LastWriterWinsRegister,
+                    LastWriterWinsRegister.Operation,
+                    LastWriterWinsRegister.Operation>
+            key(ReplicaId replica) {
+        return new Key<>(
+                Upgrade.BUCKET, Bytes.of("runs of " + replica), LastWriterWinsRegister.TYPE);
+    }
+
+    /// Reads the result of [#text]; no runs if it is malformed.
+    public static RunHistory read(Bytes text) {
+        var runs = new ArrayList<Run>();
+        for (var line : text.text().lines().toList()) {
+            var words = line.split(" ");
+            if (words.length != 2 || !line.matches("[0-9a-f]{16} [0-9]{1,18}")) {
+                return NONE;
+            }
+            runs.add(new Run(Long.parseUnsignedLong(words[0], 16), Long.parseLong(words[1])));
+        }
+        return new RunHistory(runs);
+    }
+
+    public Bytes text() {
+        var text = new StringBuilder();
+        runs.forEach(run -> text.append("%016x %d\n".formatted(run.name(), run.from())));
+        return Bytes.of(text.toString());
+    }
+
+    public boolean isEmpty() {
+        return runs.isEmpty();
+    }
+
+    public RunHistory with(Run next) {
+        var more = new ArrayList<>(runs);
+        more.add(next);
+        return new RunHistory(more.subList(Math.max(0, more.size() - MOST), more.size()));
+    }
+
+    /// The number of events that two histories with these runs have in common, if both are longer.
+    public long common(RunHistory other) {
+        for (var i = runs.size() - 1; i >= 0; i--) {
+            var there = other.runs.indexOf(runs.get(i));
+            if (there >= 0) {
+                return Math.min(from(i + 1), other.from(there + 1));
+            }
+        }
+        return Math.min(from(0), other.from(0));
+    }
+
+    private long from(int index) {
+        return index < runs.size() ? runs.get(index).from() : Long.MAX_VALUE;
+    }
+}

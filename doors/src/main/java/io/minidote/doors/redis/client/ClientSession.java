@@ -1,0 +1,75 @@
+package io.minidote.doors.redis.client;
+
+import io.minidote.clock.VectorClock;
+import io.minidote.codec.SessionToken;
+import io.minidote.doors.redis.command.Errors;
+import io.minidote.doors.redis.command.ReadContext;
+import io.minidote.doors.redis.command.Request;
+import io.minidote.doors.redis.protocol.Answer;
+import io.minidote.replica.ReplicaAccess;
+import io.minidote.state.View;
+import java.time.InstantSource;
+
+/// The clock of one client, and the views that it reads. Runs on the connection's event loop.
+public final class ClientSession {
+
+    private final ReplicaAccess replica;
+
+    /// The replica's time.
+    private final InstantSource time;
+
+    /// Covers every reply to this client, and the clocks that it has sent.
+    private VectorClock seen = VectorClock.EMPTY;
+
+    /// Covers the latest update of this client.
+    private VectorClock wrote = VectorClock.EMPTY;
+
+    public ClientSession(ReplicaAccess replica) {
+        this.replica = replica;
+        time = replica::now;
+    }
+
+    /// Covers the latest update of this client.
+    public VectorClock wrote() {
+        return wrote;
+    }
+
+    public void wrote(VectorClock clock) {
+        saw(clock);
+        wrote = clock.isEmpty() ? wrote : clock;
+    }
+
+    /// Covers every reply to this client, and the clocks that it has sent.
+    public VectorClock seen() {
+        return seen;
+    }
+
+    /// Later requests of this client wait until the replica has what `clock` covers.
+    public void saw(VectorClock clock) {
+        seen = seen.join(clock);
+    }
+
+    /// MINIDOTE.CLOCK: the client's clock as text, which it can present at another replica. With
+    /// NODE it covers the replies to all clients of this node.
+    public Answer clock(Request request) {
+        if (request.size() == 2 && request.keyword(1).equals("NODE")) {
+            saw(replica.view().clock());
+        } else if (request.size() > 1) {
+            return Errors.wrongArity("minidote.clock");
+        }
+        return Answer.bulk(
+                SessionToken.print(replica.shards(), replica.view().membership().abridged(seen)));
+    }
+
+    /// The newest view without expired content. It becomes a part of the client's clock.
+    public View newestView() {
+        var view = replica.view().at(time);
+        saw(view.clock());
+        return view;
+    }
+
+    /// [#newestView] for commands.
+    public ReadContext readContext() {
+        return ReadContext.of(newestView(), time);
+    }
+}

@@ -1,4 +1,0 @@
-package io.minidote.http;
-
-/// The answer to a request: a [Reply], or a [Feed], which lasts until the client disconnects.
-sealed interface Answer permits Reply, Feed {}

@@ -1,0 +1,107 @@
+package io.minidote.runtime;
+
+import io.minidote.base.Decoded;
+import io.minidote.broadcast.Frame;
+import io.minidote.broadcast.Head;
+import io.minidote.broadcast.Tagged;
+import io.minidote.clock.ReplicaId;
+import io.minidote.codec.FrameCodec;
+import io.minidote.engine.Replica;
+import io.minidote.storage.CorruptFile;
+import io.minidote.storage.OperationLog;
+import io.minidote.transaction.Transaction;
+import java.io.UncheckedIOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
+
+/// Applies the frames of a log to a replica. The thread that reads the log also decodes it; another
+/// one applies what has been decoded, a batch at a time and in order.
+final class LogReplay implements Consumer<Frame> {
+
+    /// Maximum changes in a batch: their objects fit into the processor's caches.
+    private static final int BATCH = 512;
+
+    /// Maximum batches that wait to be applied.
+    private static final int AHEAD = 4;
+
+    private final Replica replica;
+    private final String log;
+
+    /// The latest decoded transaction of each origin.
+    private final Map<ReplicaId, Head> heads; // never iterated
+
+    private final Deque<CompletableFuture<Void>> applied = new ArrayDeque<>();
+    private List<Tagged<Transaction>> batch = new ArrayList<>(BATCH);
+    private int changes;
+    private long bytes;
+
+    /// @param heads the ends of the origins' streams in the snapshot that the replica was made from
+    /// @param log its path, for messages
+    LogReplay(Replica replica, Map<ReplicaId, Head> heads, String log) {
+        this.replica = replica;
+        this.heads = new HashMap<>(heads);
+        this.log = log;
+        applied.add(CompletableFuture.completedFuture(null));
+    }
+
+    /// Bytes of the frames in the log.
+    long bytes() {
+        return bytes;
+    }
+
+    @Override
+    public void accept(Frame frame) {
+        var origin = frame.first().replica();
+        switch (FrameCodec.read(frame, heads.getOrDefault(origin, Head.START))) {
+            case Decoded.Value<Tagged<Transaction>>(var tagged) -> {
+                heads.put(origin, Head.of(tagged));
+                replica.hash(frame);
+                batch.add(tagged);
+                changes += tagged.payload().effects().size();
+            }
+            case Decoded.Malformed<Tagged<Transaction>> malformed -> {
+                await();
+                throw new UncheckedIOException(
+                        new CorruptFile(log, 0, frame.first() + " " + malformed));
+            }
+        }
+        bytes += OperationLog.cost(frame);
+        if (Math.max(batch.size(), changes) >= BATCH) {
+            apply();
+        }
+    }
+
+    private void apply() {
+        var next = batch;
+        batch = new ArrayList<>(BATCH);
+        changes = 0;
+        applied.add(applied.getLast().thenRunAsync(() -> replica.replay(next)));
+        if (applied.size() > AHEAD) {
+            await(applied.remove());
+        }
+    }
+
+    /// Returns when all frames so far have been applied.
+    void await() {
+        apply();
+        await(applied.getLast());
+    }
+
+    private static void await(CompletableFuture<Void> batch) {
+        try {
+            batch.join();
+        } catch (CompletionException failed) {
+            if (failed.getCause() instanceof RuntimeException broken) {
+                throw broken;
+            }
+            throw failed;
+        }
+    }
+}
