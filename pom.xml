@@ -62,6 +62,8 @@
         <test.collector>-XX:+UseSerialGC -Xmn96m ${test.pages} -XX:MarkSweepDeadRatio=0 -XX:MarkSweepAlwaysCompactCount=1</test.collector>
         <!-- Skipped tests name their programs here; the module cli prints the list. -->
         <minidote.missing-programs>${maven.multiModuleProjectDirectory}/target/missing-programs.txt</minidote.missing-programs>
+        <!-- The processor time of each test class, in the modules that use the test classes of core. -->
+        <minidote.test-times>${maven.multiModuleProjectDirectory}/target/test-times.txt</minidote.test-times>
 
         <jgroups.version>5.5.7.Final</jgroups.version>
         <zstd-jni.version>1.5.7-9</zstd-jni.version>
@@ -471,6 +473,8 @@
                         <systemPropertyVariables>
                             <minidote.build>${minidote.build}</minidote.build>
                             <minidote.missing-programs>${minidote.missing-programs}</minidote.missing-programs>
+                            <minidote.test-times>${minidote.test-times}</minidote.test-times>
+                            <junit.jupiter.extensions.autodetection.enabled>true</junit.jupiter.extensions.autodetection.enabled>
                         </systemPropertyVariables>
                         <!-- Lincheck rewrites the classes under test by an agent it loads itself, and looks
                              into what they hold, such as comparators. -->
@@ -551,6 +555,7 @@
                         <configuration>
                             <target>
                                 <truncate file="${minidote.missing-programs}" mkdirs="true"/>
+                                <truncate file="${minidote.test-times}"/>
                             </target>
                         </configuration>
                     </execution>
