@@ -58,6 +58,7 @@
         <!-- Most tests end before optimising pays: only the hottest code is optimised, in small units. -->
         <test.compiler>-XX:FreqInlineSize=60 -XX:InlineSmallCode=800 -XX:MaxInlineLevel=9 -XX:Tier4InvocationThreshold=60000 -XX:Tier4MinInvocationThreshold=6000 -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000</test.compiler>
         <test.pages/>
+        <test.processors/>
         <!-- The cheapest collector. It leaves no garbage behind, because some tests measure the heap. -->
         <test.collector>-XX:+UseSerialGC -Xmn96m ${test.pages} -XX:MarkSweepDeadRatio=0 -XX:MarkSweepAlwaysCompactCount=1</test.collector>
         <!-- Skipped tests name their programs here; the module cli prints the list. -->
@@ -478,7 +479,7 @@
                         </systemPropertyVariables>
                         <!-- Lincheck rewrites the classes under test by an agent it loads itself, and looks
                              into what they hold, such as comparators. -->
-                        <argLine>${test.compiler} ${test.collector} --enable-native-access=ALL-UNNAMED -XX:+EnableDynamicAgentLoading --add-opens java.base/java.util=ALL-UNNAMED</argLine>
+                        <argLine>${test.compiler} ${test.collector} ${test.processors} --enable-native-access=ALL-UNNAMED -XX:+EnableDynamicAgentLoading --add-opens java.base/java.util=ALL-UNNAMED</argLine>
                     </configuration>
                 </plugin>
                 <plugin>

@@ -99,7 +99,9 @@
                 </executions>
                 <configuration>
                     <!-- Most of them wait for links, timeouts and disks most of the time. -->
-                    <forkCount>3</forkCount>
+                    <forkCount>4</forkCount>
+                    <!-- In this order short classes come last, so all forks end together. -->
+                    <runOrder>reversealphabetical</runOrder>
                     <systemPropertyVariables>
                         <minidote.installation>${minidote.installation}</minidote.installation>
                         <!-- Nodes that live for seconds end before the second stage of their JVM pays. -->

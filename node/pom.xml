@@ -12,6 +12,12 @@
     <name>Minidote node</name>
     <description>One running replica: link, loop, configuration, metrics, embedded API.</description>
 
+    <properties>
+        <!-- Lincheck runs one thread at a time. The others spin if the JVM counts a processor for each,
+             which takes minutes on a busy machine. All threads still run on all processors. -->
+        <test.processors>-XX:ActiveProcessorCount=1 -Djdk.virtualThreadScheduler.parallelism=4</test.processors>
+    </properties>
+
     <dependencies>
         <dependency>
             <groupId>io.minidote</groupId>
@@ -62,6 +68,7 @@
                 <artifactId>maven-surefire-plugin</artifactId>
                 <configuration>
                     <forkCount>4</forkCount>
+                    <runOrder>alphabetical</runOrder>
                     <properties>
                         <!-- Only for the methods of classes with @Execution(CONCURRENT). -->
                         <configurationParameters>

@@ -3,15 +3,14 @@ package io.minidote.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import java.util.Map;
+import io.minidote.programs.Child;
 import io.minidote.local.FreePorts;
 import io.minidote.local.LocalCluster;
 import io.minidote.programs.Program;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -28,7 +27,6 @@ import redis.clients.jedis.csc.CacheConfig;
 class ApplicationsTest {
 
     private static final Path SOURCES = Path.of("src/test/applications").toAbsolutePath();
-    private static final int MINUTES = 3;
 
     @TempDir private static Path folder;
 
@@ -65,14 +63,12 @@ class ApplicationsTest {
             throws Exception {
         program.require();
         removeKeys();
-        var done =
-                run(
-                        own,
-                        "sh",
-                        SOURCES.resolve(name + ".sh").toString(),
-                        Integer.toString(cluster.node(0).place().redisPort()),
-                        Integer.toString(cluster.node(1).place().redisPort()));
-        assertThat(done).as(() -> said(own)).isEqualTo(0);
+        Child.of("sh", SOURCES.resolve(name + ".sh").toString())
+                .and(Integer.toString(cluster.node(0).place().redisPort()))
+                .and(Integer.toString(cluster.node(1).place().redisPort()))
+                .with(Map.of("JAVA", Path.of(System.getProperty("java.home"), "bin", "java").toString()))
+                .in(own)
+                .expect(0);
     }
 
     /// Applications choose equal names for their locks, and some leave theirs behind.
@@ -105,36 +101,6 @@ class ApplicationsTest {
             var before = reader.getCache().getStats().getHitCount();
             assertThat(reader.get("price")).isEqualTo("12");
             assertThat(reader.getCache().getStats().getHitCount()).isEqualTo(before + 1);
-        }
-    }
-
-    /// @return its exit code; not 0 where there is no such program, or it takes too long
-    private static int run(Path where, String... command) throws InterruptedException {
-        var builder =
-                new ProcessBuilder(command)
-                        .directory(where.toFile())
-                        .redirectErrorStream(true)
-                        .redirectOutput(where.resolve("said").toFile());
-        builder.environment()
-                .put("JAVA", Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        try {
-            var process = builder.start();
-            if (process.waitFor(MINUTES, TimeUnit.MINUTES)) {
-                return process.exitValue();
-            }
-            process.descendants().forEach(ProcessHandle::destroy);
-            process.destroy();
-        } catch (IOException missing) {
-            return -1;
-        }
-        return -1;
-    }
-
-    private static String said(Path where) {
-        try {
-            return Files.readString(where.resolve("said"));
-        } catch (IOException unreadable) {
-            return "";
         }
     }
 }

@@ -3,11 +3,11 @@ package io.minidote.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.minidote.programs.Child;
 import io.minidote.client.ExitCode;
 import io.minidote.local.FreePorts;
 import io.minidote.storage.DataDirectory;
 import java.io.IOException;
-import java.lang.ProcessBuilder.Redirect;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -86,25 +86,12 @@ class ClusterCommandTest {
     /// Starts a cluster of one node and waits until it serves.
     private Process start(String... options) throws Exception {
         var ports = FreePorts.find(2);
-        var builder =
-                new ProcessBuilder(
-                                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                                "-cp",
-                                System.getProperty("java.class.path"),
-                                Main.class.getName(),
-                                "cluster",
-                                "--nodes",
-                                "1",
-                                "--redis-port",
-                                ports.get(0).toString(),
-                                "--peer-port",
-                                ports.get(1).toString(),
-                                "--data-dir",
-                                folder.resolve("data").toString())
-                        .redirectErrorStream(true)
-                        .redirectOutput(Redirect.to(folder.resolve("said").toFile()));
-        builder.command().addAll(List.of(options));
-        var process = builder.start();
+        var process =
+                Child.minidote("cluster", "--nodes", "1", "--redis-port", ports.get(0).toString())
+                        .and("--peer-port", ports.get(1).toString())
+                        .and("--data-dir", folder.resolve("data").toString())
+                        .and(options)
+                        .start(folder.resolve("said"));
         await().atMost(SOON)
                 .failFast(said(), () -> !process.isAlive())
                 .until(() -> said().contains("Ctrl-C"));

@@ -2,9 +2,10 @@ package io.minidote.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Map;
+import io.minidote.programs.Child;
 import io.minidote.programs.Program;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -90,14 +91,7 @@ class DebianPackageTest {
     }
 
     private String run(String... command) throws Exception {
-        var builder = new ProcessBuilder(command).redirectErrorStream(true);
-        builder.environment()
-                .put("PATH", folder.resolve("commands") + ":/usr/sbin:/usr/bin:/sbin:/bin");
-        var process = builder.start();
-        process.getOutputStream().close();
-        var said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(process.waitFor()).as(said).isZero();
-        return said;
+        return Child.of(command).with(Map.of("PATH", folder.resolve("commands") + ":/usr/sbin:/usr/bin:/sbin:/bin")).expect(0);
     }
 
     @Test

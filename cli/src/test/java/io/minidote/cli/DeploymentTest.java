@@ -3,13 +3,13 @@ package io.minidote.cli;
 import static java.util.stream.Collectors.toMap;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.minidote.programs.Child;
 import io.minidote.client.ExitCode;
 import io.minidote.node.Configuration;
 import io.minidote.node.OpenPorts;
 import io.minidote.node.PortWarnings;
 import io.minidote.node.Setting;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -246,12 +246,7 @@ class DeploymentTest {
     void anAuthorityIsNotReplaced() throws Exception {
         Files.writeString(folder.resolve("ca.pem"), "an authority");
         var script = DEPLOY.resolve("bin").resolve("minidote-certificates").toString();
-        var process =
-                new ProcessBuilder(script, folder.toString(), "localhost")
-                        .redirectErrorStream(true)
-                        .start();
-        var said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(process.waitFor()).as(said).isEqualTo(1);
+        var said = Child.of(script, folder.toString(), "localhost").expect(1);
         assertThat(said).contains("has an authority already");
         assertThat(folder.resolve("ca.pem")).hasContent("an authority");
     }

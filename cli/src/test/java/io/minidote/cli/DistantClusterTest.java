@@ -3,6 +3,7 @@ package io.minidote.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.minidote.programs.Child;
 import io.minidote.client.RespConnection;
 import io.minidote.local.PortBlock;
 import java.net.URI;
@@ -30,13 +31,7 @@ class DistantClusterTest {
             int redis = block.ports().getFirst();
             var said = Files.createFile(folder.resolve("said"));
             var process =
-                    new ProcessBuilder(
-                                    Path.of(System.getProperty("java.home"), "bin", "java")
-                                            .toString(),
-                                    "-XX:TieredStopAtLevel=1",
-                                    "-cp",
-                                    System.getProperty("java.class.path"),
-                                    Main.class.getName(),
+                    Child.minidote(
                                     "cluster",
                                     "--nodes=2",
                                     "--round-trip=80ms",
@@ -45,9 +40,7 @@ class DistantClusterTest {
                                     "--peer-port=" + (redis + 2),
                                     "--http-port=" + (redis + 4),
                                     "--data-dir=" + folder.resolve("data"))
-                            .redirectErrorStream(true)
-                            .redirectOutput(said.toFile())
-                            .start();
+.start(said);
             try {
                 await().atMost(SOON)
                         .until(() ->

@@ -3,6 +3,7 @@ package io.minidote.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.minidote.programs.Child;
 import io.minidote.client.Reply;
 import io.minidote.client.RespConnection;
 import io.minidote.local.FreePorts;
@@ -112,18 +113,8 @@ class ExportTest {
     @ParameterizedTest
     @EnumSource(names = {"REDIS_SERVER", "REDIS_8", "VALKEY"})
     void theClientOfTheServerFetchesAFile(Program program, @TempDir Path folder) throws Exception {
-        var client =
-                new ProcessBuilder(
-                                program.server().replaceFirst("-server$", "-cli"),
-                                "-p",
-                                "" + a.port(),
-                                "--rdb",
-                                "dump.rdb")
-                        .directory(folder.toFile())
-                        .redirectErrorStream(true)
-                        .start();
-        assertThat(client.inputReader().lines()).anyMatch(line -> line.contains("with success"));
-        assertThat(client.waitFor()).isZero();
+        var client = Child.of(program.server().replaceFirst("-server$", "-cli"), "-p", "" + a.port());
+        assertThat(client.and("--rdb", "dump.rdb").in(folder).expect(0)).contains("with success");
         try (var server = new RedisServer(program, folder);
                 var redis = connect(server)) {
             assertThat(redis.call("GET", "greeting").text()).isEqualTo("hello");

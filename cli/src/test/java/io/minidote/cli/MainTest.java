@@ -2,12 +2,12 @@ package io.minidote.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.minidote.programs.Child;
 import io.minidote.cli.server.Build;
 import io.minidote.client.ExitCode;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -165,18 +165,11 @@ class MainTest {
                         .map(line -> line.substring(1, line.length() - 1))
                         .findFirst()
                         .orElseThrow();
-        var process =
-                new ProcessBuilder(
-                                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                                "-Xmx16m",
-                                option,
-                                "-cp",
-                                System.getProperty("java.class.path"),
-                                Hungry.class.getName())
-                        .redirectErrorStream(true)
-                        .start();
-        var said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(process.waitFor()).as(said).isEqualTo(ExitCode.OUT_OF_MEMORY.number());
+        var said =
+                Child.of(Path.of(System.getProperty("java.home"), "bin", "java").toString())
+                        .and("-Xmx16m", option, "-cp", System.getProperty("java.class.path"))
+                        .and(Hungry.class.getName())
+                        .expect(ExitCode.OUT_OF_MEMORY.number());
         assertThat(said.lines())
                 .contains(
                         "minidote: out of memory: the heap is full (-Xmx in MINIDOTE_JAVA_OPTS"

@@ -3,18 +3,17 @@ package io.minidote.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.minidote.programs.Child;
 import io.minidote.local.FreePorts;
 import io.minidote.local.LocalCluster;
 import io.minidote.programs.Program;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -84,12 +83,7 @@ class MinuteTest {
 
     private static String run(String command, TreeMap<String, String> variables)
             throws IOException, InterruptedException {
-        var builder = new ProcessBuilder("bash", "-c", command).redirectErrorStream(true);
-        builder.environment().putAll(variables);
-        var process = builder.start();
-        var said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(process.waitFor(SOON.toSeconds(), TimeUnit.SECONDS)).isTrue();
-        return said.strip();
+        return Child.of("bash", "-c", command).with(variables).run().output().strip();
     }
 
     /// What the README has its reader type, each with the lines right below it.

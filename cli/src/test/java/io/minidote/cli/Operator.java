@@ -2,6 +2,7 @@ package io.minidote.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.minidote.programs.Child;
 import io.minidote.client.Reply;
 import io.minidote.local.NodeProcess;
 import java.util.ArrayList;
@@ -63,7 +64,6 @@ final class Operator {
     }
 
     static void run(String... command) throws Exception {
-        var process = new ProcessBuilder(command).inheritIO().start();
-        assertThat(process.waitFor()).as(String.join(" ", command)).isEqualTo(0);
+        Child.of(command).expect(0);
     }
 }

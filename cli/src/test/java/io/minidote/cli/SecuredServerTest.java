@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.minidote.programs.Child;
 import io.minidote.cli.server.Server;
 import io.minidote.client.ConfiguredNode;
 import io.minidote.client.ExitCode;
@@ -20,8 +21,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -312,9 +311,6 @@ class SecuredServerTest {
     }
 
     private static String curl(String address, String... more) throws IOException {
-        var command = new ArrayList<>(List.of("curl", "-s", "-k", "-m", "20", address));
-        command.addAll(List.of(more));
-        var process = new ProcessBuilder(command).start();
-        return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        return Child.of("curl", "-s", "-k", "-m", "20", address).and(more).run().output();
     }
 }

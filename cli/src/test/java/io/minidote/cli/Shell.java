@@ -1,9 +1,9 @@
 package io.minidote.cli;
 
-import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Map;
+import io.minidote.programs.Child;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
 /// Runs bash in a folder. `$DEPLOY` is the folder `deploy`, and its scripts are on the path.
@@ -15,12 +15,10 @@ record Shell(Path folder) {
     }
 
     String run(int exitCode, String commands) throws IOException, InterruptedException {
-        var bash = new ProcessBuilder("bash", "-uc", "PATH=$DEPLOY/bin:$PATH; " + commands);
-        bash.environment().put("DEPLOY", Path.of("..", "deploy").toRealPath().toString());
-        var process = bash.directory(folder.toFile()).redirectErrorStream(true).start();
-        process.getOutputStream().close();
-        var output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(process.waitFor()).as("%s%n%s", commands, output).isEqualTo(exitCode);
-        return output.strip();
+        return Child.of("bash", "-uc", "PATH=$DEPLOY/bin:$PATH; " + commands)
+                .with(Map.of("DEPLOY", Path.of("..", "deploy").toRealPath().toString()))
+                .in(folder)
+                .expect(exitCode)
+                .strip();
     }
 }

@@ -2,6 +2,7 @@ package io.minidote.cli;
 
 import static org.assertj.core.api.Assumptions.assumeThat;
 
+import io.minidote.programs.Child;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,12 +34,6 @@ record SmallDisk(Path path) implements AutoCloseable {
     }
 
     private static int run(String... words) throws IOException {
-        return new ProcessBuilder(words)
-                .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                .start()
-                .onExit()
-                .join()
-                .exitValue();
+        return Child.of(words).run().exitCode();
     }
 }

@@ -133,7 +133,8 @@ abstract class TroubledPeers {
                 oneSide.awaitMore(50);
                 otherSide.awaitMore(50);
             } finally {
-                assertThat(says(one(), "admin", "heal", "all").exitCode()).isEqualTo(0);
+                // The link is still cut at its other end, so the first command can't wait for it.
+                assertThat(says(one(), "admin", "heal", "all", "--timeout", "0s").exitCode()).isEqualTo(0);
                 assertThat(says(other(), "admin", "heal", "all").exitCode()).isEqualTo(0);
             }
             across.awaitMore(20);

@@ -1,7 +1,7 @@
 package io.minidote.link;
 
+import io.minidote.programs.Child;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -90,11 +90,7 @@ public final class Certificates {
                                 "-dname",
                                 "CN=" + name));
         command.addAll(more);
-        var process = new ProcessBuilder(command).redirectErrorStream(true).start();
-        var said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        if (process.waitFor() != 0) {
-            throw new IllegalStateException("keytool failed: " + said);
-        }
+        Child.of(command).expect(0);
     }
 
     private static void write(Path file, String label, byte[] bytes) throws IOException {

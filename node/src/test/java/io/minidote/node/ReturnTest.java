@@ -155,8 +155,8 @@ class ReturnTest {
                                     .contains(new ReissueProgress(before, 0, 0, 0, true)));
             forgetByForce(nodes.get("a"), "b", "c");
             assertThat(elements(nodes.get("a"))).isEmpty();
-            told(nodes.get("a"), "heal", "all");
-            told(nodes.get("d"), "heal", "all");
+            told(nodes.get("a"), "heal", "all", "--timeout", "0s");
+            told(nodes.get("d"), "heal", "all", "--timeout", "0s");
             await().atMost(LONG)
                     .untilAsserted(
                             () -> assertThat(elements(nodes.get("a"))).containsExactly("milk"));

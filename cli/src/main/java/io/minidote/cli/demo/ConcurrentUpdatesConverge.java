@@ -120,9 +120,7 @@ final class ConcurrentUpdatesConverge implements Finding {
                     one(texts(List.of("title of " + stage.name(i)))),
                     REGISTER);
         }
-        for (var i = 0; i < stage.size(); i++) {
-            stage.heal(i);
-        }
+        stage.healAll();
     }
 
     private static String member(Stage stage, int index, int round) {

@@ -72,6 +72,15 @@ final class Stage {
         tell(index, "heal");
     }
 
+    /// Repairs all links without a wait for each, which would be in vain while its other end is cut.
+    void healAll() throws IOException {
+        for (var i = 0; i < size(); i++) {
+            try (var connection = connect(i)) {
+                ok(connection.call("MINIDOTE.ADMIN", "heal", "all", "--timeout", "0s"));
+            }
+        }
+    }
+
     private void tell(int index, String word) throws IOException {
         try (var connection = connect(index)) {
             for (var other : others(index)) {
