@@ -21,5 +21,9 @@
             <groupId>io.minidote</groupId>
             <artifactId>minidote-doors</artifactId>
         </dependency>
+        <dependency>
+            <groupId>tools.jackson.core</groupId>
+            <artifactId>jackson-core</artifactId>
+        </dependency>
     </dependencies>
 </project>

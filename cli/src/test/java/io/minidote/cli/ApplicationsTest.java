@@ -3,14 +3,14 @@ package io.minidote.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import java.util.Map;
-import io.minidote.programs.Child;
 import io.minidote.local.FreePorts;
 import io.minidote.local.LocalCluster;
+import io.minidote.programs.Child;
 import io.minidote.programs.Program;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -66,7 +66,10 @@ class ApplicationsTest {
         Child.of("sh", SOURCES.resolve(name + ".sh").toString())
                 .and(Integer.toString(cluster.node(0).place().redisPort()))
                 .and(Integer.toString(cluster.node(1).place().redisPort()))
-                .with(Map.of("JAVA", Path.of(System.getProperty("java.home"), "bin", "java").toString()))
+                .with(
+                        Map.of(
+                                "JAVA",
+                                Path.of(System.getProperty("java.home"), "bin", "java").toString()))
                 .in(own)
                 .expect(0);
     }

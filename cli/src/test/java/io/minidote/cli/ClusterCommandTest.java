@@ -3,9 +3,9 @@ package io.minidote.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.minidote.programs.Child;
 import io.minidote.client.ExitCode;
 import io.minidote.local.FreePorts;
+import io.minidote.programs.Child;
 import io.minidote.storage.DataDirectory;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -2,7 +2,6 @@ package io.minidote.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.Map;
 import io.minidote.programs.Child;
 import io.minidote.programs.Program;
 import java.io.IOException;
@@ -11,6 +10,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -91,7 +91,9 @@ class DebianPackageTest {
     }
 
     private String run(String... command) throws Exception {
-        return Child.of(command).with(Map.of("PATH", folder.resolve("commands") + ":/usr/sbin:/usr/bin:/sbin:/bin")).expect(0);
+        return Child.of(command)
+                .with(Map.of("PATH", folder.resolve("commands") + ":/usr/sbin:/usr/bin:/sbin:/bin"))
+                .expect(0);
     }
 
     @Test

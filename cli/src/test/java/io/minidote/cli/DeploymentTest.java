@@ -3,12 +3,12 @@ package io.minidote.cli;
 import static java.util.stream.Collectors.toMap;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.minidote.programs.Child;
 import io.minidote.client.ExitCode;
 import io.minidote.node.Configuration;
 import io.minidote.node.OpenPorts;
 import io.minidote.node.PortWarnings;
 import io.minidote.node.Setting;
+import io.minidote.programs.Child;
 import java.io.IOException;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;

@@ -3,9 +3,9 @@ package io.minidote.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.minidote.programs.Child;
 import io.minidote.client.RespConnection;
 import io.minidote.local.PortBlock;
+import io.minidote.programs.Child;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -40,7 +40,7 @@ class DistantClusterTest {
                                     "--peer-port=" + (redis + 2),
                                     "--http-port=" + (redis + 4),
                                     "--data-dir=" + folder.resolve("data"))
-.start(said);
+                            .start(said);
             try {
                 await().atMost(SOON)
                         .until(() ->

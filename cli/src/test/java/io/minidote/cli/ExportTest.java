@@ -3,11 +3,11 @@ package io.minidote.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.minidote.programs.Child;
 import io.minidote.client.Reply;
 import io.minidote.client.RespConnection;
 import io.minidote.local.FreePorts;
 import io.minidote.node.Setting;
+import io.minidote.programs.Child;
 import io.minidote.programs.Program;
 import io.minidote.programs.RedisServer;
 import java.io.IOException;
@@ -113,7 +113,8 @@ class ExportTest {
     @ParameterizedTest
     @EnumSource(names = {"REDIS_SERVER", "REDIS_8", "VALKEY"})
     void theClientOfTheServerFetchesAFile(Program program, @TempDir Path folder) throws Exception {
-        var client = Child.of(program.server().replaceFirst("-server$", "-cli"), "-p", "" + a.port());
+        var client =
+                Child.of(program.server().replaceFirst("-server$", "-cli"), "-p", "" + a.port());
         assertThat(client.and("--rdb", "dump.rdb").in(folder).expect(0)).contains("with success");
         try (var server = new RedisServer(program, folder);
                 var redis = connect(server)) {

@@ -2,9 +2,9 @@ package io.minidote.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.minidote.programs.Child;
 import io.minidote.cli.server.Build;
 import io.minidote.client.ExitCode;
+import io.minidote.programs.Child;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -3,9 +3,9 @@ package io.minidote.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.minidote.programs.Child;
 import io.minidote.local.FreePorts;
 import io.minidote.local.LocalCluster;
+import io.minidote.programs.Child;
 import io.minidote.programs.Program;
 import java.io.IOException;
 import java.nio.file.Files;

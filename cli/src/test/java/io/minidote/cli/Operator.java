@@ -2,9 +2,9 @@ package io.minidote.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.minidote.programs.Child;
 import io.minidote.client.Reply;
 import io.minidote.local.NodeProcess;
+import io.minidote.programs.Child;
 import java.util.ArrayList;
 import java.util.List;
 import tools.jackson.databind.JsonNode;

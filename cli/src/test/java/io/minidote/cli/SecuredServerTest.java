@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.minidote.programs.Child;
 import io.minidote.cli.server.Server;
 import io.minidote.client.ConfiguredNode;
 import io.minidote.client.ExitCode;
@@ -14,6 +13,7 @@ import io.minidote.link.tls.Tls;
 import io.minidote.local.ClusterCertificate;
 import io.minidote.node.Configuration;
 import io.minidote.node.Setting;
+import io.minidote.programs.Child;
 import io.minidote.programs.Program;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

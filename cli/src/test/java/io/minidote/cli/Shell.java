@@ -1,10 +1,9 @@
 package io.minidote.cli;
 
-
-import java.util.Map;
 import io.minidote.programs.Child;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Map;
 
 /// Runs bash in a folder. `$DEPLOY` is the folder `deploy`, and its scripts are on the path.
 record Shell(Path folder) {

@@ -134,7 +134,8 @@ abstract class TroubledPeers {
                 otherSide.awaitMore(50);
             } finally {
                 // The link is still cut at its other end, so the first command can't wait for it.
-                assertThat(says(one(), "admin", "heal", "all", "--timeout", "0s").exitCode()).isEqualTo(0);
+                assertThat(says(one(), "admin", "heal", "all", "--timeout", "0s").exitCode())
+                        .isEqualTo(0);
                 assertThat(says(other(), "admin", "heal", "all").exitCode()).isEqualTo(0);
             }
             across.awaitMore(20);

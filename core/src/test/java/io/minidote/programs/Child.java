@@ -37,9 +37,11 @@ public final class Child {
     public static Child minidote(String... arguments) {
         return of(System.getProperty("minidote.installation") + "/bin/minidote")
                 .and(arguments)
-                .with(Map.of(
-                        "MINIDOTE_JAVA_HOME", System.getProperty("java.home"),
-                        "MINIDOTE_JAVA_OPTS", System.getProperty("minidote.installation.options", "")));
+                .with(
+                        Map.of(
+                                "MINIDOTE_JAVA_HOME", System.getProperty("java.home"),
+                                "MINIDOTE_JAVA_OPTS",
+                                        System.getProperty("minidote.installation.options", "")));
     }
 
     public Child and(String... arguments) {
@@ -68,7 +70,11 @@ public final class Child {
         try {
             var process = start(file);
             process.getOutputStream().close();
-            var ended = process.onExit().thenApply(_ -> true).completeOnTimeout(false, MINUTES, TimeUnit.MINUTES).join();
+            var ended =
+                    process.onExit()
+                            .thenApply(_ -> true)
+                            .completeOnTimeout(false, MINUTES, TimeUnit.MINUTES)
+                            .join();
             if (!ended) {
                 process.descendants().forEach(ProcessHandle::destroyForcibly);
                 process.destroyForcibly();
@@ -84,7 +90,9 @@ public final class Child {
     /// Runs it, demands the exit code, and returns the output.
     public String expect(int exitCode) throws IOException {
         var ended = run();
-        assertThat(ended.exitCode()).as("%s%n%s", builder.command(), ended.output()).isEqualTo(exitCode);
+        assertThat(ended.exitCode())
+                .as("%s%n%s", builder.command(), ended.output())
+                .isEqualTo(exitCode);
         return ended.output();
     }
 }

@@ -39,7 +39,8 @@ public final class ProcessorTime implements BeforeAllCallback, AfterAllCallback 
                             seconds() - used,
                             (System.nanoTime() - began) / 1e9,
                             context.getRequiredTestClass().getName());
-            Files.writeString(Path.of(FILE), line, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+            Files.writeString(
+                    Path.of(FILE), line, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
         }
     }
 
@@ -51,6 +52,7 @@ public final class ProcessorTime implements BeforeAllCallback, AfterAllCallback 
     private static double seconds() throws IOException {
         var stat = Files.readString(STAT);
         var fromThird = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
-        return IntStream.rangeClosed(14, 17).mapToLong(i -> Long.parseLong(fromThird[i - 3])).sum() / 100.0;
+        return IntStream.rangeClosed(14, 17).mapToLong(i -> Long.parseLong(fromThird[i - 3])).sum()
+                / 100.0;
     }
 }

@@ -72,7 +72,8 @@ final class Stage {
         tell(index, "heal");
     }
 
-    /// Repairs all links without a wait for each, which would be in vain while its other end is cut.
+    /// Repairs all links without a wait for each, which would be in vain while its other end is
+    /// cut.
     void healAll() throws IOException {
         for (var i = 0; i < size(); i++) {
             try (var connection = connect(i)) {
