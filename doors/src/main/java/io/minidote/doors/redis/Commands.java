@@ -1,6 +1,6 @@
 package io.minidote.doors.redis;
 
-import io.minidote.doors.redis.backup.Imports;
+import io.minidote.doors.redis.backup.RestoreCommands;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.CommandTable;
 import io.minidote.doors.redis.command.Databases;
@@ -51,7 +51,7 @@ import io.minidote.doors.redis.data.stream.Streams;
 import io.minidote.doors.redis.data.zset.BlockingSortedSetPops;
 import io.minidote.doors.redis.data.zset.Geo;
 import io.minidote.doors.redis.data.zset.SortedSets;
-import io.minidote.doors.redis.export.Replication;
+import io.minidote.doors.redis.export.FollowerCommands;
 import io.minidote.doors.redis.ingest.Ingest;
 import io.minidote.doors.redis.ingest.ItemCodec;
 import io.minidote.doors.redis.ingest.ItemSlots;
@@ -118,9 +118,9 @@ public final class Commands {
                             RateLimits.COMMANDS,
                             List.of(ControlCommands.EXPORT, WriteSwitch.COMMAND),
                             List.of(Relay.COMMAND),
-                            Replication.COMMANDS,
+                            FollowerCommands.COMMANDS,
                             Ingest.COMMANDS,
-                            Imports.COMMANDS)
+                            RestoreCommands.COMMANDS)
                     .flatMap(Collection::stream)
                     .toList();
 

@@ -97,21 +97,23 @@ public final class BackupCommand implements Callable<Integer> {
             PrintWriter err)
             throws IOException {
         try (var shards = Shards.connect(target, oneShard, RespConnection.FOR_EVER)) {
-            var exports = new ArrayList<Export>();
+            var views = new ArrayList<ShardView>();
             for (var shard : shards.all()) {
-                exports.add(begin(shard, moment, users));
+                views.add(begin(shard, moment, users));
             }
             var patterns = BackupPatterns.of(shards, err);
             var progress = new Progress(err, err);
-            var total = exports.stream().mapToLong(Export::keys).sum();
+            var total = views.stream().mapToLong(ShardView::keys).sum();
             try (var backup =
                     new BackupFile.Writer(
                             file,
-                            exports.stream().map(Export::clock).collect(Collectors.joining(",")))) {
+                            views.stream()
+                                    .map(ShardView::clock)
+                                    .collect(Collectors.joining(",")))) {
                 var selection = new BackupSelection(err);
                 var keys = 0L;
-                for (var export : exports) {
-                    var connection = export.shard().connection();
+                for (var view : views) {
+                    var connection = view.shard().connection();
                     // Requests the next entries while the present ones are written.
                     connection.send("MINIDOTE.EXPORT", "NEXT");
                     connection.flush();
@@ -121,7 +123,7 @@ public final class BackupCommand implements Callable<Integer> {
                         connection.send("MINIDOTE.EXPORT", "NEXT");
                         connection.flush();
                         for (var entry : entries) {
-                            if (selection.takes(entry, export.shard().owner())) {
+                            if (selection.takes(entry, view.shard().owner())) {
                                 backup.add(entry);
                                 keys += entry.continues() ? 0 : 1;
                             }
@@ -129,8 +131,8 @@ public final class BackupCommand implements Callable<Integer> {
                         progress.at("saved", keys, total);
                     }
                     connection.close(); // releases the view
-                    for (var user : export.users()) {
-                        if (selection.takes(user, export.shard().owner())) {
+                    for (var user : view.users()) {
+                        if (selection.takes(user, view.shard().owner())) {
                             backup.add(user);
                         }
                     }
@@ -146,10 +148,10 @@ public final class BackupCommand implements Callable<Integer> {
     }
 
     /// The moment of one shard.
-    private record Export(
+    private record ShardView(
             Shards.Member shard, String clock, long keys, List<BackupFile.Entry> users) {}
 
-    private static Export begin(Shards.Member shard, Optional<String> moment, boolean users)
+    private static ShardView begin(Shards.Member shard, Optional<String> moment, boolean users)
             throws IOException {
         var connection = shard.connection();
         var lines =
@@ -161,7 +163,7 @@ public final class BackupCommand implements Callable<Integer> {
             begun = call(connection, moment, "MINIDOTE.EXPORT", "BEGIN");
         }
         var head = begun.orFail().many();
-        return new Export(
+        return new ShardView(
                 shard,
                 head.get(0).text(),
                 head.get(1).number(),

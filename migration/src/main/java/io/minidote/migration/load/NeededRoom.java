@@ -1,7 +1,7 @@
 package io.minidote.migration.load;
 
 import io.minidote.base.Bytes;
-import io.minidote.doors.redis.backup.ImportSize;
+import io.minidote.doors.redis.backup.LoadSize;
 import io.minidote.doors.redis.backup.Part;
 import io.minidote.doors.redis.rdb.Item;
 import java.util.Locale;
@@ -10,7 +10,7 @@ import java.util.Optional;
 /// The memory and disk space that each node of one shard needs for some data.
 public final class NeededRoom {
 
-    private final ImportSize memory = new ImportSize();
+    private final LoadSize memory = new LoadSize();
     private long disk;
 
     /// Adds an entry of a backup.

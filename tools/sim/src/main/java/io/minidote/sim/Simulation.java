@@ -76,7 +76,7 @@ public final class Simulation {
     private final Nodes nodes;
     private final List<Session> sessions = new ArrayList<>();
     private final List<QueueConsumer> takers = new ArrayList<>();
-    private final List<Follower> followers = new ArrayList<>();
+    private final List<JournalReader> followers = new ArrayList<>();
     private final Operator operator;
     private final CounterClient buyer;
     private final ExpiryClient expiryClient;
@@ -145,9 +145,9 @@ public final class Simulation {
         cacheClient = new CacheClient(nodes, run, new Chance(options.seed() + 5).split());
         limitClient = new LimitClient(nodes, run, new Chance(options.seed() + 9).split());
         var ofFollowers = new Chance(options.seed() + 4).split();
-        var memories = new Follower.Memories();
+        var memories = new JournalReader.Memories();
         for (var follower = 1; follower <= FOLLOWERS; follower++) {
-            followers.add(new Follower(follower, nodes, run, ofFollowers.split(), memories));
+            followers.add(new JournalReader(follower, nodes, run, ofFollowers.split(), memories));
         }
         faultInjector =
                 new FaultInjector(
@@ -199,7 +199,7 @@ public final class Simulation {
     private void stopClients() {
         sessions.forEach(Session::stop);
         takers.forEach(QueueConsumer::stop);
-        followers.forEach(Follower::stop);
+        followers.forEach(JournalReader::stop);
         buyer.stop();
         expiryClient.stop();
         limitClient.stop();
@@ -209,7 +209,7 @@ public final class Simulation {
         if (strongOperator.isPresent() && options.seed() % ALL_CLIENTS_EVERY != 0) {
             sessions.stream().skip(1).forEach(Session::stop);
             takers.forEach(QueueConsumer::stop);
-            followers.forEach(Follower::stop);
+            followers.forEach(JournalReader::stop);
             buyer.stop();
             expiryClient.stop();
         }

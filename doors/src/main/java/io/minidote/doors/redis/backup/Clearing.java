@@ -45,7 +45,7 @@ final class Clearing {
         this.room = room;
     }
 
-    /// Returns OK, [Imports#MORE] if the room did not suffice, or the reason for a refusal.
+    /// Returns OK, [RestoreCommands#MORE] if the room did not suffice, or the reason for a refusal.
     ///
     /// @param bounded the new value of the `counter_b`
     /// @param wins whether to use a winning deletion, whose size does not depend on the content
@@ -120,7 +120,7 @@ final class Clearing {
         outcome =
                 room > 0
                         ? Arrivals.run(writing, bucket, key, Piece.along(path, reset))
-                        : Imports.MORE;
+                        : RestoreCommands.MORE;
         room -= bucket.length() + key.length() + Piece.bytes(path);
     }
 }

@@ -49,7 +49,7 @@ public final class BlockingRequests {
     private final Client client;
     private final ReplyQueue replyQueue;
     private final ClientSession session;
-    private final Exports exports;
+    private final BackupReads exports;
 
     /// The request at hand, if CLIENT UNBLOCK can end it.
     private Optional<Awaited> awaiting = Optional.empty();
@@ -57,7 +57,8 @@ public final class BlockingRequests {
     /// The latest answer to [#count].
     private volatile Optional<Response> counted = Optional.empty();
 
-    BlockingRequests(Client client, ReplyQueue replyQueue, ClientSession session, Exports exports) {
+    BlockingRequests(
+            Client client, ReplyQueue replyQueue, ClientSession session, BackupReads exports) {
         this.client = client;
         this.replyQueue = replyQueue;
         this.session = session;

@@ -56,7 +56,7 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Co
     private final Client client;
     private final Incoming incoming;
     private final Updates updates;
-    private final Exports exports;
+    private final BackupReads exports;
     private final Outgoing outgoing;
     private final ReplyQueue replyQueue;
     private final ClientSession session;
@@ -92,7 +92,7 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Co
         session = new ClientSession(door.replica());
         updates = new Updates(client, incoming, replyQueue, session, flushUpdates);
         tracking = new Tracking(client, replyQueue);
-        exports = new Exports(client);
+        exports = new BackupReads(client);
         blockingRequests = new BlockingRequests(client, replyQueue, session, exports);
         var runners = CommandRunner.Each.of(client);
         transaction =
@@ -150,7 +150,7 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Co
         return updates;
     }
 
-    public Exports exports() {
+    public BackupReads exports() {
         return exports;
     }
 

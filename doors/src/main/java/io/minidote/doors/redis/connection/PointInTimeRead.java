@@ -35,7 +35,7 @@ sealed interface PointInTimeRead {
 
     record Wrong(Answer why) implements PointInTimeRead {}
 
-    static PointInTimeRead of(Request request, Exports exports) {
+    static PointInTimeRead of(Request request, BackupReads exports) {
         return switch (moment(request.word(1), request.door().shards())) {
             case Decoded.Malformed<PointInTime> nonsense ->
                     new Wrong(Answer.error("this is no moment: " + nonsense));
@@ -83,7 +83,7 @@ sealed interface PointInTimeRead {
         return Answer.bulk(ClockText.print(view.membership().abridged(view.clock())));
     }
 
-    private static PointInTimeRead of(PointInTime then, Request request, Exports exports) {
+    private static PointInTimeRead of(PointInTime then, Request request, BackupReads exports) {
         var words = request.from(0);
         var found = request.door().commands().asked(request);
         if (found.isEmpty()) {

@@ -6,7 +6,7 @@ import io.minidote.doors.redis.client.DoorContext;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.CommandTable;
 import io.minidote.doors.redis.command.Databases;
-import io.minidote.doors.redis.export.Replication;
+import io.minidote.doors.redis.export.FollowerCommands;
 import io.minidote.doors.redis.pubsub.Subscriptions.Where;
 import io.minidote.doors.redis.statistics.ProcessUsage;
 import io.minidote.doors.sockets.Transport;
@@ -225,7 +225,7 @@ final class ServerInfo {
             case "cluster" -> lines.put("cluster_enabled", door.options().cluster() ? "1" : "0");
             case "replication" -> {
                 lines.put("role", "master");
-                Replication.describe(door, lines::put);
+                FollowerCommands.describe(door, lines::put);
             }
             case "keyspace" -> {
                 var view = door.replica().view();

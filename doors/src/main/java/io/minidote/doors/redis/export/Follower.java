@@ -284,7 +284,7 @@ final class Follower {
     }
 
     private void send(byte[] chunk) {
-        if (!Replication.mayReadAll(connection)) {
+        if (!FollowerCommands.mayReadAll(connection)) {
             throw new UncheckedIOException(new IOException("its user may no longer read all keys"));
         }
         var written = connection.channel().writeAndFlush(Unpooled.wrappedBuffer(chunk));

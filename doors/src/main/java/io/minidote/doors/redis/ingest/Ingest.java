@@ -13,7 +13,7 @@ import io.minidote.crdt.LastWriterWinsRegister;
 import io.minidote.crdt.LastWriterWinsRegister.Operation;
 import io.minidote.doors.heap.FreeHeap;
 import io.minidote.doors.redis.access.Login;
-import io.minidote.doors.redis.backup.Imports;
+import io.minidote.doors.redis.backup.RestoreCommands;
 import io.minidote.doors.redis.command.Attempt;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Databases;
@@ -287,7 +287,8 @@ public final class Ingest {
         put(writing, POSITION, request.word(3));
         put(writing, REPLICA, Bytes.of(writing.next().replica().toString()));
         try {
-            return applyAll(writing, request, new ByteReader(Imports.joined(request.from(5))));
+            return applyAll(
+                    writing, request, new ByteReader(RestoreCommands.joined(request.from(5))));
         } catch (MalformedBytes
                 | NoSuchElementException
                 | IndexOutOfBoundsException

@@ -1,6 +1,6 @@
 package io.minidote.doors.redis.rdb;
 
-import io.minidote.doors.redis.backup.ImportSize;
+import io.minidote.doors.redis.backup.LoadSize;
 import io.minidote.doors.redis.ingest.ItemCodec;
 import io.minidote.fuzz.FuzzTarget;
 import java.io.ByteArrayInputStream;
@@ -20,7 +20,7 @@ class RdbFuzzTest extends FuzzTarget {
     @Override
     public void hold(byte[] input) {
         var items = bounded(input, 256 << 10, () -> read(input));
-        var size = new ImportSize();
+        var size = new LoadSize();
         for (var item : items) {
             presentable(ItemCodec.name(item));
             size.add(item, 0);

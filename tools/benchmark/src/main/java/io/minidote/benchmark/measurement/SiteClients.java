@@ -1,7 +1,7 @@
 package io.minidote.benchmark.measurement;
 
+import io.minidote.benchmark.system.CatchUp;
 import io.minidote.benchmark.system.ClosedLoop;
-import io.minidote.benchmark.system.Replication;
 import io.minidote.benchmark.system.Started;
 import io.minidote.benchmark.workload.Steps;
 import io.minidote.benchmark.workload.Workload;
@@ -21,7 +21,7 @@ final class SiteClients implements AutoCloseable {
 
     private final List<Steps> steps;
     private final List<ClosedLoop> loops = new ArrayList<>();
-    private final Replication replication;
+    private final CatchUp replication;
     private final RespConnection control;
 
     /// Replaces the data of the system.
@@ -30,7 +30,7 @@ final class SiteClients implements AutoCloseable {
     SiteClients(Started system, Workload workload, Steps data, List<Steps> steps)
             throws IOException {
         this.steps = steps;
-        replication = new Replication(system, system.writers());
+        replication = new CatchUp(system, system.writers());
         control = system.connect(0);
         control.call("FLUSHALL").text();
         ClosedLoop.fill(system.port(), data);

@@ -6,10 +6,10 @@ import io.minidote.benchmark.report.Numbers;
 import io.minidote.benchmark.report.Quantity;
 import io.minidote.benchmark.report.Row;
 import io.minidote.benchmark.report.Target;
+import io.minidote.benchmark.system.CatchUp;
 import io.minidote.benchmark.system.ClosedLoop;
 import io.minidote.benchmark.system.Minidote;
 import io.minidote.benchmark.system.ProcessorTime;
-import io.minidote.benchmark.system.Replication;
 import io.minidote.benchmark.system.Started;
 import io.minidote.benchmark.workload.Steps;
 import io.minidote.benchmark.workload.SweepGroup;
@@ -174,7 +174,7 @@ public record Sweep(String name, int servers) implements Measurement {
         private final RespConnection control;
         private final ClosedLoop loop;
         private final ProcessorTime time;
-        private final Replication replication;
+        private final CatchUp replication;
         private Steps steps = Steps.of(0, _ -> "");
 
         Probe(Started server) throws IOException {
@@ -182,7 +182,7 @@ public record Sweep(String name, int servers) implements Measurement {
             control = server.connect(0).inBytes();
             loop = new ClosedLoop(server.port(), 1);
             time = new ProcessorTime(server.pids());
-            replication = new Replication(server, 1);
+            replication = new CatchUp(server, 1);
         }
 
         void prepare(String row, Size size, boolean expires) throws IOException {

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.function.BiConsumer;
 
 /// The commands with which Redis and `minidote export` fetch the data.
-public final class Replication {
+public final class FollowerCommands {
 
     /// Each follower keeps a view, and so the data that was replaced since.
     private static final int MOST = 4;
@@ -31,32 +31,32 @@ public final class Replication {
                             Manner.SAVES,
                             "Sends all data and then all changes to a Redis that follows this node. It always "
                                     + "begins anew, and refuses FAILOVER.",
-                            ConnectionStep.alone(Replication::synchronize).withData()),
+                            ConnectionStep.alone(FollowerCommands::synchronize).withData()),
                     SERVER.flow(
                             "sync",
                             Manner.SAVES,
                             "The older form of PSYNC, which `redis-cli --rdb` uses.",
-                            ConnectionStep.alone(Replication::synchronize).withData()),
+                            ConnectionStep.alone(FollowerCommands::synchronize).withData()),
                     SERVER.talk(
                             "replconf [option value …]",
                             Manner.MANAGES_USERS,
                             "Takes the options and acknowledgements of a follower.",
-                            Replication::configure),
+                            FollowerCommands::configure),
                     MINIDOTE.flow(
                             "minidote.rdb ANY|REDIS|VALKEY [library …]",
                             Manner.SAVES,
                             "Sends an RDB file for `minidote export`, and closes the connection. The replies are "
                                     + "`data` with bytes, `omitted` with bucket, key and part, and `end` "
                                     + "with the number of keys and the names of all libraries. The named libraries are left out.",
-                            ConnectionStep.alone(Replication::export).withData()),
+                            ConnectionStep.alone(FollowerCommands::export).withData()),
                     MINIDOTE.flow(
                             "minidote.offset id",
                             Manner.SAVES,
                             "Returns the offset at which the follower with this `master_replid` has "
                                     + "everything that this node has now.",
-                            ConnectionStep.of(Replication::offset).withData()));
+                            ConnectionStep.of(FollowerCommands::offset).withData()));
 
-    private Replication() {}
+    private FollowerCommands() {}
 
     /// Adds the followers to the section `replication` of INFO.
     public static void describe(DoorContext door, BiConsumer<String, String> lines) {

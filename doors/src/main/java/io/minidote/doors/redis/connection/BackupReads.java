@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// An export keeps one view, so its replies belong to one causal cut, however long the client
 /// takes. It belongs to its connection, and is released with it.
-public final class Exports {
+public final class BackupReads {
 
     /// A reply ends after the entry with which it reaches this size or number of entries.
     private static final long REPLY_BYTES = 1 << 20;
@@ -57,9 +57,9 @@ public final class Exports {
             Answer.error("there is no export on this connection: MINIDOTE.EXPORT BEGIN opens one");
 
     private final Client client;
-    private @Nullable Export open;
+    private @Nullable Moment open;
 
-    Exports(Client client) {
+    BackupReads(Client client) {
         this.client = client;
     }
 
@@ -126,7 +126,7 @@ public final class Exports {
                             .formatted(DoorContext.EXPORTS));
         }
         var export =
-                new Export(
+                new Moment(
                         view,
                         form,
                         Math.min(
@@ -137,7 +137,7 @@ public final class Exports {
     }
 
     /// One export. Only the thread of its connection uses it.
-    private static final class Export {
+    private static final class Moment {
 
         private final View view;
         private final ReadContext context;
@@ -160,12 +160,12 @@ public final class Exports {
         /// The data of [#key] that has not been exported.
         private Iterator<Bytes> data = Collections.emptyIterator();
 
-        Export(View view, String form, long largest) {
+        Moment(View view, String form, long largest) {
             this.view = view;
             this.form = form;
             this.largest = largest;
             context = ReadContext.of(view, () -> view.time().instant());
-            buckets = view.objects().buckets().stream().filter(Export::isExported).toList();
+            buckets = view.objects().buckets().stream().filter(Moment::isExported).toList();
             others = buckets.iterator();
         }
 
@@ -235,7 +235,7 @@ public final class Exports {
 
         private Iterator<Bytes> data(List<DataType<?, ?, ?>> types) {
             var items = types.stream().<Payload.Item<?, ?, ?>>map(type -> item(type)).toList();
-            if (form.equals("PARTS") && items.stream().mapToLong(Export::size).sum() > largest) {
+            if (form.equals("PARTS") && items.stream().mapToLong(Moment::size).sum() > largest) {
                 return Part.of(items).divided(0, largest).stream().map(Part::write).iterator();
             }
             var values = items.stream().<Payload.Item<?, ?, ?>>map(item -> value(item)).toList();

@@ -28,7 +28,7 @@ import java.util.Map;
 ///
 /// It gives the data the same memory layout as a node, one batch at a time, and drops each batch
 /// after measuring it.
-public final class ImportSize {
+public final class LoadSize {
 
     /// The layout of a node, with its tables in the heap.
     private static final Layout LAYOUT = Layout.OUTSIDE.taking(Chunks.IN_HEAP);

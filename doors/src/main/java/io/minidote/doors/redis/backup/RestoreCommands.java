@@ -26,7 +26,7 @@ import java.util.List;
 ///
 /// The data becomes operations of this replica; no state is copied. So it can be imported into any
 /// cluster, and brings back no replica ids.
-public final class Imports {
+public final class RestoreCommands {
 
     public static final List<Command> COMMANDS =
             List.of(
@@ -39,7 +39,7 @@ public final class Imports {
                                     + " milliseconds, or 0. Several *data* are joined. Answers INCOMPLETE if a"
                                     + " set_2p in a map_go refuses removed elements.",
                             "as RESTORE with REPLACE: concurrent updates survive, except at a key with a set_2p",
-                            Imports::restore,
+                            RestoreCommands::restore,
                             Fact.categories("admin")),
                     MINIDOTE.write(
                             "minidote.clear bucket key [bytes]",
@@ -49,14 +49,14 @@ public final class Imports {
                                     + " that nothing can empty. *bytes* limits the transaction: repeat the"
                                     + " command while it answers MORE.",
                             "as DEL; as MINIDOTE.DEL with *bytes*, and at a key with a set_2p",
-                            Imports::clear,
+                            RestoreCommands::clear,
                             Fact.categories("admin")));
 
     static final Answer MORE = new Answer.Status("MORE");
     private static final Answer KEPT = new Answer.Status("KEPT");
     private static final Answer INCOMPLETE = new Answer.Status("INCOMPLETE");
 
-    private Imports() {}
+    private RestoreCommands() {}
 
     private static Answer clear(Writing writing, Request request) {
         if (request.size() > 4) {

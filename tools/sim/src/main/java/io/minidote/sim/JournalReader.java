@@ -26,7 +26,7 @@ import java.util.function.BiFunction;
 /// A client that writes the [Journal], distributes entries to its group, and reads from the id of
 /// the last entry that it has read. Replies get lost, it continues from the middle of one, and it
 /// returns to a stored id. When it moves to another node, it takes its clock along.
-final class Follower {
+final class JournalReader {
 
     /// The positions of readers that doors remember until their nodes stop.
     static final class Memories {
@@ -66,7 +66,7 @@ final class Follower {
     private Known stored = Known.NOTHING;
     private boolean done;
 
-    Follower(int number, Nodes nodes, Run run, Chance chance, Memories memories) {
+    JournalReader(int number, Nodes nodes, Run run, Chance chance, Memories memories) {
         this.number = number;
         this.nodes = nodes;
         this.run = run;

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// Waits until all servers of a system have all writes.
-public final class Replication implements AutoCloseable {
+public final class CatchUp implements AutoCloseable {
 
     private static final Duration LONGEST = Duration.ofMinutes(5);
 
@@ -16,7 +16,7 @@ public final class Replication implements AutoCloseable {
     private final List<RespConnection> writers = new ArrayList<>();
 
     /// @param writers the number of servers that get writes, from the first one on
-    public Replication(Started system, int writers) throws IOException {
+    public CatchUp(Started system, int writers) throws IOException {
         this.system = system;
         for (var i = 0; i < writers; i++) {
             this.writers.add(system.connect(i));
