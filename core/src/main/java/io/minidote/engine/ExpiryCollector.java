@@ -235,6 +235,7 @@ final class ExpiryCollector {
         names.keep(known);
         var expired = new ArrayList<Expired>();
         index().keys().resumeUpTo(time);
+index().maps().resumeUpTo(time);
         for (var location : index().keys().upTo(time, most)) {
             var end = end(location);
             if (!names.isNew(NewNames.name(location), known)) {
@@ -257,10 +258,7 @@ final class ExpiryCollector {
             var ended = fields.stream().filter(field -> end(map, field) <= time).toList();
             if (ended.isEmpty()) {
                 var ends = fields.stream().mapToLong(field -> end(map, field));
-                index().maps()
-                        .defer(
-                                location,
-                                LongStream.concat(ends, map.dueAfter(time).stream()).min());
+                LongStream.concat(ends, map.dueAfter(time).stream()).min().ifPresentOrElse(end -> index().maps().defer(location, end), () -> index().maps().defer(location));
             }
             ended.stream()
                     .limit(most - expired.size())
@@ -347,7 +345,7 @@ final class ExpiryCollector {
     /// Checks deferred removals again: the silent members may have received the content meanwhile.
     private void resume() {
         index().keys().resume();
-        index().maps().resume(location -> context.state.get(location.map()));
+        index().maps().resume();
     }
 
     // --- progress of the members
@@ -397,11 +395,10 @@ final class ExpiryCollector {
             return false;
         }
         var keys = index().keys();
-        var fields = index().maps();
         return hasCome(keys.after(shown.millis()), now)
-                || hasCome(fields.next(), now)
+                || hasCome(index().nextHidden(), now)
                 || now - shown.millis() > context.settings.expiring().delay().toMillis()
-                        && (keys.isAnyDue(now) || !fields.upTo(now, 1).isEmpty());
+                        && (keys.isAnyDue(now) || index().maps().isAnyDue(now));
     }
 
     /// True if nothing expires within `soon`, and nothing expired can be removed.
@@ -411,8 +408,8 @@ final class ExpiryCollector {
         }
         var then = context.expiryTime().millis() + soon.toMillis();
         return !index().keys().isAnyDue(then)
-                && index().maps().upTo(then, 1).isEmpty()
-                && !hasCome(index().maps().next(), then);
+                && !index().maps().isAnyDue(then)
+                && !hasCome(index().nextHidden(), then);
     }
 
     private static boolean hasCome(OptionalLong millis, long now) {
@@ -422,7 +419,7 @@ final class ExpiryCollector {
     void made(View view) {
         context.keyChangeFeed.passes(view.time());
         shown = view.time();
-        index().maps().hide(shown, location -> context.state.get(location.map()));
+        index().hide(shown, context.state);
     }
 
     /// A merged state brings a new index.

@@ -1,5 +1,9 @@
 package io.minidote.execution;
 
+import static io.minidote.execution.KeyExpiryIndex.NONE;
+import static io.minidote.execution.KeyExpiryIndex.LEFT_OVER;
+import java.util.OptionalLong;
+import java.util.List;
 import io.minidote.clock.HybridTime;
 import io.minidote.crdt.RecursiveResetMap;
 import io.minidote.state.Location;
@@ -14,18 +18,38 @@ import java.util.function.Supplier;
 public final class ExpiryIndex {
 
     private final KeyExpiryIndex keys;
-    private final MapExpiryIndex maps = new MapExpiryIndex();
+
+    /// The maps by their earliest field, also a hidden one, which must be removed.
+    private final KeyExpiryIndex maps;
+
+    /// The maps by their earliest field that the newest view shows, which must be hidden.
+    private final KeyExpiryIndex showing;
+
     private final Leftovers leftovers = new Leftovers();
 
+    /// The time up to which the newest view hides expired fields.
+    private long hidden = HybridTime.ZERO.millis();
+
     ExpiryIndex(Supplier<ObjectsBuilder> objects) {
-        keys = new KeyExpiryIndex(objects);
+        keys = new KeyExpiryIndex(objects, ExpiryIndex::ofKey);
+maps = new KeyExpiryIndex(objects, slot -> ofFields(slot, NONE));
+showing = new KeyExpiryIndex(objects, slot -> ofFields(slot, hidden));
+    }
+
+    private static long ofKey(Slot slot) {
+        return !slot.lives() ? NONE : slot.showsAny(false, HybridTime.ZERO) ? slot.deadline() : LEFT_OVER;
+    }
+
+    /// The first expiry of a field after `millis`.
+    private static long ofFields(Slot slot, long millis) {
+        return slot.fieldsLive() ? slot.get(RecursiveResetMap.TYPE).dueAfter(millis).orElse(NONE) : NONE;
     }
 
     public KeyExpiryIndex keys() {
         return keys;
     }
 
-    public MapExpiryIndex maps() {
+    public KeyExpiryIndex maps() {
         return maps;
     }
 
@@ -40,18 +64,53 @@ public final class ExpiryIndex {
 
     /// Updates the index after the change of a key.
     void changed(Location location, Slot before, Slot after) {
-        var from = KeyExpiryIndex.time(before);
-        var to = KeyExpiryIndex.time(after);
+        var from = ofKey(before);
+        var to = ofKey(after);
         if (from != to) {
             keys.move(location, from, to);
-            if (to == KeyExpiryIndex.LEFT_OVER) {
+            if (to == LEFT_OVER) {
                 leftovers.put(location);
-            } else if (from == KeyExpiryIndex.LEFT_OVER) {
+            } else if (from == LEFT_OVER) {
                 leftovers.remove(location);
             }
         }
         if (before.fieldsLive() || after.fieldsLive()) {
-            maps.put(location, after.get(RecursiveResetMap.TYPE));
+            var first = ofFields(before, NONE);
+var next = ofFields(after, NONE);
+if (first != next || maps.hasDeferred()) {
+maps.move(location, first, next);
+}
+show(location, ofFields(before, hidden), ofFields(after, hidden));
+        }
+    }
+
+    private void show(Location location, long from, long to) {
+        if (from != to) {
+            showing.move(location, from, to);
+        }
+    }
+
+    /// The time at which the next field must be hidden.
+    public OptionalLong nextHidden() {
+        return showing.isEmpty() ? OptionalLong.empty() : showing.after(hidden);
+    }
+
+    /// The maps with fields that the newest view shows and that expire by `millis`.
+    public List<Location> hiddenBy(long millis) {
+        return showing.upTo(millis, Integer.MAX_VALUE);
+    }
+
+    /// A view was made that hides the fields which have expired by `time`.
+    public void hide(HybridTime time, BaseState state) {
+        var before = hidden;
+        var changed =
+                time.millis() < before // the clock was corrected
+                        ? maps.withDeferred(LEFT_OVER, before, Integer.MAX_VALUE, _ -> true)
+                        : hiddenBy(time.millis());
+        hidden = time.millis();
+        for (var location : new LinkedHashSet<>(changed)) { // keys that share a place may repeat
+            var slot = state.slot(location);
+            show(location, ofFields(slot, before), ofFields(slot, hidden));
         }
     }
 
@@ -62,7 +121,7 @@ public final class ExpiryIndex {
             HybridTime time,
             BaseState state,
             BiConsumer<Location, Slot> action) {
-        var withFields = new LinkedHashSet<>(maps.hiddenBy(time.millis()));
+        var withFields = new LinkedHashSet<>(hiddenBy(time.millis()));
         keys.forEachBetween(
                 before.millis(),
                 time.millis(),
@@ -78,6 +137,6 @@ public final class ExpiryIndex {
     /// A lower bound of the next expiry after `time`: see [View#nextExpiry].
     long next(HybridTime time) {
         return Math.min(
-                keys.after(time.millis()).orElse(View.NEVER), maps.next().orElse(View.NEVER));
+                keys.after(time.millis()).orElse(View.NEVER), nextHidden().orElse(View.NEVER));
     }
 }

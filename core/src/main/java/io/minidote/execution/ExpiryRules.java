@@ -1,5 +1,6 @@
 package io.minidote.execution;
 
+import io.minidote.crdt.FieldLives;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.crdt.Crdt;
@@ -179,7 +180,7 @@ final class ExpiryRules {
                         && object instanceof RecursiveResetMap map
                         && operation instanceof RecursiveResetMap.Operation change
                 ? (List<O>)
-                        map.timed(
+                        new FieldLives(map).timed(
                                 change,
                                 key.seen.get(RecursiveResetMap.TYPE),
                                 time,

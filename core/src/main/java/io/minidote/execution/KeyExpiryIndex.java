@@ -2,6 +2,7 @@ package io.minidote.execution;
 
 import static java.util.Objects.requireNonNull;
 
+import java.util.function.ToLongFunction;
 import io.minidote.base.Bytes;
 import io.minidote.base.LongSet;
 import io.minidote.base.PersistentMap;
@@ -21,8 +22,8 @@ import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/// An index of the keys that expire, in the order of their times. Keys without an expiry are
-/// absent.
+/// An index of keys in the order of a time at which something in them expires. Keys without such a
+/// time are absent.
 ///
 /// An entry is two numbers: the time, and an _address_ of the bucket's number and the key's
 /// [place][PersistentMap#place]. Names and exact times are read from the records.
@@ -46,6 +47,7 @@ public final class KeyExpiryIndex {
     }
 
     private final Supplier<ObjectsBuilder> objects;
+    private final ToLongFunction<Slot> times;
     private final Map<Bytes, Numbered> buckets = new HashMap<>(); // never iterated
     private final NavigableMap<Long, Bytes> names = new TreeMap<>();
     private final SortedPairs entries = new SortedPairs();
@@ -53,25 +55,21 @@ public final class KeyExpiryIndex {
     /// Expired keys that can't be removed while a member is silent; they are not in [#entries].
     private final SortedPairs deferred = new SortedPairs();
 
-    /// The left-over expiries in [#deferred] that are deferred only until a time, by that time.
+    /// The keys in [#deferred] that are deferred only until a time, by that time.
     private final SortedPairs deferredUntil = new SortedPairs();
 
-    KeyExpiryIndex(Supplier<ObjectsBuilder> objects) {
+    /// @param times gives the time of a key
+    KeyExpiryIndex(Supplier<ObjectsBuilder> objects, ToLongFunction<Slot> times) {
         this.objects = objects;
+        this.times = times;
     }
 
-    /// The time of a key in this index.
-    static long time(Slot slot) {
-        return !slot.lives()
-                ? NONE
-                : slot.showsAny(false, HybridTime.ZERO) ? slot.deadline() : LEFT_OVER;
-    }
 
     public boolean isEmpty() {
         return buckets.isEmpty();
     }
 
-    /// Changes the [#time] of a key.
+    /// Changes the time of a key, and resumes it.
     void move(Location location, long from, long to) {
         var bucket = buckets.get(location.bucket());
         if (bucket == null) {
@@ -117,13 +115,13 @@ public final class KeyExpiryIndex {
 
     /// Ignores an expired key until its time changes, or until [#resume].
     public void defer(Location location) {
-        var time = time(objects.get().slot(location.bucket(), location.key()));
+        var time = times.applyAsLong(objects.get().slot(location.bucket(), location.key()));
         if (entries.remove(time, address(location))) {
             deferred.add(time, address(location));
         }
     }
 
-    /// Defers a left-over expiry, which [#resumeUpTo] resumes at `millis`.
+    /// Defers a key, which [#resumeUpTo] resumes at `millis`.
     public void defer(Location location, long millis) {
         defer(location);
         deferredUntil.add(millis, address(location));
@@ -144,11 +142,24 @@ public final class KeyExpiryIndex {
         deferredUntil.drain(
                 millis,
                 (_, address) -> {
-                    if (deferred.remove(LEFT_OVER, address)) {
-                        entries.add(LEFT_OVER, address);
+                    var bucket = names.get(address >>> Integer.SIZE);
+                    if (!resume(LEFT_OVER, address) && bucket != null) {
+                        objects.get().forEachAt(bucket, (int) address, (_, slot) -> resume(times.applyAsLong(slot), address));
                     }
                     return true;
                 });
+    }
+
+    private boolean resume(long time, long address) {
+        var isDeferred = deferred.remove(time, address);
+        if (isDeferred) {
+            entries.add(time, address);
+        }
+        return isDeferred;
+    }
+
+    boolean hasDeferred() {
+        return !deferred.isEmpty();
     }
 
     /// Whether a key expires up to `millis`, or is deferred only until then.
@@ -169,7 +180,7 @@ public final class KeyExpiryIndex {
 
     /// The keys that expire up to `millis`, the earliest first, at most `most`.
     public List<Location> upTo(long millis, int most) {
-        return find(LEFT_OVER, millis, most);
+        return entries.ceiling(LEFT_OVER) > millis ? List.of() : find(LEFT_OVER, millis, most);
     }
 
     /// The keys of some buckets with a time from `from` to `upTo`: the deferred ones, then the
@@ -263,7 +274,7 @@ public final class KeyExpiryIndex {
         }
 
         private void pass(Entry entry, Bytes key, Slot slot) {
-            var own = time(slot);
+            var own = times.applyAsLong(slot);
             if (own >= entry.time() && own <= upTo && left > 0) {
                 left--;
                 action.accept(new Location(entry.bucket(), key), slot);

@@ -43,7 +43,7 @@ public final class Slot implements Weighed {
     private static final long UNSTABLE_WEIGHT = 160;
 
     private static final long DELETED_WEIGHT = 100;
-    private static final long EXPIRING_FIELDS_WEIGHT = 400;
+    private static final long EXPIRING_FIELDS_WEIGHT = 48;
     private static final long EXPIRING_WEIGHT = 24;
 
     private static final List<DataType<?, ?, ?>> LASTING =

@@ -213,7 +213,7 @@ final class Leader {
                 || expiring.keys().after(passed.millis()).orElse(Long.MAX_VALUE) <= now
                 || host.stability().time().compareTo(passed) >= 0
                         && (expiring.keys().isAnyDue(now)
-                                || !expiring.maps().upTo(now, 1).isEmpty());
+                                || expiring.maps().isAnyDue(now));
     }
 
     /// Proposes the entry once a majority has everything that it depends on. Otherwise the loss of

@@ -236,7 +236,7 @@ public final class KeyChangeFeed {
                 notices.add(new KeyChange.Expired(location.bucket(), location.key()));
             }
         }
-        for (var location : index.maps().hiddenBy(time.millis())) {
+        for (var location : index.hiddenBy(time.millis())) {
             var slot = state.slot(location);
             var due = slot.get(RecursiveResetMap.TYPE).dueAfter(since.millis()).orElse(View.NEVER);
             if (due <= time.millis() && slot.showsAny(since) && !slot.isOver(time)) {

@@ -1,0 +1,92 @@
+package io.minidote.execution;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.minidote.base.Bytes;
+import io.minidote.clock.Dot;
+import io.minidote.clock.HybridTime;
+import io.minidote.clock.ReplicaId;
+import io.minidote.clock.VectorClock;
+import io.minidote.crdt.Expiry;
+import io.minidote.crdt.Field;
+import io.minidote.crdt.Prepared;
+import io.minidote.crdt.RecursiveResetMap;
+import io.minidote.crdt.RecursiveResetMap.Effect;
+import io.minidote.crdt.RecursiveResetMap.Operation;
+import io.minidote.crdt.StringValue;
+import io.minidote.crdt.dots.Stamp;
+import io.minidote.membership.Release;
+import io.minidote.state.DedupWindow;
+import io.minidote.state.Location;
+import io.minidote.state.View;
+import java.time.Instant;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class ExpiryIndexTest {
+
+    private static final ReplicaId SELF = new ReplicaId("a", 1);
+    private static final int LATEST = 100;
+
+    private static final List<Location> KEYS =
+            IntStream.range(0, 12).mapToObj(i -> new Location(Bytes.of(i % 2), Bytes.of(i))).toList();
+
+    private final WorkingState state = new WorkingState(View.EMPTY, DedupWindow.USUAL, Release.ASSUMED);
+    private final ExpiryIndex index = state.expiryIndex();
+    private long events;
+    private long hidden;
+
+    @Test
+    void mapsAreFoundByTheirFieldsWhileTheyChangeAreDeferredAndTheClockJumps() {
+        var random = new Random(1);
+        for (var step = 0; step < 3_000; step++) {
+            var key = KEYS.get(random.nextInt(KEYS.size()));
+            var string = new Field<>(Bytes.of(random.nextInt(3)), StringValue.TYPE);
+            var time = 1 + random.nextInt(LATEST);
+            switch (random.nextInt(5)) {
+                case 0, 1 -> {
+                    update(key, new Operation.Update(string.change(new StringValue.Operation.Assign(Bytes.EMPTY))));
+                    var life = new Field<>(string.key(), Expiry.TYPE);
+                    update(key, new Operation.Update(life.change(new Expiry.Operation.ExpireAt(time))));
+                }
+                case 2 -> update(key, new Operation.Remove(List.of(string)));
+                case 3 -> hide(time);
+                default -> {
+                    if (state.get(key.map()).expires()) {
+                        index.maps().defer(key, time);
+                        hide(random.nextInt(LATEST));
+                        index.maps().resumeUpTo(time - 1);
+                        assertThat(index.maps().upTo(LATEST, KEYS.size())).doesNotContain(key);
+                        index.maps().resumeUpTo(time);
+                    }
+                }
+            }
+            assertThat(index.maps().upTo(time, KEYS.size())).containsExactlyInAnyOrderElementsOf(due(-1, time));
+            assertThat(index.hiddenBy(time)).containsExactlyInAnyOrderElementsOf(due(hidden, time));
+        }
+        KEYS.forEach(key -> update(key, new Operation.Reset()));
+        assertThat(index.isEmpty()).isTrue();
+        assertThat(index.nextHidden()).isEmpty();
+    }
+
+    private void hide(long millis) {
+        hidden = millis;
+        index.hide(HybridTime.at(Instant.ofEpochMilli(millis)), state);
+    }
+
+    private List<Location> due(long after, long upTo) {
+        return KEYS.stream().filter(key -> state.get(key.map()).dueAfter(after).orElse(Long.MAX_VALUE) <= upTo).toList();
+    }
+
+    private void update(Location key, Operation operation) {
+        var map = state.get(key.map());
+        if (map.prepare(operation, SELF) instanceof Prepared.Effect<Effect>(var effect)) {
+            var dot = new Dot(SELF, ++events);
+            var stamp = new Stamp(dot, dot, VectorClock.EMPTY.with(SELF, events - 1), new HybridTime(events));
+            RecursiveResetMap changed = map.apply(effect, stamp);
+            state.put(key.map(), changed);
+        }
+    }
+}
