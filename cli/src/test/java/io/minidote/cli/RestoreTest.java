@@ -16,7 +16,7 @@ import io.minidote.crdt.LastWriterWinsRegister;
 import io.minidote.crdt.Pieces;
 import io.minidote.crdt.StringValue;
 import io.minidote.crdt.pieces.Piece;
-import io.minidote.doors.redis.backup.Part;
+import io.minidote.doors.redis.backup.Portion;
 import io.minidote.local.FreePorts;
 import io.minidote.migration.backup.BackupCommand;
 import io.minidote.migration.backup.BackupFile;
@@ -231,7 +231,7 @@ class RestoreTest {
                         List.of(new Field<>(Bytes.EMPTY, type)),
                         Pieces.Verb.ASSIGN,
                         List.of(Bytes.of(value)));
-        return new BackupFile.Entry("0", key, 0, "").with(new Part(false, List.of(piece)));
+        return new BackupFile.Entry("0", key, 0, "").with(new Portion(false, List.of(piece)));
     }
 
     @Test
@@ -373,7 +373,7 @@ class RestoreTest {
         for (var damaged :
                 List.of(
                         new BackupFile.Entry("0", "own", 0, entry.data() + "x"),
-                        entry.with(new Part(true, List.of())),
+                        entry.with(new Portion(true, List.of())),
                         assignment("own", AddWinsSet.TYPE, "no operation of a set"),
                         assignment("own", Expiry.TYPE, "1"))) {
             writeFile(List.of(damaged));

@@ -146,11 +146,12 @@ public record BoundedCounter(List<Holding> holdings)
     /// @param turn selects the replica that gets the first right of the remainder: its index in
     ///   `others`, modulo their number
     public List<Operation.HandOver> shares(ReplicaId from, List<ReplicaId> others, int turn) {
-        var parts = Sums.wide(rights(from)).divideAndRemainder(BigInteger.valueOf(others.size()));
+        var division =
+                Sums.wide(rights(from)).divideAndRemainder(BigInteger.valueOf(others.size()));
         var shares = new ArrayList<Operation.HandOver>();
         for (var i = 0; i < others.size(); i++) {
-            var more = i < parts[1].intValue() ? BigInteger.ONE : BigInteger.ZERO;
-            var share = parts[0].add(more);
+            var more = i < division[1].intValue() ? BigInteger.ONE : BigInteger.ZERO;
+            var share = division[0].add(more);
             if (share.signum() > 0) {
                 var to = others.get(Math.floorMod(turn + i, others.size()));
                 shares.add(new Operation.HandOver(from, to, Sums.of(share)));

@@ -62,14 +62,14 @@ public interface Crdt<S extends Crdt<S, O, E>, O, E> extends Weighed {
         return Optional.empty();
     }
 
-    /// Whether the part that an operation concerns may have changed since an earlier state. If not,
-    /// [#undoes] selects none of the effects since then, and need not be called for each.
+    /// Whether the content that an operation concerns may have changed since an earlier state. If
+    /// not, [#undoes] selects none of the effects since then, and need not be called for each.
     default boolean mayDiffer(S earlier, O operation) {
         return true;
     }
 
-    /// Null for an object without parts. Its effects are undone by applying the others again.
-    default @Nullable EntryUndo<S, O, E, ?> parts() {
+    /// Null for an object without entries. Its effects are undone by applying the others again.
+    default @Nullable EntryUndo<S, O, E, ?> entryUndo() {
         return null;
     }
 
@@ -78,7 +78,7 @@ public interface Crdt<S extends Crdt<S, O, E>, O, E> extends Weighed {
     /// The state after both histories, mine and theirs. A replica merges a whole state if its peers
     /// have pruned the part of the log that it lacks.
     ///
-    /// A part that only `other` has was removed here if `mine` covers its dot, and is new here
+    /// Content that only `other` has was removed here if `mine` covers its dot, and is new here
     /// otherwise. The same holds the other way round.
     S merge(VectorClock mine, S other, VectorClock theirs);
 
@@ -139,7 +139,7 @@ public interface Crdt<S extends Crdt<S, O, E>, O, E> extends Weighed {
         return List.of();
     }
 
-    /// The same for the part that `effect` has changed, for objects with many parts.
+    /// The same for the entry that `effect` has changed, for objects with many entries.
     default List<Beaten> beaten(E effect) {
         return beaten();
     }
@@ -164,8 +164,8 @@ public interface Crdt<S extends Crdt<S, O, E>, O, E> extends Weighed {
     /// Applies an effect that is stable at once. The result may lack metadata that [#stabilize]
     /// would drop.
     ///
-    /// @param settled covers this and all earlier events
-    default S applySettled(E effect, Stamp stamp, VectorClock settled) {
+    /// @param stable covers this and all earlier events
+    default S applyStable(E effect, Stamp stamp, VectorClock stable) {
         return apply(effect, stamp);
     }
 

@@ -63,7 +63,7 @@ public interface DataType<S extends Crdt<S, O, E>, O, E> {
     }
 
     /// The operations that replace one whose effect later ones can't [undo][Crdt#undoes], though
-    /// they could undo its parts. Empty for all others.
+    /// they could undo its steps. Empty for all others.
     default List<O> split(O operation) {
         return List.of();
     }

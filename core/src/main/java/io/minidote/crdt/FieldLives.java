@@ -51,7 +51,8 @@ public record FieldLives(RecursiveResetMap map) {
                     when change.operation() instanceof Expiry.Operation life ->
                     life(change.field().key(), life, before);
             case Operation.Update(var change)
-                    when change.operation() instanceof StringValue.Operation update && map.expires() ->
+                    when change.operation() instanceof StringValue.Operation update
+                            && map.expires() ->
                     string(change.field().key(), update, time, stamped, told, self);
             case Operation.Assign assign when map.expires() ->
                     FieldAssignments.split(

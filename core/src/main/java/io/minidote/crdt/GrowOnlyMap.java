@@ -65,7 +65,7 @@ public record GrowOnlyMap(Fields fields)
     }
 
     @Override
-    public EntryUndo<GrowOnlyMap, Field.Change<?, ?, ?>, Field.Effect<?, ?, ?>, ?> parts() {
+    public EntryUndo<GrowOnlyMap, Field.Change<?, ?, ?>, Field.Effect<?, ?, ?>, ?> entryUndo() {
         return new FieldUndo.Growing();
     }
 

@@ -22,14 +22,14 @@ import java.util.function.Predicate;
 /// reset may have seen only some of the adds, and only their dots tell which ones remain. So a
 /// claim keeps its dots as long as such a reset may arrive: it is _open_. Every later reset has
 /// seen all stable adds, so of the stable claims only the highest one of each register is kept,
-/// without dots. These claims are _settled_, and are undone together.
+/// without dots. These claims are _closed_, and are undone together.
 ///
-/// In a merge, one side may have applied a reset that the other side has not. Then the settled
+/// In a merge, one side may have applied a reset that the other side has not. Then the closed
 /// claims of the other side are dropped. The undone adds of each replica tell whether that is so
 /// ([OriginTotals]).
 ///
 /// @param adds the adds of each replica, and the part that is undone; all totals are 0
-/// @param registers the highest claim of each register. It is settled unless it is open
+/// @param registers the highest claim of each register. It is closed unless it is open
 /// @param open the claims with their dots
 public record HyperLogLog(OriginTotals adds, Registers registers, Claims open)
         implements Crdt<HyperLogLog, HyperLogLog.Operation, HyperLogLog.Effect> {
@@ -110,7 +110,7 @@ public record HyperLogLog(OriginTotals adds, Registers registers, Claims open)
     }
 
     @Override
-    public HyperLogLog applySettled(Effect effect, Stamp stamp, VectorClock settled) {
+    public HyperLogLog applyStable(Effect effect, Stamp stamp, VectorClock stable) {
         var after =
                 effect instanceof Effect.Add(var added, var begins)
                         ? new HyperLogLog(
@@ -118,11 +118,11 @@ public record HyperLogLog(OriginTotals adds, Registers registers, Claims open)
                                 registers.with(added),
                                 open)
                         : apply(effect, stamp);
-        return after.stabilize(settled);
+        return after.stabilize(stable);
     }
 
-    static HyperLogLog of(OriginTotals adds, Registers settled, Claims open) {
-        return new HyperLogLog(adds, settled.with(registers(open)), open);
+    static HyperLogLog of(OriginTotals adds, Registers closed, Claims open) {
+        return new HyperLogLog(adds, closed.with(registers(open)), open);
     }
 
     private static Registers registers(Claims open) {
@@ -138,8 +138,8 @@ public record HyperLogLog(OriginTotals adds, Registers registers, Claims open)
 
     @Override
     public HyperLogLog merge(VectorClock mine, HyperLogLog other, VectorClock theirs) {
-        var here = adds.undoneIn(other.adds, theirs) ? Registers.NONE : settled();
-        var there = other.adds.undoneIn(adds, mine) ? Registers.NONE : other.settled();
+        var here = adds.undoneIn(other.adds, theirs) ? Registers.NONE : closed();
+        var there = other.adds.undoneIn(adds, mine) ? Registers.NONE : other.closed();
         var left = open.merge(mine, other.open, theirs);
         return of(adds.merge(mine, other.adds, theirs), here.with(there), left);
     }
@@ -164,7 +164,7 @@ public record HyperLogLog(OriginTotals adds, Registers registers, Claims open)
     }
 
     /// The highest stable claims of the registers without an open claim that is as high.
-    public Registers settled() {
+    public Registers closed() {
         return registers.above(registers(open));
     }
 

@@ -72,7 +72,7 @@ final class HyperLogLogType extends DeclaredType<HyperLogLog, Operation, Effect>
     @Override
     public void writeState(HyperLogLog state, CausalWriter out) {
         state.adds().write(out, Codes.Sum.WHOLE);
-        state.settled().write(out);
+        state.closed().write(out);
         state.open().write(out);
     }
 
@@ -80,10 +80,10 @@ final class HyperLogLogType extends DeclaredType<HyperLogLog, Operation, Effect>
     public HyperLogLog readState(CausalReader in) {
         var adds = OriginTotals.read(in, Codes.Sum.WHOLE);
         var start = in.position();
-        var settled = Registers.read(in);
-        var state = HyperLogLog.of(adds, settled, Claims.read(in));
-        if (!state.settled().equals(settled)) {
-            throw in.malformed(start, "settled claims above the open ones", settled.toString());
+        var closed = Registers.read(in);
+        var state = HyperLogLog.of(adds, closed, Claims.read(in));
+        if (!state.closed().equals(closed)) {
+            throw in.malformed(start, "closed claims above the open ones", closed.toString());
         }
         return state;
     }

@@ -11,7 +11,6 @@ import io.minidote.crdt.dots.Beaten;
 import io.minidote.crdt.dots.DotFun;
 import io.minidote.crdt.dots.Stamp;
 import io.minidote.crdt.entries.EntryUndo;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -200,12 +199,6 @@ public record RecursiveResetMap(Fields fields)
         return new FieldLives(this).at(operation, time);
     }
 
-
-
-
-
-
-
     /// The fields with a winning deletion that a replica with this clock does not know.
     public SortedMap<Bytes, DotFun.Entry<HybridTime>> deletedBeyond(VectorClock clock) {
         return fields.deletedBeyond(clock);
@@ -308,7 +301,6 @@ public record RecursiveResetMap(Fields fields)
         return level < 2 || fields.objects().needsNames();
     }
 
-
     /// Removing a string also removes its expiry.
     ///
     /// @return each field once, in ascending order
@@ -398,7 +390,7 @@ public record RecursiveResetMap(Fields fields)
     }
 
     @Override
-    public EntryUndo<RecursiveResetMap, Operation, Effect, ?> parts() {
+    public EntryUndo<RecursiveResetMap, Operation, Effect, ?> entryUndo() {
         return new FieldUndo.Removable();
     }
 

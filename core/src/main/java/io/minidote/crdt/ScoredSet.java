@@ -402,7 +402,7 @@ public final class ScoredSet implements Crdt<ScoredSet, ScoredSet.Operation, Sco
     }
 
     @Override
-    public EntryUndo<ScoredSet, Operation, Effect, ?> parts() {
+    public EntryUndo<ScoredSet, Operation, Effect, ?> entryUndo() {
         return new ScoreUndo();
     }
 

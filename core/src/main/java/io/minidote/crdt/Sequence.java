@@ -140,7 +140,7 @@ public final class Sequence implements Crdt<Sequence, Sequence.Operation, Sequen
     /// The places from `first` to `last`. The issuer saw an element at both.
     public record Range(Position first, Position last) {}
 
-    /// A delete is sent as ranges if its parts have more runs than this on average.
+    /// A delete is sent as ranges if its stretches have more runs than this on average.
     private static final int FEW_RUNS = 4;
 
     private final Runs runs;
@@ -211,9 +211,9 @@ public final class Sequence implements Crdt<Sequence, Sequence.Operation, Sequen
 
     private void indexesOf(Names names, LongConsumer action) {
         for (var place : runs.holding(names)) {
-            var part = place.run().part(names);
-            var first = place.before() + place.run().indexOf(part.first());
-            LongStream.range(first, first + part.shown()).forEach(action);
+            var stretch = place.run().stretch(names);
+            var first = place.before() + place.run().indexOf(stretch.first());
+            LongStream.range(first, first + stretch.shown()).forEach(action);
         }
     }
 
@@ -260,7 +260,7 @@ public final class Sequence implements Crdt<Sequence, Sequence.Operation, Sequen
                         : Prepared.as(new Effect.Insert(SequenceTree.hook(runs, at), elements));
             }
             case Operation.Delete delete -> without(List.of(delete), hasRanges);
-            case Operation.DeleteEach(var parts) -> without(parts, hasRanges);
+            case Operation.DeleteEach(var stretches) -> without(stretches, hasRanges);
             case Operation.Set(var index, var element) -> {
                 var at = fromStart(index);
                 if (at < 0 || at >= size()) {
@@ -325,14 +325,14 @@ public final class Sequence implements Crdt<Sequence, Sequence.Operation, Sequen
         return place.run().names().slice(place.index(), end);
     }
 
-    private Prepared<Effect> without(List<Operation.Delete> parts, boolean hasRanges) {
+    private Prepared<Effect> without(List<Operation.Delete> stretches, boolean hasRanges) {
         var names = new ArrayList<Names>(1);
-        for (var part : parts) {
-            var from = fromStart(part.index());
-            var to = end(from, part.count());
+        for (var stretch : stretches) {
+            var from = fromStart(stretch.index());
+            var to = end(from, stretch.count());
             for (var next = Math.max(0, from); next < to; next += names.getLast().count()) {
-                if (hasRanges && names.size() / FEW_RUNS >= parts.size()) {
-                    return Prepared.as(new Effect.DeleteRanges(ranges(parts)));
+                if (hasRanges && names.size() / FEW_RUNS >= stretches.size()) {
+                    return Prepared.as(new Effect.DeleteRanges(ranges(stretches)));
                 }
                 names.add(names(next, to));
             }
@@ -347,14 +347,14 @@ public final class Sequence implements Crdt<Sequence, Sequence.Operation, Sequen
     }
 
     /// Ranges that do not overlap, so that none removes an end of another.
-    private List<Range> ranges(List<Operation.Delete> parts) {
-        var sorted = new ArrayList<>(parts);
-        sorted.sort(Comparator.comparingLong(part -> fromStart(part.index())));
+    private List<Range> ranges(List<Operation.Delete> stretches) {
+        var sorted = new ArrayList<>(stretches);
+        sorted.sort(Comparator.comparingLong(stretch -> fromStart(stretch.index())));
         var ranges = new ArrayList<Range>();
         var done = 0L;
-        for (var part : sorted) {
-            var from = Math.max(done, fromStart(part.index()));
-            var to = end(fromStart(part.index()), part.count());
+        for (var stretch : sorted) {
+            var from = Math.max(done, fromStart(stretch.index()));
+            var to = end(fromStart(stretch.index()), stretch.count());
             if (from < to) {
                 ranges.add(
                         new Range(runs.showing(from).position(), runs.showing(to - 1).position()));
@@ -370,26 +370,26 @@ public final class Sequence implements Crdt<Sequence, Sequence.Operation, Sequen
     }
 
     @Override
-    public Sequence applySettled(Effect effect, Stamp stamp, VectorClock settled) {
-        return of(apply(effect, stamp, runs.isStable()).stabilize(settled));
+    public Sequence applyStable(Effect effect, Stamp stamp, VectorClock stable) {
+        return of(apply(effect, stamp, runs.isStable()).stabilize(stable));
     }
 
-    /// @param isSettled whether hooks and removed elements may be left out, as they are stable at
+    /// @param isStable whether hooks and removed elements may be left out, as they are stable at
     ///   once
-    private Runs apply(Effect effect, Stamp stamp, boolean isSettled) {
-        var removal = isSettled ? Kind.SETTLED : Kind.VISIBLE;
+    private Runs apply(Effect effect, Stamp stamp, boolean isStable) {
+        var removal = isStable ? Kind.STABLE : Kind.VISIBLE;
         return switch (effect) {
             case Effect.Insert(var hook, var elements) -> {
                 var brought =
-                        brought(isSettled ? Optional.empty() : Optional.of(hook), elements, stamp);
+                        brought(isStable ? Optional.empty() : Optional.of(hook), elements, stamp);
                 yield SequenceTree.insert(runs, hook, List.of(brought), stamp).compacted();
             }
-            case Effect.Delete(var names) -> runs.without(names, isSettled ? null : stamp.dot());
+            case Effect.Delete(var names) -> runs.without(names, isStable ? null : stamp.dot());
             case Effect.Set(var name, var element) -> set(name, element, stamp);
             case Effect.Move(var hook, var names, var after) ->
                     Moving.move(runs, hook, names, after, stamp);
             case Effect.Reset() ->
-                    new RangeRemoval(runs, null, null, stamp, isSettled ? removal : Kind.RESET)
+                    new RangeRemoval(runs, null, null, stamp, isStable ? removal : Kind.RESET)
                             .apply();
             case Effect.Clear() -> new RangeRemoval(runs, null, null, stamp, removal).apply();
             case Effect.DeleteRanges(var ranges) -> {
@@ -437,14 +437,14 @@ public final class Sequence implements Crdt<Sequence, Sequence.Operation, Sequen
         if (place == null) {
             return runs;
         }
-        var part = runs.filled(place).slice(place.index(), place.index() + 1);
+        var stretch = runs.filled(place).slice(place.index(), place.index() + 1);
         var others =
-                part.content() instanceof Content.Assigned(var values)
+                stretch.content() instanceof Content.Assigned(var values)
                         ? values.without(stamp::saw)
                         : DotFun.<Value>empty();
         var assigned =
                 new Content.Assigned(others.with(stamp.dot(), new Value(element, stamp.time())));
-        return runs.replace(place, 1, List.of(part.with(assigned)));
+        return runs.replace(place, 1, List.of(stretch.with(assigned)));
     }
 
     /// An insert is reissued beside its former neighbour or, if that is missing, beside the element

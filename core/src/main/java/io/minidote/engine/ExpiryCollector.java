@@ -235,7 +235,7 @@ final class ExpiryCollector {
         names.keep(known);
         var expired = new ArrayList<Expired>();
         index().keys().resumeUpTo(time);
-index().maps().resumeUpTo(time);
+        index().maps().resumeUpTo(time);
         for (var location : index().keys().upTo(time, most)) {
             var end = end(location);
             if (!names.isNew(NewNames.name(location), known)) {
@@ -258,7 +258,11 @@ index().maps().resumeUpTo(time);
             var ended = fields.stream().filter(field -> end(map, field) <= time).toList();
             if (ended.isEmpty()) {
                 var ends = fields.stream().mapToLong(field -> end(map, field));
-                LongStream.concat(ends, map.dueAfter(time).stream()).min().ifPresentOrElse(end -> index().maps().defer(location, end), () -> index().maps().defer(location));
+                LongStream.concat(ends, map.dueAfter(time).stream())
+                        .min()
+                        .ifPresentOrElse(
+                                end -> index().maps().defer(location, end),
+                                () -> index().maps().defer(location));
             }
             ended.stream()
                     .limit(most - expired.size())

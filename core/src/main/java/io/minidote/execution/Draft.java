@@ -40,7 +40,7 @@ public final class Draft<S extends Crdt<S, O, E>, O, E> {
     private final ReplicaId self;
     private final IntFunction<Stamp> stamps;
 
-    /// See [Crdt#applySettled]; empty if there may be concurrent events.
+    /// See [Crdt#applyStable]; empty if there may be concurrent events.
     private final VectorClock settled;
 
     /// The format level that every member accepts.
@@ -149,7 +149,7 @@ public final class Draft<S extends Crdt<S, O, E>, O, E> {
             return false;
         }
         if (byEntry == null && count > FEW) {
-            var entries = view.parts();
+            var entries = view.entryUndo();
             if (entries != null && entries.undoneBy(operation) != null) {
                 byEntry = new ByEntry<>(entries);
                 replay();
@@ -235,7 +235,7 @@ public final class Draft<S extends Crdt<S, O, E>, O, E> {
         state =
                 settled.isEmpty()
                         ? state.apply(effect, stamp)
-                        : state.applySettled(effect, stamp, settled);
+                        : state.applyStable(effect, stamp, settled);
         view = same ? state : view.apply(placed.asSeen(), stamp);
     }
 

@@ -1,9 +1,8 @@
 package io.minidote.execution;
 
-import static io.minidote.execution.KeyExpiryIndex.NONE;
 import static io.minidote.execution.KeyExpiryIndex.LEFT_OVER;
-import java.util.OptionalLong;
-import java.util.List;
+import static io.minidote.execution.KeyExpiryIndex.NONE;
+
 import io.minidote.clock.HybridTime;
 import io.minidote.crdt.RecursiveResetMap;
 import io.minidote.state.Location;
@@ -11,6 +10,8 @@ import io.minidote.state.ObjectsBuilder;
 import io.minidote.state.Slot;
 import io.minidote.state.View;
 import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.OptionalLong;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
@@ -32,17 +33,21 @@ public final class ExpiryIndex {
 
     ExpiryIndex(Supplier<ObjectsBuilder> objects) {
         keys = new KeyExpiryIndex(objects, ExpiryIndex::ofKey);
-maps = new KeyExpiryIndex(objects, slot -> ofFields(slot, NONE));
-showing = new KeyExpiryIndex(objects, slot -> ofFields(slot, hidden));
+        maps = new KeyExpiryIndex(objects, slot -> ofFields(slot, NONE));
+        showing = new KeyExpiryIndex(objects, slot -> ofFields(slot, hidden));
     }
 
     private static long ofKey(Slot slot) {
-        return !slot.lives() ? NONE : slot.showsAny(false, HybridTime.ZERO) ? slot.deadline() : LEFT_OVER;
+        return !slot.lives()
+                ? NONE
+                : slot.showsAny(false, HybridTime.ZERO) ? slot.deadline() : LEFT_OVER;
     }
 
     /// The first expiry of a field after `millis`.
     private static long ofFields(Slot slot, long millis) {
-        return slot.fieldsLive() ? slot.get(RecursiveResetMap.TYPE).dueAfter(millis).orElse(NONE) : NONE;
+        return slot.fieldsLive()
+                ? slot.get(RecursiveResetMap.TYPE).dueAfter(millis).orElse(NONE)
+                : NONE;
     }
 
     public KeyExpiryIndex keys() {
@@ -76,11 +81,11 @@ showing = new KeyExpiryIndex(objects, slot -> ofFields(slot, hidden));
         }
         if (before.fieldsLive() || after.fieldsLive()) {
             var first = ofFields(before, NONE);
-var next = ofFields(after, NONE);
-if (first != next || maps.hasDeferred()) {
-maps.move(location, first, next);
-}
-show(location, ofFields(before, hidden), ofFields(after, hidden));
+            var next = ofFields(after, NONE);
+            if (first != next || maps.hasDeferred()) {
+                maps.move(location, first, next);
+            }
+            show(location, ofFields(before, hidden), ofFields(after, hidden));
         }
     }
 

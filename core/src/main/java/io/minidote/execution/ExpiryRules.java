@@ -1,12 +1,12 @@
 package io.minidote.execution;
 
-import io.minidote.crdt.FieldLives;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Field;
+import io.minidote.crdt.FieldLives;
 import io.minidote.crdt.Prepared;
 import io.minidote.crdt.RecursiveResetMap;
 import io.minidote.crdt.StringValue;
@@ -180,13 +180,14 @@ final class ExpiryRules {
                         && object instanceof RecursiveResetMap map
                         && operation instanceof RecursiveResetMap.Operation change
                 ? (List<O>)
-                        new FieldLives(map).timed(
-                                change,
-                                key.seen.get(RecursiveResetMap.TYPE),
-                                time,
-                                keys.start().time(),
-                                told,
-                                self())
+                        new FieldLives(map)
+                                .timed(
+                                        change,
+                                        key.seen.get(RecursiveResetMap.TYPE),
+                                        time,
+                                        keys.start().time(),
+                                        told,
+                                        self())
                 : object.at(operation, time);
     }
 

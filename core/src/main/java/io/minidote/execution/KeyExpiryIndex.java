@@ -2,12 +2,10 @@ package io.minidote.execution;
 
 import static java.util.Objects.requireNonNull;
 
-import java.util.function.ToLongFunction;
 import io.minidote.base.Bytes;
 import io.minidote.base.LongSet;
 import io.minidote.base.PersistentMap;
 import io.minidote.base.SortedPairs;
-import io.minidote.clock.HybridTime;
 import io.minidote.state.Location;
 import io.minidote.state.ObjectsBuilder;
 import io.minidote.state.Slot;
@@ -21,6 +19,7 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 
 /// An index of keys in the order of a time at which something in them expires. Keys without such a
 /// time are absent.
@@ -63,7 +62,6 @@ public final class KeyExpiryIndex {
         this.objects = objects;
         this.times = times;
     }
-
 
     public boolean isEmpty() {
         return buckets.isEmpty();
@@ -144,7 +142,11 @@ public final class KeyExpiryIndex {
                 (_, address) -> {
                     var bucket = names.get(address >>> Integer.SIZE);
                     if (!resume(LEFT_OVER, address) && bucket != null) {
-                        objects.get().forEachAt(bucket, (int) address, (_, slot) -> resume(times.applyAsLong(slot), address));
+                        objects.get()
+                                .forEachAt(
+                                        bucket,
+                                        (int) address,
+                                        (_, slot) -> resume(times.applyAsLong(slot), address));
                     }
                     return true;
                 });

@@ -51,7 +51,7 @@ final class OpenKeys implements IntFunction<Stamp> {
     /// The place of the first change in the transaction.
     private int offset;
 
-    /// See [Crdt#applySettled]; empty if there may be concurrent events.
+    /// See [Crdt#applyStable]; empty if there may be concurrent events.
     VectorClock settled = VectorClock.EMPTY;
 
     /// The kept keys, in the order of first use.

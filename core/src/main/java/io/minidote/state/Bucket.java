@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 
-/// The keys of a bucket at one moment, for walks in parts and for random selection.
+/// The keys of a bucket at one moment, for walks in steps and for random selection.
 public interface Bucket {
 
     /// Places are less than this: see [#walk].

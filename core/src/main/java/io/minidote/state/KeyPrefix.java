@@ -20,12 +20,12 @@ public record KeyPrefix(Bytes bucket, Bytes beginning) {
 
     /// Reads a list such as `0/sess:*,3/*`.
     ///
-    /// Throws an [IllegalArgumentException] that names the invalid part.
+    /// Throws an [IllegalArgumentException] that names the invalid element.
     public static List<KeyPrefix> parseList(String text) {
         var prefixes = new ArrayList<KeyPrefix>();
         if (!text.isBlank()) {
-            for (var part : text.split(",", -1)) {
-                prefixes.add(parse(part.strip()));
+            for (var element : text.split(",", -1)) {
+                prefixes.add(parse(element.strip()));
             }
         }
         return List.copyOf(prefixes);

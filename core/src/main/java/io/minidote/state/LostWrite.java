@@ -8,14 +8,14 @@ import java.util.Optional;
 
 /// A write of this replica that lost against a concurrent one.
 ///
-/// @param part the field or member it was for; empty for the whole object
+/// @param field the field or member that it was for; empty for the whole object
 /// @param value the written value, or the value of the object when a deletion won; abbreviated
 /// @param written the time of the write, if it is known
 /// @param by the replica whose write won
 /// @param since the time of that write
 public record LostWrite(
         Key<?, ?, ?> key,
-        Bytes part,
+        Bytes field,
         String value,
         Optional<HybridTime> written,
         ReplicaId by,

@@ -36,7 +36,7 @@ public final class LostWrites {
     private record Noted(Optional<Place> dot, LostWrite write) {}
 
     /// One assignment may set several fields or members.
-    private record Place(Dot dot, Key<?, ?, ?> key, Bytes part) {}
+    private record Place(Dot dot, Key<?, ?, ?> key, Bytes field) {}
 
     private final ReplicaId self;
 
@@ -104,15 +104,15 @@ public final class LostWrites {
 
     private void note(Key<?, ?, ?> key, List<Beaten> before, List<Beaten> after) {
         var known = new HashSet<Place>(); // never iterated
-        before.forEach(each -> known.add(new Place(each.dot(), key, each.part())));
+        before.forEach(each -> known.add(new Place(each.dot(), key, each.field())));
         for (var beaten : after) {
-            var place = new Place(beaten.dot(), key, beaten.part());
+            var place = new Place(beaten.dot(), key, beaten.field());
             if (isOwn(beaten.dot()) && !known.contains(place)) {
                 note(
                         Optional.of(place),
                         new LostWrite(
                                 key,
-                                beaten.part(),
+                                beaten.field(),
                                 Excerpt.of(beaten.value().text()),
                                 Optional.of(beaten.time()),
                                 beaten.by().replica(),
@@ -143,7 +143,7 @@ public final class LostWrites {
 
     private <S extends Crdt<S, O, E>, O, E> void deleted(
             Key<?, ?, ?> key,
-            Bytes part,
+            Bytes field,
             DataType<S, O, E> type,
             S state,
             VectorClock clock,
@@ -154,25 +154,25 @@ public final class LostWrites {
                 && state.exists()
                 && hasOwn(type, state, seen)
                 && state.beaten().stream().noneMatch(this::isNoted)) {
-            deleted(key, part, state, state.assignedAt(self), by, since);
+            deleted(key, field, state, state.assignedAt(self), by, since);
         }
     }
 
     /// An assignment to the whole object that has lost before cannot lose again.
     private boolean isNoted(Beaten beaten) {
-        return beaten.part().equals(Bytes.EMPTY) && isOwn(beaten.dot());
+        return beaten.field().equals(Bytes.EMPTY) && isOwn(beaten.dot());
     }
 
     /// Records that a deletion has won over the content of an object, or over a write to it.
     public void deleted(
             Key<?, ?, ?> key,
-            Bytes part,
+            Bytes field,
             Crdt<?, ?, ?> state,
             Optional<HybridTime> written,
             ReplicaId by,
             HybridTime since) {
         var value = Excerpt.of(String.valueOf(state.value()));
-        note(Optional.empty(), new LostWrite(key, part, value, written, by, since));
+        note(Optional.empty(), new LostWrite(key, field, value, written, by, since));
     }
 
     /// Whether this replica has written something here after its first `seen` events. That is what

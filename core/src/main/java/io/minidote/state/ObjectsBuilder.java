@@ -361,7 +361,7 @@ public final class ObjectsBuilder implements Weighed {
     private Objects make() {
         var maker = layout == Layout.VALUES ? Optional.<ObjectsBuilder>empty() : Optional.of(this);
         countLatest();
-        touched.forEach(this::settle);
+        touched.forEach(this::finishBucket);
         touched.clear();
         latestSlot = Slot.EMPTY;
         latest = Optional.empty();
@@ -369,7 +369,7 @@ public final class ObjectsBuilder implements Weighed {
     }
 
     @SuppressWarnings("ReferenceEquality")
-    private void settle(Bytes name, KeyMap.Editor<Slot> keys) {
+    private void finishBucket(Bytes name, KeyMap.Editor<Slot> keys) {
         if (keys.isEmpty()) {
             oldBytes += keys.moreOldBytes(true);
             buckets.remove(name);

@@ -19,14 +19,14 @@ final class Retired {
     private static final int ENDED = 1;
 
     /// Numbers of an entry: record and successor; version of the successor, kind of block, flags.
-    private static final int PARTS = 2;
+    private static final int NUMBERS = 2;
 
-    private static final int REPLACED_PARTS = PARTS + 1;
+    private static final int REPLACED_NUMBERS = NUMBERS + 1;
 
     /// Number of records loaded at a time.
     private static final int TOGETHER = 64;
 
-    private static final int KEPT_PARTS = PARTS + 2;
+    private static final int KEPT_NUMBERS = NUMBERS + 2;
 
     private static final int MANY_DELAYED = 1 << 18;
 
@@ -88,9 +88,9 @@ final class Retired {
 
     /// Number of replaced records that are not free yet.
     int size() {
-        return replaced.size() / REPLACED_PARTS
-                + kept.size() / KEPT_PARTS
-                + unlinked.size() / PARTS;
+        return replaced.size() / REPLACED_NUMBERS
+                + kept.size() / KEPT_NUMBERS
+                + unlinked.size() / NUMBERS;
     }
 
     /// Bytes that can't be reused because of old views. Most of these views are gone already, but
@@ -129,33 +129,33 @@ final class Retired {
         if (views.look() && !unlinked.isEmpty()) {
             reuses++;
             VarHandle.fullFence();
-            for (var i = 0; i < unlinked.size(); i += PARTS) {
+            for (var i = 0; i < unlinked.size(); i += NUMBERS) {
                 free(unlinked.get(i), unlinked.get(i + 1));
             }
             unlinked.drop(unlinked.size());
         }
         var left = most;
-        while (left-- > 0 && !kept.isEmpty() && views.areGone(kept.get(PARTS))) {
+        while (left-- > 0 && !kept.isEmpty() && views.areGone(kept.get(NUMBERS))) {
             keptBytes -= bytes(kept.get(1));
-            end(kept.get(0), kept.get(1), (int) kept.get(PARTS + 1), version);
-            kept.drop(KEPT_PARTS);
+            end(kept.get(0), kept.get(1), (int) kept.get(NUMBERS + 1), version);
+            kept.drop(KEPT_NUMBERS);
         }
         for (var i = 0;
-                left-- > 0 && !replaced.isEmpty() && until(replaced.get(1)) <= views.settled() + 1;
+                left-- > 0 && !replaced.isEmpty() && until(replaced.get(1)) <= views.gone() + 1;
                 i++) {
             if (i % TOGETHER == 0 && views.isPinned(0, until(replaced.get(1)))) {
                 load();
             }
-            settle(replaced.get(0), replaced.get(1), replaced.get(PARTS), version);
-            replaced.drop(REPLACED_PARTS);
+            examine(replaced.get(0), replaced.get(1), replaced.get(NUMBERS), version);
+            replaced.drop(REPLACED_NUMBERS);
         }
     }
 
-    /// Loads the records that [#settle] will examine next, all at once.
+    /// Loads the records that [#examine] will examine next, all at once.
     private void load() {
-        for (var i = 0; i < Math.min(TOGETHER, replaced.size() / REPLACED_PARTS); i++) {
-            var at = i * REPLACED_PARTS;
-            if (views.isPinned(replaced.get(at + PARTS), until(replaced.get(at + 1)))) {
+        for (var i = 0; i < Math.min(TOGETHER, replaced.size() / REPLACED_NUMBERS); i++) {
+            var at = i * REPLACED_NUMBERS;
+            if (views.isPinned(replaced.get(at + NUMBERS), until(replaced.get(at + 1)))) {
                 continue; // it is kept without being read
             }
             var names = replaced.get(at);
@@ -174,7 +174,7 @@ final class Retired {
     }
 
     /// @param from the version of the record
-    private void settle(long names, long facts, long from, long version) {
+    private void examine(long names, long facts, long from, long version) {
         var until = until(facts);
         if (!views.isPinned(0, until)) {
             end(names, facts, endingPlace(names, facts), version);

@@ -33,7 +33,7 @@ final class Views {
     private WeakReference<Object> canary = new WeakReference<>(new Object());
 
     /// All versions up to this one are gone, except [#pinned].
-    private long settled;
+    private long gone;
 
     /// Versions that outlived a collection in which a later one was gone: few, in ascending order.
     private long[] pinned = {};
@@ -53,20 +53,20 @@ final class Views {
         canary = new WeakReference<>(new Object());
         for (var view : held) {
             if (view.isGone()) {
-                settled = Math.max(settled, view.version);
+                gone = Math.max(gone, view.version);
             }
         }
         held.removeIf(Held::isGone);
         pinned =
                 held.stream()
                         .mapToLong(view -> view.version)
-                        .filter(version -> version < settled)
+                        .filter(version -> version < gone)
                         .toArray();
         return true;
     }
 
-    long settled() {
-        return settled;
+    long gone() {
+        return gone;
     }
 
     /// Whether a view of `from` or later, but before `to`, is pinned.
@@ -85,7 +85,7 @@ final class Views {
 
     /// Whether every view up to `version` is gone.
     boolean areGone(long version) {
-        return version <= settled && (pinned.length == 0 || pinned[0] > version);
+        return version <= gone && (pinned.length == 0 || pinned[0] > version);
     }
 
     int pinnedCount() {

@@ -212,8 +212,7 @@ final class Leader {
         return !head.after().with(quorum.group, head.counter()).covers(host.delivered())
                 || expiring.keys().after(passed.millis()).orElse(Long.MAX_VALUE) <= now
                 || host.stability().time().compareTo(passed) >= 0
-                        && (expiring.keys().isAnyDue(now)
-                                || expiring.maps().isAnyDue(now));
+                        && (expiring.keys().isAnyDue(now) || expiring.maps().isAnyDue(now));
     }
 
     /// Proposes the entry once a majority has everything that it depends on. Otherwise the loss of

@@ -83,7 +83,7 @@ class EditCostTest {
                     var added = Registers.of(List.of(Bytes.of(random.nextLong())));
                     var stamp = next(A);
                     counted =
-                            counted.applySettled(
+                            counted.applyStable(
                                     new HyperLogLog.Effect.Add(added, !counted.exists()),
                                     stamp,
                                     clock);

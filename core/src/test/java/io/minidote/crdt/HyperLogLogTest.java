@@ -129,9 +129,7 @@ class HyperLogLogTest extends CrdtContract<HyperLogLog, Operation, Effect> {
                             VectorClock theirs) {
                         var merged = state.merge(mine, other, theirs);
                         return HyperLogLog.of(
-                                merged.adds(),
-                                merged.settled().with(state.settled()),
-                                merged.open());
+                                merged.adds(), merged.closed().with(state.closed()), merged.open());
                     }
                 },
                 "claims settle before they are stable",

@@ -41,7 +41,7 @@ class SequenceFormsTest {
             var dot = new Dot(SELF, step);
             var stamp = new Stamp(dot, dot, clock, new HybridTime(step));
             clock = clock.with(dot);
-            list = kept(list.applySettled(effect, stamp, clock));
+            list = kept(list.applyStable(effect, stamp, clock));
             replayed = kept(replayed.apply(effect, stamp));
             if (step % 100 == 0) {
                 replayed = replayed.stabilize(clock);

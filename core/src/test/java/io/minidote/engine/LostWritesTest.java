@@ -116,7 +116,7 @@ class LostWritesTest {
                         "%s %s %s %s"
                                 .formatted(
                                         write.key().type().name(),
-                                        write.part().text(),
+                                        write.field().text(),
                                         write.value(),
                                         write.by().name()))
                 .toList();
@@ -284,6 +284,6 @@ class LostWritesTest {
         mend();
         assertThat(lost(a).count()).isEqualTo(LostWrites.MOST + 1L);
         assertThat(lost(a).latest()).hasSize(LostWrites.MOST);
-        assertThat(lost(a).latest().getFirst().part()).isEqualTo(Bytes.of("f1"));
+        assertThat(lost(a).latest().getFirst().field()).isEqualTo(Bytes.of("f1"));
     }
 }

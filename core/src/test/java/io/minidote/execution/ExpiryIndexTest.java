@@ -31,9 +31,12 @@ class ExpiryIndexTest {
     private static final int LATEST = 100;
 
     private static final List<Location> KEYS =
-            IntStream.range(0, 12).mapToObj(i -> new Location(Bytes.of(i % 2), Bytes.of(i))).toList();
+            IntStream.range(0, 12)
+                    .mapToObj(i -> new Location(Bytes.of(i % 2), Bytes.of(i)))
+                    .toList();
 
-    private final WorkingState state = new WorkingState(View.EMPTY, DedupWindow.USUAL, Release.ASSUMED);
+    private final WorkingState state =
+            new WorkingState(View.EMPTY, DedupWindow.USUAL, Release.ASSUMED);
     private final ExpiryIndex index = state.expiryIndex();
     private long events;
     private long hidden;
@@ -47,9 +50,14 @@ class ExpiryIndexTest {
             var time = 1 + random.nextInt(LATEST);
             switch (random.nextInt(5)) {
                 case 0, 1 -> {
-                    update(key, new Operation.Update(string.change(new StringValue.Operation.Assign(Bytes.EMPTY))));
+                    update(
+                            key,
+                            new Operation.Update(
+                                    string.change(new StringValue.Operation.Assign(Bytes.EMPTY))));
                     var life = new Field<>(string.key(), Expiry.TYPE);
-                    update(key, new Operation.Update(life.change(new Expiry.Operation.ExpireAt(time))));
+                    update(
+                            key,
+                            new Operation.Update(life.change(new Expiry.Operation.ExpireAt(time))));
                 }
                 case 2 -> update(key, new Operation.Remove(List.of(string)));
                 case 3 -> hide(time);
@@ -63,7 +71,8 @@ class ExpiryIndexTest {
                     }
                 }
             }
-            assertThat(index.maps().upTo(time, KEYS.size())).containsExactlyInAnyOrderElementsOf(due(-1, time));
+            assertThat(index.maps().upTo(time, KEYS.size()))
+                    .containsExactlyInAnyOrderElementsOf(due(-1, time));
             assertThat(index.hiddenBy(time)).containsExactlyInAnyOrderElementsOf(due(hidden, time));
         }
         KEYS.forEach(key -> update(key, new Operation.Reset()));
@@ -77,14 +86,21 @@ class ExpiryIndexTest {
     }
 
     private List<Location> due(long after, long upTo) {
-        return KEYS.stream().filter(key -> state.get(key.map()).dueAfter(after).orElse(Long.MAX_VALUE) <= upTo).toList();
+        return KEYS.stream()
+                .filter(key -> state.get(key.map()).dueAfter(after).orElse(Long.MAX_VALUE) <= upTo)
+                .toList();
     }
 
     private void update(Location key, Operation operation) {
         var map = state.get(key.map());
         if (map.prepare(operation, SELF) instanceof Prepared.Effect<Effect>(var effect)) {
             var dot = new Dot(SELF, ++events);
-            var stamp = new Stamp(dot, dot, VectorClock.EMPTY.with(SELF, events - 1), new HybridTime(events));
+            var stamp =
+                    new Stamp(
+                            dot,
+                            dot,
+                            VectorClock.EMPTY.with(SELF, events - 1),
+                            new HybridTime(events));
             RecursiveResetMap changed = map.apply(effect, stamp);
             state.put(key.map(), changed);
         }

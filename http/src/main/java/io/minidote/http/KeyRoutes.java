@@ -248,8 +248,8 @@ final class KeyRoutes {
     }
 
     private static void describe(Beaten hidden, ObjectNode into) {
-        if (hidden.part().length() > 0) {
-            into.set("part", Json.of(hidden.part()));
+        if (hidden.field().length() > 0) {
+            into.set("part", Json.of(hidden.field()));
         }
         into.set("value", Json.of(hidden.value()));
         into.put("written_at", hidden.time().instant().toString());

@@ -9,11 +9,11 @@ import java.util.function.Function;
 
 /// An assignment that a concurrent one hides, because that is newer and has another value.
 ///
-/// @param part the field or member that was assigned; empty for the object itself
+/// @param field the field, member or path that was assigned; empty for the object itself
 /// @param time of this assignment
 /// @param by the assignment that clients see
 /// @param since the time of that one
-public record Beaten(Bytes part, Dot dot, HybridTime time, Bytes value, Dot by, HybridTime since) {
+public record Beaten(Bytes field, Dot dot, HybridTime time, Bytes value, Dot by, HybridTime since) {
 
     public Beaten in(Bytes field) {
         return new Beaten(field, dot, time, value, by, since);

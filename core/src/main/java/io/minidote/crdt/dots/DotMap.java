@@ -204,8 +204,8 @@ public record DotMap<K extends Comparable<K> & Weighed>(PersistentMap<K, DotSet>
 
     @Override
     public String toString() {
-        var parts = new ArrayList<String>();
-        sorted().forEach(key -> parts.add(key + "=" + get(key)));
-        return "{" + String.join(", ", parts) + "}";
+        var entries = new ArrayList<String>();
+        sorted().forEach(key -> entries.add(key + "=" + get(key)));
+        return "{" + String.join(", ", entries) + "}";
     }
 }

@@ -12,13 +12,14 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.ObjIntConsumer;
 
-/// An index of the parts of an object with metadata that can be dropped later, by the dots that
-/// must become stable first. So the time to stabilize depends on the parts that change, not on the
-/// size of the object.
+/// An index of the elements of an object with metadata that can be dropped later, by the dots that
+/// must become stable first. So the time to stabilize depends on the elements that change, not on
+/// the size of the object.
 ///
-/// It is derived from the parts and contains nothing else.
+/// It is derived from the elements and contains nothing else.
 ///
-/// @param waits the result of `Crdt.awaitsStability` for each part: the first dot of each replica
+/// @param waits the result of `Crdt.awaitsStability` for each element: the first dot of each
+///   replica
 public record Waits<K extends Comparable<K> & Weighed>(PersistentSortedSet<Waits.Wait<K>> waits)
         implements Weighed {
 
@@ -43,7 +44,7 @@ public record Waits<K extends Comparable<K> & Weighed>(PersistentSortedSet<Waits
             return order != 0 ? order : key.compareTo(other.key);
         }
 
-        /// The part already counts the dot and the key.
+        /// The element already counts the dot and the key.
         @Override
         public long weight() {
             return Weighed.object(8);
@@ -55,7 +56,7 @@ public record Waits<K extends Comparable<K> & Weighed>(PersistentSortedSet<Waits
         return (Waits<K>) NONE;
     }
 
-    /// The index for many parts, in any order.
+    /// The index for many elements, in any order.
     public static <K extends Comparable<K> & Weighed> Waits<K> of(List<Wait<K>> waits) {
         if (waits.isEmpty()) {
             return none();
@@ -70,7 +71,7 @@ public record Waits<K extends Comparable<K> & Weighed>(PersistentSortedSet<Waits
         return waits.isEmpty() ? 0 : Weighed.object(4) + waits.weight();
     }
 
-    /// Updates the index for a part that awaited `before` and now awaits `after`.
+    /// Updates the index for an element that awaited `before` and now awaits `after`.
     public Waits<K> with(K key, DotSet before, DotSet after) {
         if (before.equals(after)) {
             return this;
@@ -79,7 +80,7 @@ public record Waits<K extends Comparable<K> & Weighed>(PersistentSortedSet<Waits
         return changed.isEmpty() ? none() : new Waits<>(changed);
     }
 
-    /// One entry for each replica with an event that the part awaits.
+    /// One entry for each replica with an event that the element awaits.
     public static <K extends Comparable<K> & Weighed> List<Wait<K>> of(K key, DotSet dots) {
         return switch (dots.firsts()) {
             case Dot dot -> List.of(new Wait<>(dot, key)); // nearly always
@@ -90,7 +91,7 @@ public record Waits<K extends Comparable<K> & Weighed>(PersistentSortedSet<Waits
         };
     }
 
-    /// The parts with metadata that can be dropped now.
+    /// The elements with metadata that can be dropped now.
     public Set<K> due(VectorClock stable) {
         var due = new LinkedHashSet<K>();
         forEachReplica((replica, from) -> {
@@ -105,7 +106,7 @@ public record Waits<K extends Comparable<K> & Weighed>(PersistentSortedSet<Waits
         return due;
     }
 
-    /// The first dot of each replica that any part awaits.
+    /// The first dot of each replica that any element awaits.
     public DotSet firsts() {
         if (waits.isEmpty()) {
             return DotSet.EMPTY;

@@ -92,7 +92,7 @@ public record Piece(List<Field<?, ?, ?>> path, Verb verb, List<Bytes> words) {
         return path.getLast().type();
     }
 
-    /// Upper bound of its size in a part or a transaction, without bucket and key.
+    /// Upper bound of its size in a portion or a transaction, without bucket and key.
     public long bytes() {
         var bytes = bytes(path);
         for (var word : words) {

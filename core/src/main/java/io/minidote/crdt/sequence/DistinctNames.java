@@ -18,13 +18,13 @@ final class DistinctNames {
     private final Map<ReplicaId, Ranges> ranges = new TreeMap<>();
 
     /// Ranges of inserts of several elements.
-    private final List<Names> parts = new ArrayList<>();
+    private final List<Names> stretches = new ArrayList<>();
 
     void add(Names names) {
         if (names.typed()) {
             add(names.first(), names.count());
         } else {
-            Names.append(parts, names);
+            Names.append(stretches, names);
         }
     }
 
@@ -40,13 +40,13 @@ final class DistinctNames {
     /// Ends the check.
     boolean areDistinct() {
         Names before = null;
-        for (var part : Names.sorted(parts)) {
-            if (before == null || !before.first().dot().equals(part.first().dot())) {
-                add(part.first(), 1);
-            } else if (before.meets(part)) {
+        for (var stretch : Names.sorted(stretches)) {
+            if (before == null || !before.first().dot().equals(stretch.first().dot())) {
+                add(stretch.first(), 1);
+            } else if (before.meets(stretch)) {
                 return false;
             }
-            before = part;
+            before = stretch;
         }
         for (var own : ranges.values()) {
             var firsts = own.firsts.build().toArray();

@@ -130,13 +130,13 @@ public final class JoinedChanges {
             leaf = runs.tree().leafStart(place.rank());
             low = place.rank();
             high = low;
-            left = part(place.run(), 0, place.index());
-            right = part(place.run(), place.index(), place.run().size());
+            left = stretch(place.run(), 0, place.index());
+            right = stretch(place.run(), place.index(), place.run().size());
             from = place.shownBefore();
             to = from;
         }
 
-        private static @Nullable Run part(Run run, int from, int to) {
+        private static @Nullable Run stretch(Run run, int from, int to) {
             return from == to ? null : run.slice(from, to);
         }
 
@@ -154,7 +154,7 @@ public final class JoinedChanges {
             if (after != null && shows(after, 0, names)) {
                 high += right == null ? 1 : 0;
                 gone.addLast(after.slice(0, count).without(removal.by()));
-                right = part(after, count, after.size());
+                right = stretch(after, count, after.size());
                 to += count;
                 return true;
             }
@@ -164,7 +164,7 @@ public final class JoinedChanges {
             }
             low -= left == null ? 1 : 0;
             gone.addFirst(before.slice(before.size() - count, before.size()).without(removal.by()));
-            left = part(before, 0, before.size() - count);
+            left = stretch(before, 0, before.size() - count);
             from -= count;
             return true;
         }

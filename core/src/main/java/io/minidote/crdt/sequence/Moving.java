@@ -31,8 +31,8 @@ public final class Moving {
     /// @param places for each of several sequences the runs of exactly these elements
     private record Group(Names names, List<List<Run>> places) {}
 
-    /// A part of a run, with the elements from index `from` up to `to` of the names in question.
-    private record Part(int sequence, Run run, int from, int to) {}
+    /// A stretch of a run, with the elements from index `from` up to `to` of the names in question.
+    private record Stretch(int sequence, Run run, int from, int to) {}
 
     private Moving() {}
 
@@ -133,7 +133,7 @@ public final class Moving {
     /// was removed.
     ///
     /// @param merge combines the different contents that both sides have for an element
-    static Runs settle(Runs merged, Runs mine, Runs theirs, BinaryOperator<Content> merge) {
+    static Runs resolve(Runs merged, Runs mine, Runs theirs, BinaryOperator<Content> merge) {
         var moved = new ArrayList<>(mine.moving());
         moved.addAll(theirs.moving());
         var left = merged;
@@ -142,7 +142,7 @@ public final class Moving {
                 var places = group.places().getFirst();
                 if (places.size() > 1) {
                     left =
-                            settle(
+                            resolve(
                                     left,
                                     places,
                                     together(group.places().get(1), group.places().get(2), merge));
@@ -152,7 +152,7 @@ public final class Moving {
         return left;
     }
 
-    private static Runs settle(Runs runs, List<Run> places, Optional<Content> content) {
+    private static Runs resolve(Runs runs, List<Run> places, Optional<Content> content) {
         var removes = removes(places);
         var left = runs;
         for (var place : places) {
@@ -200,25 +200,25 @@ public final class Moving {
     /// Groups of those elements that have places. A group ends where a run of one of the sequences
     /// begins or ends.
     private static List<Group> groups(Names names, List<Runs> sequences) {
-        var parts = new ArrayList<Part>();
+        var stretches = new ArrayList<Stretch>();
         var cuts = new TreeSet<Integer>();
         for (var i = 0; i < sequences.size(); i++) {
             for (var placed : sequences.get(i).holding(names)) {
-                var run = sequences.get(i).filled(placed).part(names);
+                var run = sequences.get(i).filled(placed).stretch(names);
                 var from = names.indexOf(run.names().first());
-                parts.add(new Part(i, run, from, from + run.size()));
+                stretches.add(new Stretch(i, run, from, from + run.size()));
                 cuts.add(from);
                 cuts.add(from + run.size());
             }
         }
-        parts.sort(Comparator.comparingInt(Part::from));
+        stretches.sort(Comparator.comparingInt(Stretch::from));
         var groups = new ArrayList<Group>();
-        var open = new ArrayList<Part>();
+        var open = new ArrayList<Stretch>();
         var next = 0;
         for (var from : cuts) {
-            open.removeIf(part -> part.to <= from);
-            while (next < parts.size() && parts.get(next).from == from) {
-                open.add(parts.get(next++));
+            open.removeIf(stretch -> stretch.to <= from);
+            while (next < stretches.size() && stretches.get(next).from == from) {
+                open.add(stretches.get(next++));
             }
             if (!open.isEmpty()) {
                 groups.add(group(names, from, cuts.higher(from), open, sequences.size()));
@@ -227,13 +227,15 @@ public final class Moving {
         return groups;
     }
 
-    private static Group group(Names names, int from, int to, List<Part> parts, int sequences) {
+    private static Group group(
+            Names names, int from, int to, List<Stretch> stretches, int sequences) {
         var places = new ArrayList<List<Run>>();
         for (var i = 0; i < sequences; i++) {
             places.add(new ArrayList<>());
         }
-        for (var part : parts) {
-            places.get(part.sequence).add(part.run.slice(from - part.from, to - part.from));
+        for (var stretch : stretches) {
+            places.get(stretch.sequence)
+                    .add(stretch.run.slice(from - stretch.from, to - stretch.from));
         }
         return new Group(names.slice(from, to), places);
     }

@@ -18,7 +18,7 @@ public final class RangeRemoval {
         VISIBLE,
 
         /// The same for a removal that is stable at once: nothing is kept of the elements.
-        SETTLED,
+        STABLE,
 
         /// The rule of `Sequence.Effect.Reset`, which marks removed elements once more.
         RESET
@@ -86,7 +86,7 @@ public final class RangeRemoval {
             return node;
         }
         if (rank > from && rank + node.size <= to && seen.hasAllNames(node.bounds)) {
-            if (kind == Kind.SETTLED) {
+            if (kind == Kind.STABLE) {
                 cut += node.shown;
                 return null;
             }
@@ -157,10 +157,10 @@ public final class RangeRemoval {
         if (begin > 0) {
             keep(run.slice(0, begin), left);
         }
-        var part = run.slice(begin, end);
-        cut += part.shown();
-        if (kind != Kind.SETTLED) {
-            left.add(part.without(stamp.dot()));
+        var stretch = run.slice(begin, end);
+        cut += stretch.shown();
+        if (kind != Kind.STABLE) {
+            left.add(stretch.without(stamp.dot()));
         }
         if (end < run.size()) {
             keep(run.slice(end, run.size()), left);

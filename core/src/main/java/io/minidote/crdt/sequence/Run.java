@@ -169,7 +169,7 @@ public record Run(
     }
 
     /// The elements that are among `names`. There must be at least one.
-    public Run part(Names names) {
+    public Run stretch(Names names) {
         var steps = names().stepsTo(names.first());
         return slice((int) Math.max(0, steps), (int) Math.min(size(), steps + names.count()));
     }
@@ -263,7 +263,8 @@ public record Run(
                         : next);
     }
 
-    /// Adds to `runs` the parts that are still needed once `stable` is, without stable metadata.
+    /// Adds to `runs` the stretches that are still needed once `stable` is, without stable
+    /// metadata.
     public void stabilize(VectorClock stable, List<Run> runs) {
         if (content instanceof Content.Gone(_, var by) && by.anyMatch(stable::contains)) {
             if (moved.isPresent() && hook.isPresent() && !stable.contains(first.dot())) {

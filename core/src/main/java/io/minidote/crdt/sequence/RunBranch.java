@@ -278,7 +278,7 @@ final class RunBranch extends RunNode {
     }
 
     @Override
-    @Nullable RunNode stabilizeParts(VectorClock stable, RunBounds.Known known) {
+    @Nullable RunNode stabilizeContent(VectorClock stable, RunBounds.Known known) {
         var all = children();
         var left = new ArrayList<RunNode>(all.length);
         for (var child : all) {

@@ -278,7 +278,7 @@ public final class RunLeaf extends RunNode {
     }
 
     @Override
-    @Nullable RunNode stabilizeParts(VectorClock stable, RunBounds.Known known) {
+    @Nullable RunNode stabilizeContent(VectorClock stable, RunBounds.Known known) {
         var heads = heads();
         var from = 0;
         var to = (int) size;

@@ -98,10 +98,10 @@ public abstract sealed class RunNode extends Rope<RunNode> permits RunBranch, Ru
         }
         return shown == 0 && bounds[RunBounds.MOVED] == 0 && known.hasAllRemovals(bounds)
                 ? null
-                : stabilizeParts(stable, known);
+                : stabilizeContent(stable, known);
     }
 
-    abstract @Nullable RunNode stabilizeParts(VectorClock stable, RunBounds.Known known);
+    abstract @Nullable RunNode stabilizeContent(VectorClock stable, RunBounds.Known known);
 
     /// The later of two numberings of one sequence.
     static ReplicaNumbers later(ReplicaNumbers one, ReplicaNumbers other) {

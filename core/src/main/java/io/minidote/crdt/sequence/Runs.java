@@ -308,17 +308,20 @@ public final class Runs implements Weighed {
         for (var each : names) {
             var holding = left.holding(each);
             for (var i = holding.size() - 1; i >= 0; i--) {
-                var part = holding.get(i).run.part(each);
-                left = left.with(part, remove == null ? List.of() : List.of(part.without(remove)));
+                var stretch = holding.get(i).run.stretch(each);
+                left =
+                        left.with(
+                                stretch,
+                                remove == null ? List.of() : List.of(stretch.without(remove)));
             }
         }
         return left;
     }
 
-    /// Replaces a part of one run by filled runs.
-    public Runs with(Run part, List<Run> others) {
-        var place = Objects.requireNonNull(find(part.first()));
-        return replace(place, part.size(), others);
+    /// Replaces a stretch of one run by filled runs.
+    public Runs with(Run stretch, List<Run> others) {
+        var place = Objects.requireNonNull(find(stretch.first()));
+        return replace(place, stretch.size(), others);
     }
 
     /// Replaces `count` places of one run, from `place` on, by filled runs.

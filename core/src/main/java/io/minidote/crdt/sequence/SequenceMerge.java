@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// effects arrive one by one.
 public final class SequenceMerge {
 
-    /// A part of a run that the other side has completely or not at all.
+    /// A stretch of a run that the other side has completely or not at all.
     private record Piece(Place place, Run run, boolean news) {}
 
     /// The pieces of one side, without the elements that were removed on the other side.
@@ -92,7 +92,7 @@ public final class SequenceMerge {
     }
 
     public Runs merged() {
-        return Moving.settle(places(), mine, theirs, this::merge);
+        return Moving.resolve(places(), mine, theirs, this::merge);
     }
 
     /// All places in their order. An element that was moved on one side may still have other
@@ -119,7 +119,7 @@ public final class SequenceMerge {
         return merged.build();
     }
 
-    /// Merges a part of a run that both sides have.
+    /// Merges a stretch of a run that both sides have.
     private Run merge(Run one, Run other) {
         if (one.isAnchor() || other.isAnchor()) {
             return one.isAnchor() ? one : other;
@@ -150,11 +150,11 @@ public final class SequenceMerge {
     }
 
     /// The assignments that the other side does not know. If it knows all of them, the value to
-    /// which they settled there.
+    /// which they became stable there.
     private static Content assigned(
-            DotFun<Run.Value> values, Predicate<Dot> known, Content settled) {
+            DotFun<Run.Value> values, Predicate<Dot> known, Content stable) {
         var news = values.without(known);
-        return news.isEmpty() ? settled : new Content.Assigned(news);
+        return news.isEmpty() ? stable : new Content.Assigned(news);
     }
 
     private Content assigned(DotFun<Run.Value> one, DotFun<Run.Value> other) {

@@ -25,14 +25,14 @@ final class Tombstones extends RunNode {
     static final int OPENED = RunLeaf.MOST_RUNS * 3 / 2;
 
     /// Blocks that were compressed on their own: each is a number of runs and their code.
-    private final Bytes parts;
+    private final Bytes blocks;
 
     private final ReplicaNumbers numbers;
     private volatile @Nullable WeakReference<List<Run>> decoded;
 
-    private Tombstones(Bytes parts, long count, long[] bounds, ReplicaNumbers numbers) {
-        super(0, count, 0, bounds, parts.weight());
-        this.parts = parts;
+    private Tombstones(Bytes blocks, long count, long[] bounds, ReplicaNumbers numbers) {
+        super(0, count, 0, bounds, blocks.weight());
+        this.blocks = blocks;
         this.numbers = numbers;
     }
 
@@ -62,7 +62,7 @@ final class Tombstones extends RunNode {
         var runs = cached();
         if (runs == null) {
             runs = new ArrayList<>((int) size);
-            for (var in = new ByteReader(parts); in.remaining() > 0; ) {
+            for (var in = new ByteReader(blocks); in.remaining() > 0; ) {
                 runs.addAll(TombstoneCoder.decode((int) in.readVarint(), in.readBytes(), numbers));
             }
             decoded = new WeakReference<>(runs);
@@ -70,17 +70,17 @@ final class Tombstones extends RunNode {
         return runs;
     }
 
-    /// A long part compresses better than short ones. So the parts become one each time the leaf
+    /// A long block compresses better than short ones. So the blocks become one each time the leaf
     /// has doubled its size.
     @Override
     @Nullable RunNode joinedLeaf(RunNode next) {
         if (!(next instanceof Tombstones other) || Math.max(size, next.size) >= MOST_RUNS / 2) {
             return null;
         }
-        var end = parts.length();
+        var end = blocks.length();
         var both =
                 new Tombstones(
-                        parts.replace(0, end, end, end, other.parts),
+                        blocks.replace(0, end, end, end, other.blocks),
                         size + other.size,
                         RunBounds.union(bounds, other.bounds),
                         later(numbers, other.numbers));
@@ -137,7 +137,7 @@ final class Tombstones extends RunNode {
     }
 
     @Override
-    @Nullable RunNode stabilizeParts(VectorClock stable, RunBounds.Known known) {
+    @Nullable RunNode stabilizeContent(VectorClock stable, RunBounds.Known known) {
         var left = new ArrayList<Run>();
         runs().forEach(run -> run.stabilize(stable, left));
         return with(left);

@@ -2,7 +2,7 @@ package io.minidote.migration.backup;
 
 import io.minidote.client.SlotOwner;
 import io.minidote.crdt.pieces.Piece;
-import io.minidote.doors.redis.backup.Part;
+import io.minidote.doors.redis.backup.Portion;
 import io.minidote.migration.load.NeededRoom;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -57,29 +57,29 @@ public final class BackupContents {
         var before = last;
         last = Optional.of(entry.name());
         keys += entry.continues() ? 0 : 1;
-        var read = entry.part();
+        var read = entry.portion();
         if (read.isEmpty() || entry.expires() < 0 || entry.continues() && !last.equals(before)) {
             return false;
         }
-        var part = read.get();
-        part.boundedValue().ifPresent(value -> bounded.put(entry.name(), value));
-        largestPiece = Math.max(largestPiece, largestPiece(entry, part));
-        hasConcurrentValues |= part.pieces().stream().anyMatch(Piece::isConcurrent);
-        return !thoroughly || add(size, entry, part);
+        var portion = read.get();
+        portion.boundedValue().ifPresent(value -> bounded.put(entry.name(), value));
+        largestPiece = Math.max(largestPiece, largestPiece(entry, portion));
+        hasConcurrentValues |= portion.pieces().stream().anyMatch(Piece::isConcurrent);
+        return !thoroughly || add(size, entry, portion);
     }
 
-    private static boolean add(NeededRoom size, BackupFile.Entry entry, Part part) {
+    private static boolean add(NeededRoom size, BackupFile.Entry entry, Portion portion) {
         return size.add(
                 BackupFile.bytes(entry.bucket()),
                 BackupFile.bytes(entry.key()),
                 entry.expires(),
-                part,
+                portion,
                 entry.data().length());
     }
 
-    private static long largestPiece(BackupFile.Entry entry, Part part) {
+    private static long largestPiece(BackupFile.Entry entry, Portion portion) {
         return entry.name().bytes()
-                + part.pieces().stream().mapToLong(Piece::indivisibleBytes).max().orElse(0);
+                + portion.pieces().stream().mapToLong(Piece::indivisibleBytes).max().orElse(0);
     }
 
     /// The size of each shard's part, if the backup was read thoroughly.
@@ -96,7 +96,7 @@ public final class BackupContents {
                         if (shards.get(i).owns(slot)
                                 && entry.isKey()
                                 && !damaged.contains(entry.name())) {
-                            add(sizes.get(i), entry, entry.part().orElseThrow());
+                            add(sizes.get(i), entry, entry.portion().orElseThrow());
                         }
                     }
                 });
@@ -111,8 +111,8 @@ public final class BackupContents {
         return hasConcurrentValues;
     }
 
-    /// The keys of a shard that can't be restored in parts of at most `most` bytes, each with the
-    /// reason.
+    /// The keys of a shard that can't be restored in portions of at most `most` bytes, each with
+    /// the reason.
     Map<BackupFile.Name, String> unfit(long most, SlotOwner shard) throws IOException {
         var unfit = new LinkedHashMap<BackupFile.Name, String>();
         damaged.forEach(name -> unfit.put(name, "its data is damaged, or of a later release"));
@@ -120,7 +120,10 @@ public final class BackupContents {
             BackupFile.read(
                     file,
                     entry -> {
-                        long bytes = entry.part().map(part -> largestPiece(entry, part)).orElse(0L);
+                        long bytes =
+                                entry.portion()
+                                        .map(portion -> largestPiece(entry, portion))
+                                        .orElse(0L);
                         if (bytes > most) {
                             unfit.put(
                                     entry.name(),

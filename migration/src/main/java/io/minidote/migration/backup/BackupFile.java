@@ -3,7 +3,7 @@ package io.minidote.migration.backup;
 import io.minidote.base.Bytes;
 import io.minidote.client.CommandFailed;
 import io.minidote.client.ExitCode;
-import io.minidote.doors.redis.backup.Part;
+import io.minidote.doors.redis.backup.Portion;
 import io.minidote.doors.users.Users;
 import io.minidote.migration.load.OutputFile;
 import io.minidote.shard.Slots;
@@ -55,7 +55,7 @@ public final class BackupFile {
         }
     }
 
-    /// A key, a part of a large key, a user, or a pattern of strong keys.
+    /// A key, a portion of a large key, a user, or a pattern of strong keys.
     ///
     /// @param expires in milliseconds since 1970; 0 without an expiry
     public record Entry(String bucket, String key, long expires, String data) {
@@ -76,30 +76,30 @@ public final class BackupFile {
             return !isUser() && !isPattern();
         }
 
-        boolean isPart() {
-            return Part.isPart(head());
+        boolean isPortion() {
+            return Portion.isPortion(head());
         }
 
         /// Whether it continues the key of the entry before it.
         boolean continues() {
-            return Part.isContinuation(head());
+            return Portion.isContinuation(head());
         }
 
         private Bytes head() {
-            return bytes(data.substring(0, Math.min(data.length(), Part.HEAD)));
+            return bytes(data.substring(0, Math.min(data.length(), Portion.HEAD)));
         }
 
         /// Empty if the data is damaged, or of a later release.
-        Optional<Part> part() {
-            return Part.read(bytes(data));
+        Optional<Portion> portion() {
+            return Portion.read(bytes(data));
         }
 
-        public Entry with(Part part) {
+        public Entry with(Portion portion) {
             return new Entry(
                     bucket,
                     key,
                     expires,
-                    new String(part.write().toArray(), StandardCharsets.ISO_8859_1));
+                    new String(portion.write().toArray(), StandardCharsets.ISO_8859_1));
         }
     }
 

@@ -102,7 +102,7 @@ final class RestorePipeline {
         again.clear();
     }
 
-    /// Parts fit a transaction. So the cause is the reset of the old content, which names each
+    /// Portions fit a transaction. So the cause is the reset of the old content, which names each
     /// field.
     private boolean isTooLarge(String why) {
         return limits.isUpgraded() && has(why, RefusalCode.TOOLARGE);

@@ -3,7 +3,7 @@ package io.minidote.migration.backup;
 import io.minidote.client.RespConnection;
 import io.minidote.client.Target;
 import io.minidote.crdt.pieces.Piece;
-import io.minidote.doors.redis.backup.Part;
+import io.minidote.doors.redis.backup.Portion;
 import io.minidote.migration.load.Capacity;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -33,20 +33,20 @@ final class RestoredKeys implements AutoCloseable {
             send(entry);
             return;
         }
-        var whole = entry.part().orElseThrow();
+        var whole = entry.portion().orElseThrow();
         var concurrent = whole.pieces().stream().filter(Piece::isConcurrent).toList();
         var others = whole.pieces().stream().filter(piece -> !piece.isConcurrent()).toList();
-        var parts =
-                new Part(whole.continues(), others)
+        var portions =
+                new Portion(whole.continues(), others)
                         .divided(entry.name().bytes(), limits.transaction());
-        if (parts.size() == 1
+        if (portions.size() == 1
                 && concurrent.isEmpty()
                 && entry.name().bytes() + entry.data().length() <= limits.transaction()) {
             send(entry);
             return;
         }
-        for (var part : parts) {
-            send(entry.with(part));
+        for (var portion : portions) {
+            send(entry.with(portion));
         }
         for (var piece : concurrent) {
             if (!pipeline.problems.containsKey(entry.name())) {
@@ -58,13 +58,13 @@ final class RestoredKeys implements AutoCloseable {
     private void send(BackupFile.Entry entry) throws IOException {
         if (!pipeline.problems.containsKey(entry.name())) {
             pipeline.send(entry.name(), request(entry), !entry.continues());
-            if (entry.isPart() && !entry.continues()) {
-                pipeline.finish(); // the other parts must not be added to the old content
+            if (entry.isPortion() && !entry.continues()) {
+                pipeline.finish(); // the other portions must not be added to the old content
             }
         }
     }
 
-    /// An element of the largest size needs two arguments, because its part has a header.
+    /// An element of the largest size needs two arguments, because its portion has a header.
     private List<String> request(BackupFile.Entry entry) {
         var words =
                 new ArrayList<>(
@@ -92,8 +92,8 @@ final class RestoredKeys implements AutoCloseable {
             connection.call("MINIDOTE.BEGIN").orFail();
         }
         for (var i = 0; i < values.size(); i++) {
-            var part = new Part(true, List.of(values.get(i)));
-            connections.get(i).call(request(entry.with(part))).orFail();
+            var portion = new Portion(true, List.of(values.get(i)));
+            connections.get(i).call(request(entry.with(portion))).orFail();
             connections.get(i).call("MINIDOTE.COMMIT").orFail();
         }
     }

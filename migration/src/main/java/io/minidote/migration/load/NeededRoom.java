@@ -2,7 +2,7 @@ package io.minidote.migration.load;
 
 import io.minidote.base.Bytes;
 import io.minidote.doors.redis.backup.LoadSize;
-import io.minidote.doors.redis.backup.Part;
+import io.minidote.doors.redis.backup.Portion;
 import io.minidote.doors.redis.rdb.Item;
 import java.util.Locale;
 import java.util.Optional;
@@ -15,11 +15,11 @@ public final class NeededRoom {
 
     /// Adds an entry of a backup.
     ///
-    /// @param bytes of the encoded part
+    /// @param bytes of the encoded portion
     /// @return false if a node would refuse the data
-    public boolean add(Bytes bucket, Bytes key, long expires, Part part, long bytes) {
+    public boolean add(Bytes bucket, Bytes key, long expires, Portion portion, long bytes) {
         disk += key.length() + bytes;
-        return memory.add(bucket, key, expires, part);
+        return memory.add(bucket, key, expires, portion);
     }
 
     /// Adds an item of an import. Its size on disk is unknown.

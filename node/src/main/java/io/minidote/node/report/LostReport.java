@@ -19,7 +19,7 @@ public record LostReport(Status.Lost lost) {
                     written(write),
                     write.key().bucket().text() + "/" + write.key().key().text(),
                     write.key().type().name(),
-                    write.part().text(),
+                    write.field().text(),
                     write.value(),
                     write.by().name(),
                     write.since().instant().toString());
@@ -43,8 +43,8 @@ public record LostReport(Status.Lost lost) {
         values.put("bucket", write.key().bucket().text());
         values.put("key", write.key().key().text());
         values.put("type", write.key().type().name());
-        if (write.part().length() > 0) {
-            values.put("field", write.part().text());
+        if (write.field().length() > 0) {
+            values.put("field", write.field().text());
         }
         values.put("value", write.value());
         write.written().ifPresent(time -> values.put("written", time.instant().toString()));

@@ -44,7 +44,7 @@ public final class LoadSize {
     private ObjectsBuilder batch = Objects.in(LAYOUT);
     private long measured;
 
-    /// The objects of the latest key, which further parts may continue.
+    /// The objects of the latest key, which further portions may continue.
     private final Map<Key<?, ?, ?>, Crdt<?, ?, ?>> open = new LinkedHashMap<>();
 
     private Dot next = UPDATE;
@@ -52,11 +52,11 @@ public final class LoadSize {
     /// Adds the data of one MINIDOTE.IMPORT.
     ///
     /// @return false if a data type refuses one of its operations
-    public boolean add(Bytes bucket, Bytes key, long expires, Part part) {
-        if (!part.continues()) {
+    public boolean add(Bytes bucket, Bytes key, long expires, Portion portion) {
+        if (!portion.continues()) {
             endKey();
         }
-        for (var piece : part.pieces()) {
+        for (var piece : portion.pieces()) {
             for (var change : piece.changes(Pieces.Target.ANY)) {
                 if (!apply(bucket, key, change)) {
                     return false;
@@ -72,7 +72,7 @@ public final class LoadSize {
     }
 
     /// Adds an item of an import, unless it is a command or has expired by `now`. A large key is
-    /// measured in parts.
+    /// measured in portions.
     public void add(Item item, long now) {
         if (!(item
                         instanceof
@@ -134,7 +134,7 @@ public final class LoadSize {
         batch = Objects.in(LAYOUT);
     }
 
-    /// The result, after the last part.
+    /// The result, after the last portion.
     public long bytes() {
         endKey();
         return measured + batch.build().weight();

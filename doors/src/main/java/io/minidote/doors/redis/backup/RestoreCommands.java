@@ -35,7 +35,7 @@ public final class RestoreCommands {
                             Command.Manner.ADDS,
                             Keys.SECOND.behindBucket(1).as(KeyAccess.CHANGED),
                             "Gives a key the data that MINIDOTE.EXPORT returned, in place of what it holds."
-                                    + " A later part of a key adds to the earlier ones. *expires* is a time in"
+                                    + " A later portion of a key adds to the earlier ones. *expires* is a time in"
                                     + " milliseconds, or 0. Several *data* are joined. Answers INCOMPLETE if a"
                                     + " set_2p in a map_go refuses removed elements.",
                             "as RESTORE with REPLACE: concurrent updates survive, except at a key with a set_2p",
@@ -79,8 +79,8 @@ public final class RestoreCommands {
         if (due < 0) {
             return Errors.NOT_AN_INTEGER;
         }
-        return Part.read(joined(request.from(4)))
-                .map(part -> restore(writing, request.word(1), request.word(2), due, part))
+        return Portion.read(joined(request.from(4)))
+                .map(portion -> restore(writing, request.word(1), request.word(2), due, portion))
                 .orElseGet(() ->
                         Answer.error("the data of this key is damaged, or of an unknown version"));
     }
@@ -95,20 +95,22 @@ public final class RestoreCommands {
         return out.toBytes();
     }
 
-    /// Each part sets the expiry, so a key that expires between two parts leaves no rest.
-    private static Answer restore(Writing writing, Bytes bucket, Bytes key, long due, Part part) {
-        if (!part.continues()) {
-            var wins = part.pieces().stream().anyMatch(piece -> piece.type() == TwoPhaseSet.TYPE);
+    /// Each portion sets the expiry, so a key that expires between two portions leaves no rest.
+    private static Answer restore(
+            Writing writing, Bytes bucket, Bytes key, long due, Portion portion) {
+        if (!portion.continues()) {
+            var wins =
+                    portion.pieces().stream().anyMatch(piece -> piece.type() == TwoPhaseSet.TYPE);
             var cleared =
                     new Clearing(writing, bucket, key, Long.MAX_VALUE)
-                            .clear(part.boundedValue().orElse(BigInteger.ZERO), wins);
+                            .clear(portion.boundedValue().orElse(BigInteger.ZERO), wins);
             if (cleared instanceof Answer.Failure) {
                 return cleared;
             }
         }
         var isOver = due > 0 && due <= writing.time().millis();
         var answer = Answer.OK;
-        for (var piece : part.pieces()) {
+        for (var piece : portion.pieces()) {
             if (piece.type() == BoundedCounter.TYPE
                     || isOver && piece.path().getFirst().type().reset().isPresent()) {
                 continue;

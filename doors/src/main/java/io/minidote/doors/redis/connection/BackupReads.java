@@ -8,7 +8,7 @@ import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.StringValue;
-import io.minidote.doors.redis.backup.Part;
+import io.minidote.doors.redis.backup.Portion;
 import io.minidote.doors.redis.client.Client;
 import io.minidote.doors.redis.client.DoorContext;
 import io.minidote.doors.redis.command.Errors;
@@ -44,7 +44,7 @@ public final class BackupReads {
     /// With PARTS, a key of more than this weight is divided.
     private static final long LARGEST_WHOLE = 8 << 20;
 
-    /// The bytes of a request or transaction that are not available to its part.
+    /// The bytes of a request or transaction that are not available to its portion.
     private static final int HEADER_BYTES = 512;
 
     /// The limit of a member that has not announced its own.
@@ -236,7 +236,9 @@ public final class BackupReads {
         private Iterator<Bytes> data(List<DataType<?, ?, ?>> types) {
             var items = types.stream().<Payload.Item<?, ?, ?>>map(type -> item(type)).toList();
             if (form.equals("PARTS") && items.stream().mapToLong(Moment::size).sum() > largest) {
-                return Part.of(items).divided(0, largest).stream().map(Part::write).iterator();
+                return Portion.of(items).divided(0, largest).stream()
+                        .map(Portion::write)
+                        .iterator();
             }
             var values = items.stream().<Payload.Item<?, ?, ?>>map(item -> value(item)).toList();
             return List.of(Payload.write(values)).iterator();

@@ -12,7 +12,7 @@ import io.minidote.crdt.DataTypes;
 import io.minidote.crdt.Expiry;
 import io.minidote.crdt.HyperLogLog;
 import io.minidote.crdt.Syntax;
-import io.minidote.doors.redis.backup.Part;
+import io.minidote.doors.redis.backup.Portion;
 import io.minidote.fuzz.FuzzTarget;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -51,8 +51,8 @@ class PayloadFuzzTest extends FuzzTarget {
                     var again = Payload.write(made);
                     assertThat(Payload.read(again)).isEqualTo(new Decoded.Value<>(made));
                     assertThat(Payload.write(anew(made))).isEqualTo(again);
-                    var part = Part.of(made);
-                    assertThat(Part.read(part.write())).contains(part);
+                    var part = Portion.of(made);
+                    assertThat(Portion.read(part.write())).contains(part);
                 }
             }
         }

@@ -7,7 +7,7 @@ import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
 import io.minidote.crdt.Pieces;
-import io.minidote.doors.redis.backup.Part;
+import io.minidote.doors.redis.backup.Portion;
 import io.minidote.doors.redis.data.Payload;
 import io.minidote.doors.redis.rdb.Item;
 import io.minidote.doors.redis.rdb.RdbFile;
@@ -46,8 +46,10 @@ class ReleasedTransitTest {
     void backupsHaveTheReleasedPieces() throws IOException {
         for (var sample : samples("backup")) {
             var pieces = bytes(sample[3]);
-            assertThat(Part.read(bytes(sample[2])).map(Part::write)).as(sample[1]).contains(pieces);
-            assertThat(Part.read(pieces).map(Part::write)).as(sample[1]).contains(pieces);
+            assertThat(Portion.read(bytes(sample[2])).map(Portion::write))
+                    .as(sample[1])
+                    .contains(pieces);
+            assertThat(Portion.read(pieces).map(Portion::write)).as(sample[1]).contains(pieces);
         }
     }
 
