@@ -3,6 +3,8 @@ package io.minidote.doors.redis.command;
 import io.minidote.base.Bytes;
 import io.minidote.doors.users.KnownCommands;
 import java.util.Arrays;
+import io.minidote.doors.redis.protocol.Answer;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,6 +20,7 @@ public final class CommandTable {
 
     private final List<Command> all;
     private final Map<String, List<Command>> subcommands;
+    private final Answer modules;
 
     /// A hash table of indexes into [#all], with -1 in free places. Its length is a power of two.
     private final int[] byName;
@@ -37,6 +40,13 @@ public final class CommandTable {
                         .collect(
                                 Collectors.groupingBy(each ->
                                         each.name().substring(0, each.name().indexOf('|'))));
+        modules =
+                new Answer.Many(
+                        all.stream()
+                                .flatMap(each -> Stream.ofNullable(each.fact(Fact.OfModule.class)))
+                                .distinct()
+                                .map(CommandTable::describe)
+                                .toList());
         byName = index(all);
         names = all.stream().map(each -> Bytes.of(each.name()).toArray()).toArray(byte[][]::new);
         isNested = new boolean[all.size()];
@@ -74,6 +84,20 @@ public final class CommandTable {
                 all.stream()
                         .filter(Command::isThere)
                         .collect(Collectors.toMap(Command::name, Command::categories)));
+    }
+
+    /// The modules of the commands, as MODULE LIST and HELLO show them.
+    public Answer modules() {
+        return modules;
+    }
+
+    private static Answer describe(Fact.OfModule module) {
+        var fields = new LinkedHashMap<String, Answer>();
+        fields.put("name", Answer.bulk(module.name()));
+        fields.put("ver", Answer.number(module.version()));
+        fields.put("path", Answer.bulk(""));
+        fields.put("args", Answer.NOTHING);
+        return Answer.pairs(fields);
     }
 
     public List<Command> all() {

@@ -23,6 +23,11 @@ public interface Fact {
         return new Categories(List.of(names));
     }
 
+    /// The module that has the command in Redis. Clients look for its name.
+    ///
+    /// @param version such as 80800 for 8.8.0
+    record OfModule(String name, int version) implements Fact {}
+
     record Conditional(Trait trait, BiPredicate<ReadContext, Request> holds) implements Fact {}
 
     /// Estimates the number of elements that a read visits before it has its reply.

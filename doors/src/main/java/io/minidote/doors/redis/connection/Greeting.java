@@ -37,7 +37,7 @@ public sealed interface Greeting {
                     "mode",
                     Answer.bulk(client.door().options().cluster() ? "cluster" : "standalone"));
             told.put("role", Answer.bulk("master"));
-            told.put("modules", Answer.NOTHING);
+            told.put("modules", client.door().commands().modules());
             var shards = client.door().shards();
             if (shards != null) {
                 told.put("shard", Answer.bulk(shards.own().name()));

@@ -105,7 +105,11 @@ public final class CommandInfo {
             }
             var word = request.word(4).text();
             switch (request.keyword(3)) {
-                case "MODULE" -> wanted = _ -> false;
+                case "MODULE" ->
+                        wanted =
+                                command ->
+                                        command.fact(Fact.OfModule.class) instanceof Fact.OfModule module
+                                                && module.name().equalsIgnoreCase(word);
                 case "ACLCAT" ->
                         wanted =
                                 command ->

@@ -98,12 +98,12 @@ public final class Topology {
                             "This replica as the master of every name: GET-MASTER-ADDR-BY-NAME,"
                                     + " MASTERS, MASTER, REPLICAS, SENTINELS, CKQUORUM.",
                             Topology::sentinel),
-                    SERVER.container("module", "Manages modules, of which there are none."),
+                    SERVER.container("module", "Lists modules."),
                     SERVER.talk(
                             "module|list",
                             Manner.CONTAINS,
-                            "Returns an empty list.",
-                            (_, _) -> Answer.NOTHING,
+                            "Lists the modules of Redis whose commands are built in.",
+                            (_, request) -> request.door().commands().modules(),
                             Fact.categories("admin")),
                     SERVER.help("module"),
                     follow("replicaof"),

@@ -27,7 +27,7 @@ public final class UnsupportedCommands {
                                             "failover"),
                             new ConnectionGroup("server")
                                     .refuse(
-                                            "there are no modules",
+                                            "modules can't be loaded",
                                             "module|load",
                                             "module|loadex",
                                             "module|unload"),
