@@ -1,7 +1,5 @@
 package io.minidote.api;
 
-import io.minidote.replica.ValueLimit;
-
 /// An object during one step of a transaction. A read shows the updates before it.
 interface OpenObject<S, O> {
 
@@ -9,6 +7,4 @@ interface OpenObject<S, O> {
 
     /// @throws NotDone.Refused if the type or a limit refuses the operation
     void update(O operation);
-
-    ValueLimit limit();
 }

@@ -6,7 +6,6 @@ import io.minidote.replica.Change;
 import io.minidote.replica.ChangeSize;
 import io.minidote.replica.Intent;
 import io.minidote.replica.Response;
-import io.minidote.replica.ValueLimit;
 import io.minidote.replica.Writing;
 import java.util.List;
 import java.util.Optional;
@@ -46,15 +45,10 @@ record SingleStep<S extends Crdt<S, O, E>, O, E, R>(
                 if (tooLarge.isPresent()) {
                     throw new NotDone.Refused(tooLarge.get());
                 }
-                if (limit().update(writing, sample.key(), operation)
+                if (admission.limit().update(writing, sample.key(), operation)
                         instanceof Prepared.Refused<E>(var why)) {
                     throw new NotDone.Refused(sample.key() + ": " + why);
                 }
-            }
-
-            @Override
-            public ValueLimit limit() {
-                return admission.limit();
             }
         };
     }

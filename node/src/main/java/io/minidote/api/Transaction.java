@@ -9,7 +9,6 @@ import io.minidote.replica.Change;
 import io.minidote.replica.ChangeSize;
 import io.minidote.replica.Intent;
 import io.minidote.replica.RequestId;
-import io.minidote.replica.ValueLimit;
 import io.minidote.shard.Slots;
 import io.minidote.state.TakenBack;
 import java.util.List;
@@ -126,11 +125,6 @@ public final class Transaction extends Database implements AutoCloseable {
                     @Override
                     public void update(O operation) {
                         Transaction.this.update(sample.key(), operation);
-                    }
-
-                    @Override
-                    public ValueLimit limit() {
-                        return admission.limit();
                     }
                 });
     }
