@@ -41,6 +41,11 @@ public interface DataType<S extends Crdt<S, O, E>, O, E> {
         return Optional.empty();
     }
 
+    /// Whether the bytes of its values are JSON text.
+    default boolean hasJsonValues() {
+        return false;
+    }
+
     /// Whether maps may hold objects of this type.
     default boolean inMaps() {
         return true;

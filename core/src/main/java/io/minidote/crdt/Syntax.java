@@ -99,6 +99,12 @@ public record Syntax<O>(
                 });
     }
 
+    /// Whether the argument at an index is a JSON text.
+    public boolean takesJson(int index) {
+        var names = List.of(arguments.replace(" …", "").split(" "));
+        return names.get(Math.min(index, names.size() - 1)).equals("json");
+    }
+
     private static <O> Parsed<O> malformed(String why, Object... values) {
         return new Parsed.Malformed<>(why.formatted(values));
     }

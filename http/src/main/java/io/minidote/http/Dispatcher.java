@@ -14,9 +14,9 @@ final class Dispatcher {
     private static final Logger LOG = LoggerFactory.getLogger(HttpDoor.class);
 
     private static final String CONSOLE = "Minidote-Console";
-    private static final String METHODS = "GET, POST, DELETE";
+    private static final String METHODS = "GET, POST, PUT, PATCH, DELETE";
     private static final String HEADERS =
-            "Authorization, Content-Type, Last-Event-ID, Prefer, X-Requested-With, "
+            "Authorization, Content-Type, If-None-Match, Last-Event-ID, Prefer, X-Requested-With, "
                     + Call.CLOCK
                     + ", "
                     + Call.REQUEST_ID;

@@ -26,6 +26,7 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.jsontype.TypeSerializer;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.util.RawValue;
 
 /// Reads and writes JSON.
 ///
@@ -188,6 +189,17 @@ final class Json {
                 "%s is %s, but must be a text, a number, or {\"base64\": \"…\"}",
                 what,
                 Excerpt.of(node.toString()));
+    }
+
+    /// The JSON text of a value.
+    static Bytes text(JsonNode node, String what) {
+        return encode(MAPPER.writeValueAsString(node), what);
+    }
+
+    /// A node that is written as this JSON text.
+    static JsonNode raw(Bytes text) {
+        RequestMemory.takeForReply(NODE + 2L * text.length());
+        return MAPPER.getNodeFactory().rawValueNode(new RawValue(text.text()));
     }
 
     /// Refuses half a surrogate pair. It has no encoding, and Java would replace it by a question

@@ -96,7 +96,7 @@ final class ObjectName {
     /// @param most the maximum number of elements. Unless it is [ValueJson#ALL], the size is added
     ObjectNode json(Crdt<?, ?, ?> state, int most) {
         var json = json();
-        json.set("value", ValueJson.of(state, most));
+        json.set("value", ValueJson.of(key.type(), state, most));
         if (most != ValueJson.ALL) {
             json.put("size", Extent.elements(state));
         }

@@ -39,7 +39,10 @@ final class ObjectUpdate {
     /// The forms of a reply.
     enum Form {
         OBJECT,
-        LIST
+        LIST,
+
+        /// The value of one object alone.
+        VALUE
     }
 
     static final String REPEATED = "Idempotent-Replayed";
@@ -55,6 +58,10 @@ final class ObjectUpdate {
     private final ChangeSize size;
     private final List<Key<?, ?, ?>> keys;
     private final boolean minimal;
+    private final Intent updates;
+
+    /// Tells requests with the same changes apart.
+    private final String name;
 
     /// The result of the intent: the objects directly after the updates, as far as the reply needs
     /// them.
@@ -69,6 +76,32 @@ final class ObjectUpdate {
 
     /// @throws Problem if the changes exceed a limit
     ObjectUpdate(Call call, ReplicaRequests replica, Form form, List<Change<?, ?, ?>> changes) {
+        this(
+                call,
+                replica,
+                form,
+                form == Form.OBJECT ? "http object" : "http list",
+                changes,
+                Change.all(changes, replica.valueLimit()));
+    }
+
+    /// An update whose operations depend on the value of its object.
+    ///
+    /// @param sample names the object, and has the data of the request
+    static ObjectUpdate ofValue(
+            Call call, ReplicaRequests replica, String name, Change<?, ?, ?> sample, Intent updates) {
+        return new ObjectUpdate(call, replica, Form.VALUE, "http " + name, List.of(sample), updates);
+    }
+
+    private ObjectUpdate(
+            Call call,
+            ReplicaRequests replica,
+            Form form,
+            String name,
+            List<Change<?, ?, ?>> changes,
+            Intent updates) {
+        this.name = name;
+        this.updates = updates;
         this.call = call;
         this.replica = replica;
         this.form = form;
@@ -109,7 +142,6 @@ final class ObjectUpdate {
     /// Makes all updates or none, only once if the request has an id. Rights are checked where the
     /// updates happen, so that a right removed before them no longer counts.
     Intent intent() {
-        var all = Change.all(changes, replica.valueLimit());
         var access = Access.of(Gate.UPDATE, uses());
         Intent checked =
                 writing -> {
@@ -118,7 +150,7 @@ final class ObjectUpdate {
                         return new Intent.Outcome.Refused(
                                 "the user lacks the right to this update");
                     }
-                    var outcome = all.on(writing);
+                    var outcome = updates.on(writing);
                     return outcome instanceof Intent.Outcome.Done
                             ? new Intent.Outcome.Done(
                                     new Applied(minimal ? List.of() : read(writing::read)))
@@ -136,7 +168,7 @@ final class ObjectUpdate {
 
     private NamedRequest named(RequestId id) {
         var user = call.user().map(LoggedInUser::name).orElse(NamedRequest.DEFAULT_USER);
-        var content = new Fingerprint().add(form == Form.OBJECT ? "http object" : "http list");
+        var content = new Fingerprint().add(name);
         return NamedRequest.of(id, user, OperationWalk.addTo(content, changes), false);
     }
 
@@ -151,7 +183,7 @@ final class ObjectUpdate {
             return NamedRequest.CLOCK_AS_ANSWER;
         }
         var body = print(after);
-        return body.length > LONGEST_REMEMBERED ? NamedRequest.CLOCK_AS_ANSWER : Bytes.owning(body);
+        return body.length > LONGEST_REMEMBERED || body[0] != '{' ? NamedRequest.CLOCK_AS_ANSWER : Bytes.owning(body);
     }
 
     Reply reply(Response response) {
@@ -215,6 +247,9 @@ final class ObjectUpdate {
     }
 
     private byte[] print(List<Crdt<?, ?, ?>> after) {
+        if (form == Form.VALUE) {
+            return Json.write(ValueJson.of(keys.getFirst().type(), after.getFirst(), ValueJson.ALL));
+        }
         var objects = Json.array();
         for (var i = 0; i < keys.size(); i++) {
             objects.add(ObjectName.of(keys.get(i)).json(after.get(i), ValueJson.ALL));

@@ -34,10 +34,10 @@ final class Operations {
     private static <S extends Crdt<S, O, E>, O, E> void parseOne(
             Key<S, O, E> key, JsonNode node, List<Change<?, ?, ?>> changes) {
         if (node.isString()) {
-            changes.add(new Change<>(key, operation(key, node.stringValue(), List.of())));
+            changes.add(new Change<>(key, operation(key, node.stringValue(), Json.array())));
         } else if (node.isObject() && !node.isEmpty()) {
             node.forEachEntry((name, arguments) ->
-                    changes.add(new Change<>(key, operation(key, name, words(name, arguments)))));
+                    changes.add(new Change<>(key, operation(key, name, arguments))));
         } else {
             throw new Problem(
                     ProblemType.MALFORMED,
@@ -47,18 +47,20 @@ final class Operations {
         }
     }
 
-    private static List<Bytes> words(String operation, JsonNode arguments) {
-        var what = "an argument of " + Excerpt.of(operation);
-        return arguments.isArray()
-                ? arguments.valueStream().map(each -> Json.bytes(each, what)).toList()
-                : List.of(Json.bytes(arguments, what));
+    private static List<Bytes> words(Syntax<?> syntax, JsonNode arguments) {
+        var what = "an argument of " + syntax.name();
+        var words = new ArrayList<Bytes>();
+        for (var each : arguments.isArray() ? arguments.values() : List.of(arguments)) {
+            words.add(syntax.takesJson(words.size()) ? Json.text(each, what) : Json.bytes(each, what));
+        }
+        return words;
     }
 
     private static <S extends Crdt<S, O, E>, O, E> O operation(
-            Key<S, O, E> key, String name, List<Bytes> words) {
+            Key<S, O, E> key, String name, JsonNode arguments) {
         for (var syntax : key.type().operations()) {
             if (syntax.name().equals(name)) {
-                return switch (syntax.parse().apply(words)) {
+                return switch (syntax.parse().apply(words(syntax, arguments))) {
                     case Syntax.Parsed.Operation<O>(var operation) -> operation;
                     case Syntax.Parsed.Malformed<O>(var why) ->
                             throw new Problem(ProblemType.MALFORMED, why);

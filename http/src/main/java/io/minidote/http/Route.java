@@ -79,6 +79,11 @@ record Route(
                 "DELETE", path, id, summary, right, List.of(), Optional.empty(), answer, handler);
     }
 
+    /// The same request with another method.
+    Route by(String other) {
+        return new Route(other, path, id, summary, right, parameters, body, answer, handler);
+    }
+
     Route with(String name, String schema, String meaning) {
         var more = new ArrayList<>(parameters);
         more.add(new Parameter(name, schema, meaning));

@@ -2,6 +2,7 @@ package io.minidote.http;
 
 import io.minidote.base.Bytes;
 import io.minidote.crdt.Crdt;
+import io.minidote.crdt.DataType;
 import io.minidote.crdt.Extent;
 import io.minidote.crdt.Field;
 import java.math.BigInteger;
@@ -25,12 +26,12 @@ final class ValueJson {
     /// The value as JSON; null for a string that does not exist.
     ///
     /// @param most the maximum number of elements of a set, list or map
-    static JsonNode of(Crdt<?, ?, ?> state, int most) {
+    static JsonNode of(DataType<?, ?, ?> type, Crdt<?, ?, ?> state, int most) {
         RequestMemory.takeForReply(Json.OBJECT + Extent.ofValue(state, most));
         var value = state.value(most);
         return value instanceof Bytes && !state.exists()
                 ? Json.MAPPER.getNodeFactory().nullNode()
-                : of(value, most);
+                : value instanceof Bytes text && type.hasJsonValues() ? Json.raw(text) : of(value, most);
     }
 
     private static JsonNode of(Object value, int most) {
