@@ -12,6 +12,7 @@ module io.minidote.core {
     exports io.minidote.crdt.dots;
     exports io.minidote.crdt.entries;
     exports io.minidote.crdt.json;
+    exports io.minidote.crdt.json.path;
     exports io.minidote.crdt.pieces;
     exports io.minidote.crdt.registers;
     exports io.minidote.crdt.sequence;

@@ -101,6 +101,7 @@ class NpmTest {
                 "scripts",
                 "rooms",
                 "streams",
+                "documents",
                 "brokers"
             })
     void applicationsRunUnchanged(String name) throws Exception {

@@ -37,6 +37,11 @@ final class JsonDocumentType extends DeclaredType<JsonDocument, JsonOperation, J
     }
 
     @Override
+    public boolean hasJsonValues() {
+        return true;
+    }
+
+    @Override
     public boolean inMaps() {
         return false;
     }

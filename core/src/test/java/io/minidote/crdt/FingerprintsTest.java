@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
 import io.minidote.base.Fingerprint;
+import io.minidote.crdt.json.JsonOperation;
+import io.minidote.crdt.json.path.PathOperation;
 import io.minidote.json.JsonPlace;
 import io.minidote.json.JsonText;
 import io.minidote.replica.Change;
@@ -104,6 +106,8 @@ class FingerprintsTest {
         var raw = raw(type);
         if (SAMPLES.containsKey(raw)) {
             return SAMPLES.get(raw);
+        } else if (raw == JsonOperation.Derived.class) {
+            return samples(PathOperation.class, outer);
         } else if (raw.isEnum()) {
             return List.of(raw.getEnumConstants());
         } else if (raw.isRecord()) {

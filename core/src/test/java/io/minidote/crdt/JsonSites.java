@@ -77,7 +77,7 @@ final class JsonSites {
     static JsonOperation operation(String words) {
         var all = Stream.of(words.replace('\'', '"').split(" ")).map(Bytes::of).toList();
         var parsed =
-                JsonDocument.TYPE.operations().stream()
+                PlaceSyntax.ALL.stream()
                         .filter(syntax -> syntax.name().equals(all.getFirst().text()))
                         .findFirst()
                         .orElseThrow()

@@ -37,7 +37,7 @@ final class Samples {
         for (var argument : syntax.arguments().split(" ")) {
             switch (argument) {
                 case "", "…" -> {}
-                case "place" -> words.add(Bytes.of(random.nextInt(4) > 0 ? "[]" : "[\"a\"]"));
+                case "path" -> words.add(Bytes.of(random.nextInt(4) > 0 ? "$" : "$.a"));
                 case "bits" -> words.add(Bytes.of("iu".charAt(random.nextInt(2)) + "5"));
                 case "overflow" ->
                         words.add(

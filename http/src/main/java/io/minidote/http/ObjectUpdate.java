@@ -89,8 +89,13 @@ final class ObjectUpdate {
     ///
     /// @param sample names the object, and has the data of the request
     static ObjectUpdate ofValue(
-            Call call, ReplicaRequests replica, String name, Change<?, ?, ?> sample, Intent updates) {
-        return new ObjectUpdate(call, replica, Form.VALUE, "http " + name, List.of(sample), updates);
+            Call call,
+            ReplicaRequests replica,
+            String name,
+            Change<?, ?, ?> sample,
+            Intent updates) {
+        return new ObjectUpdate(
+                call, replica, Form.VALUE, "http " + name, List.of(sample), updates);
     }
 
     private ObjectUpdate(
@@ -183,7 +188,9 @@ final class ObjectUpdate {
             return NamedRequest.CLOCK_AS_ANSWER;
         }
         var body = print(after);
-        return body.length > LONGEST_REMEMBERED || body[0] != '{' ? NamedRequest.CLOCK_AS_ANSWER : Bytes.owning(body);
+        return body.length > LONGEST_REMEMBERED || body[0] != '{'
+                ? NamedRequest.CLOCK_AS_ANSWER
+                : Bytes.owning(body);
     }
 
     Reply reply(Response response) {
@@ -248,7 +255,8 @@ final class ObjectUpdate {
 
     private byte[] print(List<Crdt<?, ?, ?>> after) {
         if (form == Form.VALUE) {
-            return Json.write(ValueJson.of(keys.getFirst().type(), after.getFirst(), ValueJson.ALL));
+            return Json.write(
+                    ValueJson.of(keys.getFirst().type(), after.getFirst(), ValueJson.ALL));
         }
         var objects = Json.array();
         for (var i = 0; i < keys.size(); i++) {

@@ -158,6 +158,7 @@ final class OpenApi {
                                 + " rounds them.");
         object.putObject("size").put(TYPE, "integer");
 
+        schemas.putObject("Document").put(DESCRIPTION, "Any JSON.");
         operations(schemas.putObject("Operations"));
         list(schemas, "Objects", "objects", "Object");
         var reading = list(schemas, "Reading", "objects", "ObjectName");

@@ -51,7 +51,10 @@ final class Operations {
         var what = "an argument of " + syntax.name();
         var words = new ArrayList<Bytes>();
         for (var each : arguments.isArray() ? arguments.values() : List.of(arguments)) {
-            words.add(syntax.takesJson(words.size()) ? Json.text(each, what) : Json.bytes(each, what));
+            words.add(
+                    syntax.takesJson(words.size())
+                            ? Json.text(each, what)
+                            : Json.bytes(each, what));
         }
         return words;
     }

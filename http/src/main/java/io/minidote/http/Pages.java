@@ -43,6 +43,7 @@ final class Pages {
                     script("shards"),
                     script("data"),
                     script("editors"),
+                    script("documents"),
                     script("keyboard"),
                     script("lost"));
 

@@ -35,7 +35,7 @@ enum ProblemType {
     NOT_FOUND(
             404,
             "This address does not exist",
-            "The path, the data type or the transaction does not exist.",
+            "The path, data type, document or transaction does not exist.",
             "See /openapi.json for all paths and /v1/types for all data types."),
     WRONG_METHOD(
             405,
@@ -64,6 +64,11 @@ enum ProblemType {
             "History does not reach that far back",
             "`oldest` is the earliest clock that can be read, `since` its time.",
             "Ask for a later moment; log.history.time and log.history.bytes keep more."),
+    EXISTS(
+            412,
+            "The object exists",
+            "The request has `If-None-Match: *`. Nothing has happened.",
+            "Update the object, or leave the header out to replace it."),
     TOO_LARGE(
             413,
             "The request is too large",

@@ -31,7 +31,9 @@ final class ValueJson {
         var value = state.value(most);
         return value instanceof Bytes && !state.exists()
                 ? Json.MAPPER.getNodeFactory().nullNode()
-                : value instanceof Bytes text && type.hasJsonValues() ? Json.raw(text) : of(value, most);
+                : value instanceof Bytes text && type.hasJsonValues()
+                        ? Json.raw(text)
+                        : of(value, most);
     }
 
     private static JsonNode of(Object value, int most) {

@@ -66,6 +66,33 @@ class ConsoleDataTest {
     }
 
     @Test
+    void aDocumentIsATreeWhoseValuesAreEditedOneByOne() {
+        var document = web.node(0).json("documents", "k");
+        var markup = "\"<img src=x onerror=alert(1)>\"";
+        document.set(
+                "$",
+                "{\"9\":9223372036854775807,\"1\":{\"q\\\"]\":[%s]},%s:1.0}"
+                        .formatted(markup, markup));
+        show("documents/k");
+        browser.awaitTexts(".tree .scalar", "9223372036854775807", "1.0");
+        browser.click(".tree ul ul .fold");
+        browser.awaitTexts(".tree .scalar", "9223372036854775807", markup, "1.0");
+        assertThat(browser.evaluate("document.querySelectorAll('.tree img').length + ''"))
+                .isEqualTo("0");
+
+        browser.click(".tree ul ul ul .edit");
+        browser.fill(AREA, "1], \"reset\": [");
+        browser.click(SAVE);
+        browser.awaitPart("#toast", "This is no JSON");
+        browser.fill(AREA, "9007199254740993");
+        document.delete("$.9");
+        browser.awaitTexts(".tree .scalar", markup, "1.0");
+        save();
+        assertThat(document.value())
+                .hasValue("{\"1\":{\"q\\\"]\":[9007199254740993]},%s:1.0}".formatted(markup));
+    }
+
+    @Test
     void savingKeepsEveryByte() {
         for (var hex :
                 List.of("800495", "610d0a62", "610d620a0d0a", "0a610a", "efbbbf005c6e", "")) {

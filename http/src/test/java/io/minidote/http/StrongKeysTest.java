@@ -6,12 +6,15 @@ import static org.awaitility.Awaitility.await;
 
 import io.minidote.api.NotDone;
 import io.minidote.node.Administration;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -50,6 +53,36 @@ class StrongKeysTest {
 
     private static String counter(String key) {
         return "/v1/objects/shop/counter_pn/" + key;
+    }
+
+    @Test
+    void oneOfSeveralConditionalPatchesOfADocumentSucceeds() throws Exception {
+        assertThat(web.node(0).json("shop", "s:seat").setIfAbsent("$", "{\"by\":null,\"n\":0}"))
+                .isTrue();
+        var requests = new ArrayList<Callable<Integer>>();
+        var counts = new ConcurrentSkipListSet<Long>();
+        for (var i = 0; i < 6; i++) {
+            var node = i % 3;
+            var patch =
+                    "[{'op':'test','path':'/by','value':null},{'op':'add','path':'/by','value':%d}]"
+                            .formatted(i)
+                            .replace('\'', '"')
+                            .getBytes(StandardCharsets.UTF_8);
+            requests.add(() -> {
+                counts.add(
+                        web.node(node)
+                                .json("shop", "s:seat")
+                                .increment("$.n", 1)
+                                .getFirst()
+                                .longValue());
+                return web.send(node, "PATCH", "/v1/documents/shop/s:seat", patch).status();
+            });
+        }
+        try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            assertThat(threads.invokeAll(requests).stream().map(Future::resultNow))
+                    .containsExactlyInAnyOrder(200, 409, 409, 409, 409, 409);
+        }
+        assertThat(counts).containsExactly(1L, 2L, 3L, 4L, 5L, 6L);
     }
 
     @Test

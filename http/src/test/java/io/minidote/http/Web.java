@@ -84,6 +84,14 @@ final class Web implements AutoCloseable {
         return ask(node, path, HttpRequest.Builder::DELETE, headers);
     }
 
+    Got send(int node, String method, String path, byte[] body, String... headers) {
+        return ask(
+                node,
+                path,
+                request -> request.method(method, BodyPublishers.ofByteArray(body)),
+                headers);
+    }
+
     private Got ask(
             int node, String path, UnaryOperator<HttpRequest.Builder> method, String... headers) {
         var request = method.apply(HttpRequest.newBuilder(uri(node, path)));

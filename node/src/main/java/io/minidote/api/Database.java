@@ -144,6 +144,10 @@ public abstract sealed class Database permits Minidote, Session, Transaction, Ea
         return new Distinct(place(bucket, key, HyperLogLog.TYPE));
     }
 
+    public Document json(String bucket, String key) {
+        return new Document(this, bucket, key);
+    }
+
     public Entries map(String bucket, String key) {
         return new Entries(place(bucket, key, RecursiveResetMap.TYPE));
     }

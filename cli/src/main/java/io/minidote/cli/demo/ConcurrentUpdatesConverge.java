@@ -8,8 +8,8 @@ import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
 
-/// Concurrent updates of one counter, one add-wins set, one multi-value register and one flag at
-/// all replicas converge.
+/// Concurrent updates of one counter, one add-wins set, one multi-value register, one flag and one
+/// JSON document at all replicas converge.
 ///
 /// At first all replicas write at the same time. Then conflicting updates follow while all links
 /// are cut, so that they are certainly concurrent.
@@ -21,10 +21,11 @@ final class ConcurrentUpdatesConverge implements Finding {
     private static final String[] SET = {"MINIDOTE.READ", "demo", "set_aw", "cart"};
     private static final String[] REGISTER = {"MINIDOTE.READ", "demo", "register_mv", "title"};
     private static final String[] FLAG = {"MINIDOTE.READ", "demo", "flag_ew", "open"};
+    private static final String ORDER = "demo:order";
 
     @Override
     public String claim() {
-        return "concurrent updates of a counter, a set, a register and a flag converge";
+        return "concurrent updates of a counter, a set, a register, a flag and a document converge";
     }
 
     @Override
@@ -55,8 +56,19 @@ final class ConcurrentUpdatesConverge implements Finding {
         stage.demandEverywhere(
                 "the register", one(texts(new TreeSet<>(titles.toList()))), REGISTER);
         stage.demandEverywhere("the flag", one(new Reply.Number(1)), FLAG);
+        var count = new Reply.Text(Integer.toString(stage.size()));
+        stage.demandEverywhere("the document's count", count, "JSON.GET", ORDER, ".count");
+        for (var i = 0; i < stage.size(); i++) {
+            var item = '"' + stage.name(i) + '"';
+            stage.demandEverywhere(
+                    "the document's item of " + stage.name(i),
+                    new Reply.Text("[" + item + "]"),
+                    "JSON.GET",
+                    ORDER,
+                    "$.items[?(@ == " + item + ")]");
+        }
         stage.demandEqualDigests();
-        return "%,d concurrent updates, then conflicts while all links were cut; counter %,d, set of %,d, %d titles, flag on at all %d"
+        return "%,d concurrent updates, then conflicts while all links were cut; counter %,d, set of %,d, %d titles, flag on, document with the items of all %d"
                 .formatted(
                         ROUNDS * 2 * stage.size(),
                         total + 60,
@@ -102,6 +114,14 @@ final class ConcurrentUpdatesConverge implements Finding {
                                         Integer.toString(10 * (i + 1)))));
                 var title = "title of " + stage.name(i);
                 Stage.ok(connection.call(update("register_mv", "title", "assign", title)));
+                // Each creates the document unless it exists, and adds an item to it.
+                Stage.ok(
+                        connection.call(
+                                "JSON.SET", ORDER, "$", "{\"items\":[],\"count\":0}", "NX"));
+                Stage.ok(
+                        connection.call(
+                                "JSON.ARRAPPEND", ORDER, "$.items", '"' + stage.name(i) + '"'));
+                Stage.ok(connection.call("JSON.NUMINCRBY", ORDER, "$.count", "1"));
                 // One replica adds and enables again, while all others remove and disable.
                 var again = i == 1;
                 Stage.ok(

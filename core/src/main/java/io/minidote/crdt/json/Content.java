@@ -141,6 +141,9 @@ public final class Content implements Weighed {
             return 0; // nearly always
         }
         try {
+            if (operation instanceof JsonOperation.Derived derived) {
+                return reach(derived.on(root()), limit);
+            }
             var after =
                     prepare(operation, TOP.replica())
                             .map(effect -> apply(effect, new Application(TOP, 0, Seen.ALL)))

@@ -4,7 +4,9 @@ import io.minidote.base.Bytes;
 import io.minidote.json.Arithmetic;
 import io.minidote.json.JsonPlace;
 import io.minidote.json.JsonText;
+import io.minidote.json.JsonValue;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// A change of a document at one place.
 ///
@@ -52,6 +54,14 @@ public sealed interface JsonOperation {
     /// Several operations as one effect, refused as a whole. All places refer to the document
     /// before it. Deeper places are changed first, and one number or string is edited only once.
     record All(List<JsonOperation> operations) implements JsonOperation {}
+
+    /// An operation whose places depend on the document, such as the matches of a path.
+    non-sealed interface Derived extends JsonOperation {
+
+        /// @param root null if the document does not exist
+        /// @throws Preparation.Refusal if the operation does not fit the document
+        JsonOperation on(@Nullable JsonValue root);
+    }
 
     /// Repeats the encoded effect of a forgotten replica.
     record Repeat(Bytes effect) implements JsonOperation {}

@@ -24,7 +24,7 @@ public final class Preparation {
     public static final class Refusal extends RuntimeException {
         private static final long serialVersionUID = 1;
 
-        Refusal(String why) {
+        public Refusal(String why) {
             super(why, null, false, false);
         }
 
@@ -84,6 +84,7 @@ public final class Preparation {
                     insert(find(place), index, values);
             case JsonOperation.Trim(var place, var from, var to) -> trim(find(place), from, to);
             case JsonOperation.All(var operations) -> addAll(operations);
+            case JsonOperation.Derived derived -> add(derived.on(content.root()));
             case JsonOperation.Repeat(var effect) -> repeat(effect);
         }
     }

@@ -40,6 +40,7 @@ import io.minidote.doors.redis.data.Sets;
 import io.minidote.doors.redis.data.Sorting;
 import io.minidote.doors.redis.data.Strings;
 import io.minidote.doors.redis.data.Substrings;
+import io.minidote.doors.redis.data.json.Documents;
 import io.minidote.doors.redis.data.stream.StreamClaims;
 import io.minidote.doors.redis.data.stream.StreamGroups;
 import io.minidote.doors.redis.data.stream.StreamInfos;
@@ -89,6 +90,7 @@ public final class Commands {
                             StreamRemovals.COMMANDS,
                             StreamToken.COMMANDS,
                             StreamInfos.COMMANDS,
+                            Documents.COMMANDS,
                             BlockingPops.COMMANDS,
                             KeySpace.COMMANDS,
                             Deleting.COMMANDS,

@@ -3,6 +3,7 @@ package io.minidote.doors.redis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.doors.redis.command.Command;
+import io.minidote.doors.redis.command.Fact;
 import io.minidote.doors.redis.connection.ConnectionGroup;
 import io.minidote.doors.redis.control.ConnectionCommands;
 import io.minidote.doors.redis.options.Admin;
@@ -277,6 +278,7 @@ class CommandTableTest {
                 var name = command.name();
                 if (command.hasKeys()
                         && !OF_VALKEY.equals(name)
+                        && command.fact(Fact.OfModule.class) == null // this Redis has no modules
                         && !name.startsWith("debug")
                         && !name.startsWith("minidote")) {
                     var request = new ArrayList<>(List.of("COMMAND", "GETKEYSANDFLAGS"));

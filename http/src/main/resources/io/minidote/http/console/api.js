@@ -10,6 +10,20 @@ export class Failed extends Error {
   }
 }
 
+// JSON that a request carries as it is written, with all digits of its numbers.
+export class RawJson {
+  constructor(text) {
+    this.text = text;
+  }
+}
+
+function stringify(value) {
+  if (value instanceof RawJson) return value.text;
+  if (Array.isArray(value)) return `[${value.map(stringify)}]`;
+  if (typeof value !== 'object' || value === null) return JSON.stringify(value);
+  return `{${Object.entries(value).filter(([, each]) => each !== undefined).map(([name, each]) => `${JSON.stringify(name)}:${stringify(each)}`)}}`;
+}
+
 export const UNKNOWN_USER = 401;
 export const DENIED = 403;
 
@@ -39,7 +53,7 @@ async function send(path, { node = '', body, method = body === undefined ? 'GET'
       ...method !== 'GET' && { Prefer: 'return=minimal' },
       ...body !== undefined && { 'Content-Type': 'application/json' },
     },
-    body: JSON.stringify(body),
+    body: stringify(body),
     signal: signal ?? AbortSignal.timeout(PATIENCE),
   }).catch(() => {
     if (node && !signal) withCredentials[includes ? 'delete' : 'add'](node);
@@ -53,7 +67,7 @@ async function send(path, { node = '', body, method = body === undefined ? 'GET'
 
 export async function ask(path, options = {}) {
   const body = await (await send(path, options)).text();
-  return body ? JSON.parse(body) : {};
+  return body ? (options.parse ?? JSON.parse)(body) : {};
 }
 
 export const administer = (words, node) => ask('/v1/admin', { node, body: { words } });

@@ -3,6 +3,7 @@
 import { h } from './dom.js';
 import { fieldName, text } from './bytes.js';
 import { button, bytesField, field, form, table } from './controls.js';
+import { documentEditor, newDocument } from './documents.js';
 
 // The fields that give an object of a type content, and the operation for their values.
 export function entry(type) {
@@ -15,12 +16,14 @@ export function entry(type) {
   if (type === 'sequence') return { fields: element(), operation: data => ({ insert: [-1, data.element] }) };
   if (type.startsWith('map')) return { fields: pair(), operation: ({ name, value }) => ({ update: [name, 'string', 'assign', value] }) };
   if (type === 'stream') return { fields: pair(), operation: ({ name, value }) => ({ append: [name, value] }) };
+  if (type === 'json') return newDocument();
   if (type !== 'sorted_set') return undefined;
   return { fields: [field('score', 'score', { required: true }), bytesField('member', 'member')], operation: ({ score, member }) => ({ add: [score.trim(), member] }) };
 }
 
 // `act` applies an operation, such as {add: ['milk']}.
-export function editor({ type, value }, act) {
+export function editor({ type, value, tree }, act, render) {
+  if (tree) return documentEditor(tree, act, render);
   if (type === 'string') return [/^(0|-?[1-9][0-9]{0,18})$/.test(value) && number(value, act), writing(value, act)];
   if (type === 'register_lww') return writing(value, act);
   if (type === 'register_mv') return value.length < 2 ? writing(value[0], act) : [severalValues(value, act), adding(type, 'Save', act)];

@@ -4,6 +4,7 @@ import { h, toast } from './dom.js';
 import { ask, follow, path, Reading, update } from './api.js';
 import { inUrl, text, words } from './bytes.js';
 import { button, confirmed, field, form, progress } from './controls.js';
+import { withTree } from './documents.js';
 import { editor } from './editors.js';
 import { count, duration } from './numbers.js';
 import { typeName } from './types.js';
@@ -30,7 +31,7 @@ export function keyView({ bucket, types, render, reload }, key) {
   const name = { bucket, key };
   if (open?.address !== address(bucket, key)) {
     closeKey();
-    const content = new Reading(() => ask(path(KEY, { ...name, elements: ELEMENTS })), render);
+    const content = new Reading(() => ask(path(KEY, { ...name, elements: ELEMENTS }), { parse: withTree }), render);
     open = { address: address(bucket, key), content, stop: follow(name, content.read) };
   }
   const { content } = open;
@@ -38,7 +39,7 @@ export function keyView({ bucket, types, render, reload }, key) {
   const apply = type => async operation => {
     await update([{ ...name, type, do: operation }]);
     await content.read();
-    if (operation.assign) toast('Saved.');
+    if (operation.assign || type === 'json') toast('Saved.');
     if (content.value.objects.length !== objects.length) reload();
   };
   return h('section', { class: 'card', 'data-key': open.address },
@@ -50,7 +51,7 @@ export function keyView({ bucket, types, render, reload }, key) {
     progress(content),
     objects?.length === 0 && h('p', { class: 'quiet' }, 'This key holds nothing.'),
     objects?.length > 1 && h('p', { class: 'conflict' }, 'This key has objects of several types. All are kept; Redis commands see one of them.'),
-    objects?.map(object => objectView(object, types.find(each => each.name === object.type), apply(object.type))),
+    objects?.map(object => objectView(object, types.find(each => each.name === object.type), apply(object.type), render)),
     objects?.length > 0 && lifetime(name, content));
 }
 
@@ -77,17 +78,17 @@ function lifetime(name, content) {
     end && button('Never expire', () => change({ method: 'DELETE' }), { id: 'persist' }));
 }
 
-function objectView(object, type, act) {
+function objectView(object, type, act, render) {
   const noun = (object.type === 'register_mv' ? 'value' : 'element') + (object.size === 1 ? '' : 's');
   return h('div', { class: 'object', 'data-key': object.type },
     h('p', { class: 'type', title: type && `${type.name}: ${type.meaning}` }, typeName(object.type), object.size > 0 && ` · ${count(object.size)} ${noun}`,
       object.size > ELEMENTS && `, the first ${ELEMENTS} shown`),
-    editor(object, act),
+    editor(object, act, render),
     object.hidden && h('div', { class: 'conflict' },
       h('p', {}, 'Written at the same time, and hidden by a later write:'),
       h('ul', { class: 'chips' }, object.hidden.map(each => h('li', { title: `written ${new Date(each.written_at).toLocaleString()}` },
         `${each.part ? text(each.part) + ': ' : ''}${text(each.value)} — ${each.written_by}`)))),
-    type && h('details', { 'data-key': 'operations' }, h('summary', {}, 'All operations'), anyOperation(type, act)));
+    type && !object.tree && h('details', { 'data-key': 'operations' }, h('summary', {}, 'All operations'), anyOperation(type, act)));
 }
 
 const anyOperation = (type, act) => form({}, data => act({ [data.operation]: words(data.arguments) }),

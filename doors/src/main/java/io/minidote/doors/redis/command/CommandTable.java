@@ -1,9 +1,9 @@
 package io.minidote.doors.redis.command;
 
 import io.minidote.base.Bytes;
+import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.users.KnownCommands;
 import java.util.Arrays;
-import io.minidote.doors.redis.protocol.Answer;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -108,8 +108,9 @@ public final class CommandInfo {
                 case "MODULE" ->
                         wanted =
                                 command ->
-                                        command.fact(Fact.OfModule.class) instanceof Fact.OfModule module
-                                                && module.name().equalsIgnoreCase(word);
+                                        Stream.ofNullable(command.fact(Fact.OfModule.class))
+                                                .anyMatch(module ->
+                                                        module.name().equalsIgnoreCase(word));
                 case "ACLCAT" ->
                         wanted =
                                 command ->

@@ -7,7 +7,6 @@ import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.protocol.Glob;
 import io.minidote.doors.redis.types.RedisType;
 import io.minidote.doors.redis.types.SortedSetKeys;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
@@ -18,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param match the pattern for names in the reply; empty for all names
 /// @param count the approximate number of elements to read
-/// @param type the Redis type of keys in the reply, in lower case; empty for all types
+/// @param type the Redis type of keys in the reply, in any letter case; empty for all types
 /// @param values whether the reply contains values too
 public record ScanOptions(Optional<Glob> match, int count, Optional<String> type, boolean values) {
 
@@ -60,7 +59,7 @@ public record ScanOptions(Optional<Glob> match, int count, Optional<String> type
             var word = request.word(++i);
             switch (option) {
                 case "MATCH" -> match = Optional.of(Glob.exact(word));
-                case "TYPE" -> type = Optional.of(word.text().toLowerCase(Locale.ROOT));
+                case "TYPE" -> type = Optional.of(word.text());
                 case "COUNT" -> {
                     var number = word.integer();
                     if (number.isEmpty()) {
@@ -81,7 +80,7 @@ public record ScanOptions(Optional<Glob> match, int count, Optional<String> type
 
     /// @param shown the reply of TYPE for a key
     boolean wants(String shown) {
-        return type.isEmpty() || type.get().equals(shown);
+        return type.isEmpty() || type.get().equalsIgnoreCase(shown);
     }
 
     /// The place in a cursor; empty if the cursor is invalid. Redis uses C's function for unsigned

@@ -24,7 +24,8 @@ public final class RedisTypes {
                     SortedSetKeys.KIND,
                     ListKeys.KIND,
                     HyperLogLogKeys.KIND,
-                    StreamKeys.KIND);
+                    StreamKeys.KIND,
+                    JsonKeys.KIND);
 
     private RedisTypes() {}
 

@@ -107,6 +107,7 @@ class PayloadFuzzTest extends FuzzTarget {
                             case "", "…" -> Stream.empty();
                             case "type" -> Stream.of("string");
                             case "operation" -> Stream.of("assign", "text");
+                            case "path" -> Stream.of("$");
                             case "index" -> Stream.of("0");
                             default -> Stream.of("1");
                         })

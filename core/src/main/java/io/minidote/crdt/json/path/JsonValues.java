@@ -1,0 +1,125 @@
+package io.minidote.crdt.json.path;
+
+import io.minidote.base.ByteWriter;
+import io.minidote.base.Bytes;
+import io.minidote.base.SavedText;
+import io.minidote.json.JsonText;
+import io.minidote.json.JsonValue;
+import io.minidote.json.JsonValue.Kind;
+import io.minidote.json.ParsedJson;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.List;
+
+/// Parses, compares and joins JSON values.
+public final class JsonValues {
+
+    private static final Bytes MARK = Bytes.of("\uFEFF");
+
+    private JsonValues() {}
+
+    /// Reads JSON as files have it: in UTF-8, UTF-16 or UTF-32, with or without a byte-order mark.
+    ///
+    /// @throws DocumentError if the text is no JSON
+    public static JsonText parse(Bytes text) {
+        var parsed = JsonText.parse(text);
+        return switch (parsed instanceof JsonText ? parsed : JsonText.parse(inUtf8(text))) {
+            case JsonText valid -> valid;
+            case ParsedJson.Invalid(var why) -> throw new DocumentError(why);
+        };
+    }
+
+    private static Bytes inUtf8(Bytes text) {
+        var charset = SavedText.charset(text.slice(0, Math.min(4, text.length())).toArray());
+        var converted = text;
+        if (!charset.equals(StandardCharsets.UTF_8)) {
+            var decoded = new String(text.toArray(), charset);
+            var again = Bytes.owning(decoded.getBytes(charset));
+            // The decoder of UTF-32 drops the mark.
+            var from = text.length() - again.length() == 4 ? 4 : 0;
+            if (text.compare(from, text.length(), again) != 0) {
+                throw new DocumentError("the text begins like %s, but is not".formatted(charset));
+            }
+            converted = Bytes.of(decoded);
+        }
+        return converted.startsWith(MARK)
+                ? converted.slice(MARK.length(), converted.length())
+                : converted;
+    }
+
+    /// The length of the array of these matches.
+    public static long length(List<Match> matches) {
+        var length = 2L;
+        for (var match : matches) {
+            length += match.value().length() + 1;
+        }
+        return length;
+    }
+
+    /// Writes the array of these matches.
+    public static void write(List<Match> matches, ByteWriter out) {
+        out.writeByte('[');
+        for (var i = 0; i < matches.size(); i++) {
+            if (i > 0) {
+                out.writeByte(',');
+            }
+            matches.get(i).value().writeTo(out);
+        }
+        out.writeByte(']');
+    }
+
+    /// The index of the first element from `from` up to `to` that equals a value, or -1. As in
+    /// Redis, 2 is not 2.0 here.
+    public static int indexOf(
+            JsonValue array, JsonValue wanted, long from, long to, Budget budget) {
+        var elements = array.children();
+        for (var i = 0; i < to && elements.next(); i++) {
+            if (i >= from && equal(elements.value(), wanted, false, budget)) {
+                return i;
+            }
+        }
+        return -1;
+    }
+
+    /// The order of members does not count.
+    ///
+    /// @param mixesNumbers whether an integer can equal a double
+    static boolean equal(JsonValue one, JsonValue other, boolean mixesNumbers, Budget budget) {
+        budget.spend(1);
+        var kind = one.kind();
+        if (kind.isNumber() && (mixesNumbers ? other.kind().isNumber() : kind == other.kind())) {
+            return compare(one.number(), other.number()) == 0;
+        }
+        if (kind != other.kind()) {
+            return false;
+        }
+        budget.read(one.length() + other.length());
+        if (!kind.isContainer()) {
+            return one.text().equals(other.text());
+        }
+        if (one.size() != other.size()) {
+            return false;
+        }
+        var members = new HashMap<Bytes, JsonValue>();
+        var theirs = other.children();
+        while (kind == Kind.OBJECT && theirs.next()) {
+            budget.spend(1);
+            members.put(theirs.name(), theirs.value());
+        }
+        for (var mine = one.children(); mine.next(); ) {
+            var their =
+                    kind == Kind.ARRAY && theirs.next() ? theirs.value() : members.get(mine.name());
+            if (their == null || !equal(mine.value(), their, mixesNumbers, budget)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /// Adding 0.0 makes -0.0 equal to 0.0.
+    static int compare(Number one, Number other) {
+        return one instanceof Long left && other instanceof Long right
+                ? Long.compare(left, right)
+                : Double.compare(one.doubleValue() + 0.0, other.doubleValue() + 0.0);
+    }
+}
