@@ -4,7 +4,6 @@ import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.Frame;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.Dot;
-import io.minidote.clock.ReplicaId;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -28,7 +27,7 @@ final class NothingSentTwice extends Checker {
     private static final int PERCENT = 10;
 
     /// @param of the origin of transactions, or the number of a transfer
-    private record Stream(ReplicaId from, String to, Object of) {}
+    private record Stream(String from, String to, Object of) {}
 
     /// @param place the first counter of a transaction, or the index of a chunk
     private record Copy(Stream stream, long place) {}
@@ -56,6 +55,9 @@ final class NothingSentTwice extends Checker {
         }
         switch (event) {
             case Event.Queued(var to, var envelope) -> {
+                if (envelope.message() instanceof PeerMessage.Pull(var origin, var from)) {
+                    requested(new Copy(new Stream(to, envelope.from().name(), origin), from));
+                }
                 for (var copy : copies(to, envelope)) {
                     var places = placesOf(copy);
                     check(
@@ -89,6 +91,14 @@ final class NothingSentTwice extends Checker {
         }
     }
 
+    /// A missing transaction that is not on its way was dropped. Later ones are behind a gap.
+    private void requested(Copy missing) {
+        var places = placesOf(missing);
+        if (!places.contains(missing.place())) {
+            places.tailSet(missing.place(), false).clear();
+        }
+    }
+
     private NavigableSet<Long> placesOf(Copy copy) {
         return queued.computeIfAbsent(copy.stream(), _ -> new TreeSet<>());
     }
@@ -99,11 +109,14 @@ final class NothingSentTwice extends Checker {
 
     private static List<Copy> copies(String to, Envelope envelope) {
         return envelope.message() instanceof PeerMessage.State(var transfer, var index, _)
-                ? List.of(new Copy(new Stream(envelope.from(), to, transfer), index))
+                ? List.of(new Copy(new Stream(envelope.from().name(), to, transfer), index))
                 : frames(envelope.message()).stream()
                         .map(frame ->
                                 new Copy(
-                                        new Stream(envelope.from(), to, frame.first().replica()),
+                                        new Stream(
+                                                envelope.from().name(),
+                                                to,
+                                                frame.first().replica()),
                                         frame.first().counter()))
                         .toList();
     }
