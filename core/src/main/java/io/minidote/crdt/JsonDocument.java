@@ -37,10 +37,6 @@ public record JsonDocument(Content content)
     public static final DataType<JsonDocument, JsonOperation, JsonEffect> TYPE =
             new JsonDocumentType();
 
-    private static final String NOT_UPGRADED =
-            "a JSON document needs every member of the cluster to run a release that knows it:"
-                    + " see minidote status";
-
     /// The value that clients see; null if there is none.
     public @Nullable JsonValue root() {
         return content.root();
@@ -49,14 +45,6 @@ public record JsonDocument(Content content)
     @Override
     public Prepared<JsonEffect> prepare(JsonOperation operation, ReplicaId self) {
         return outcome(() -> content.prepare(operation, self));
-    }
-
-    @Override
-    public Prepared<JsonEffect> prepare(JsonOperation operation, ReplicaId self, int level) {
-        var prepared = prepare(operation, self);
-        return level < LEVEL && prepared instanceof Prepared.Effect<?> && content.isEmpty()
-                ? Prepared.refused(NOT_UPGRADED)
-                : prepared;
     }
 
     private static <T> Prepared<T> outcome(Supplier<Optional<T>> preparation) {

@@ -86,7 +86,7 @@ public record TextValue(Bytes all, int from, int to) implements JsonValue {
 
     @Override
     public long length() {
-        return to - from;
+        return (long) to - from;
     }
 
     @Override

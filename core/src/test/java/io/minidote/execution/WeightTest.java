@@ -16,6 +16,7 @@ import io.minidote.crdt.EnableWinsFlag;
 import io.minidote.crdt.EntryStream;
 import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Field;
+import io.minidote.crdt.JsonDocument;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.LastWriterWinsRegister;
 import io.minidote.crdt.MultiValueRegister;
@@ -28,6 +29,10 @@ import io.minidote.crdt.StreamOperation;
 import io.minidote.crdt.StringValue;
 import io.minidote.crdt.TwoPhaseSet;
 import io.minidote.crdt.dots.Stamp;
+import io.minidote.crdt.json.JsonOperation;
+import io.minidote.json.Arithmetic;
+import io.minidote.json.JsonPlace;
+import io.minidote.json.JsonText;
 import io.minidote.membership.Release;
 import io.minidote.state.DedupWindow;
 import io.minidote.state.View;
@@ -36,6 +41,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.IntFunction;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -168,6 +174,29 @@ class WeightTest {
                     var remove = new TwoPhaseSet.Operation.Remove(List.of(element(i)));
                     return i % 2 == 0 ? List.of(add) : List.of(add, remove);
                 });
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {40, MANY})
+    void documents(int members) {
+        var text =
+                IntStream.range(0, members)
+                        .mapToObj("\"member %d\":[%<d,true]"::formatted)
+                        .collect(Collectors.joining(",", "{", "}"));
+        compare(
+                JsonDocument.TYPE,
+                4 * MANY / members,
+                Seen.ALL,
+                _ -> List.of(new JsonOperation.Assign(JsonPlace.ROOT, JsonText.of(text))));
+    }
+
+    @Test
+    void documentsWithUnstableIncrements() {
+        var operations = new ArrayList<JsonOperation>();
+        operations.add(new JsonOperation.Assign(JsonPlace.ROOT, JsonText.of("[0,1,2]")));
+        var increment = new JsonOperation.Calculate(JsonPlace.ROOT.element(1), Arithmetic.ADD, 1L);
+        operations.addAll(Collections.nCopies(300, increment));
+        compare(JsonDocument.TYPE, 500, Seen.ALL, _ -> operations);
     }
 
     @Test

@@ -51,6 +51,17 @@ record Children(@Nullable Piece pieces, @Nullable NameIndex index) implements We
         return of(packer.pieces());
     }
 
+    /// The same for a small container. Its notes stay encoded.
+    static Children of(Bytes container, Notes notes) {
+        if (container.length() == 2) {
+            return NONE;
+        }
+        var text = container.slice(1, container.length() - 1);
+        var count = Texts.count(text, 0, text.length());
+        var first = notes.firstKey();
+        return new Children(new Run(text, count, first, notes, container.at(0) == '{'), null);
+    }
+
     /// @param index has all members, or is null
     private static Children indexed(@Nullable Piece pieces, @Nullable NameIndex index) {
         if (pieces == null) {

@@ -27,7 +27,7 @@ public final class Content implements Weighed {
     /// The owner of the root, and the dot of a change that is only tried. No event has it.
     static final Dot TOP = new Dot(new ReplicaId("0", 0), OrderKey.MOST);
 
-    private static final Node NO_NODE = Node.empty(Step.ROOT);
+    private static final Node NO_NODE = Node.empty(Step.Root.STEP);
 
     public static final Content EMPTY = new Content(null, Notes.NONE, NO_NODE);
 
@@ -50,11 +50,12 @@ public final class Content implements Weighed {
     }
 
     private static Content of(Assigned whole, Notes notes) {
-        var compact = new Content(whole, notes, NO_NODE);
-        return whole.text().length() + (long) Piece.NOTE_COST * notes.bytes().length()
-                        <= Piece.SMALL
-                ? compact
-                : new Content(null, Notes.NONE, compact.node());
+        var text = whole.text();
+        if (text.length() + (long) Piece.NOTE_COST * notes.bytes().length() <= Piece.SMALL) {
+            return new Content(whole, notes, NO_NODE);
+        }
+        var root = Node.open(Step.Root.STEP, whole, new TextValue(text), notes.list());
+        return new Content(null, Notes.NONE, root);
     }
 
     private static Content of(Node root) {
@@ -75,9 +76,11 @@ public final class Content implements Weighed {
     }
 
     Node node() {
-        return whole == null
-                ? tree
-                : Node.open(Step.ROOT, whole, new TextValue(whole.text()), notes.list());
+        if (whole == null) {
+            return tree;
+        }
+        var children = whole.isContainer() ? Children.of(whole.text(), notes) : Children.NONE;
+        return Node.open(Step.Root.STEP, whole, new TextValue(whole.text()), children);
     }
 
     /// Whether it has no entries, not even hidden ones.
@@ -232,7 +235,7 @@ public final class Content implements Weighed {
     public void write(CausalWriter out) {
         if (whole != null) {
             out.writeByte(SETTLED);
-            NodeCodec.writeValue(whole, Step.ROOT, out);
+            NodeCodec.writeValue(whole, Step.Root.STEP, out);
             notes.write(out);
         } else if (tree.isSettled()) {
             compact(tree).write(out);
@@ -249,7 +252,7 @@ public final class Content implements Weighed {
         if (form != SETTLED) {
             return form == NOTHING ? EMPTY : of(NodeCodec.read(in));
         }
-        var whole = NodeCodec.readValue(Step.ROOT, 0, false, in);
+        var whole = NodeCodec.readValue(Step.Root.STEP, 0, false, in);
         return of(whole, Notes.read(new TextValue(whole.text()), in));
     }
 
@@ -259,7 +262,7 @@ public final class Content implements Weighed {
             return read(in);
         }
         return new Content(
-                NodeCodec.readValue(Step.ROOT, 0, true, in), Notes.readKept(in), NO_NODE);
+                NodeCodec.readValue(Step.Root.STEP, 0, true, in), Notes.readKept(in), NO_NODE);
     }
 
     private Bytes bytes() {

@@ -73,22 +73,17 @@ final class Node implements Piece {
     ///
     /// @param value has everything but the text
     static Node open(Step step, Assigned value, TextValue text, List<Note> notes) {
+        return Texts.isContainer(text.all(), text.from())
+                ? open(step, value, text, Children.of(text, notes, value.dot()))
+                : open(step, value, text, Children.NONE);
+    }
+
+    static Node open(Step step, Assigned value, TextValue text, Children children) {
         var first = text.all().at(text.from());
-        var shown =
-                value.withText(
-                        first == '{'
-                                ? Assigned.OBJECT
-                                : first == '[' ? Assigned.ARRAY : text.text(),
-                        value.folded());
-        var children = shown.isContainer() ? Children.of(text, notes, shown.dot()) : Children.NONE;
-        return new Node(
-                step,
-                step instanceof Step.Element,
-                List.of(shown),
-                shown,
-                Edits.NONE,
-                children,
-                null);
+        var own = first == '{' ? Assigned.OBJECT : first == '[' ? Assigned.ARRAY : text.text();
+        var shown = value.withText(own, value.folded());
+        var exists = step instanceof Step.Element;
+        return new Node(step, exists, List.of(shown), shown, Edits.NONE, children, null);
     }
 
     boolean isEmpty() {

@@ -122,7 +122,7 @@ final class NodeCodec {
         var start = outer.position();
         var bytes = outer.readBytes();
         var in = new CausalReader(bytes);
-        var root = read(Step.ROOT, Content.TOP, 0, in);
+        var root = read(Step.Root.STEP, Content.TOP, 0, in);
         if (root.isEmpty() || root.isSettled() || write(root).compareTo(bytes) != 0) {
             throw outer.malformed(start, "a document in its only form", "another form");
         }

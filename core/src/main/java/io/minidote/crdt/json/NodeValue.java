@@ -95,7 +95,7 @@ record NodeValue(Node node) implements JsonValue {
         /// The current child is in the run if there is one, else it is the node.
         private @Nullable TextCursor run;
 
-        private Node node = Node.empty(Step.ROOT);
+        private Node node = Node.empty(Step.Root.STEP);
 
         Leaves(@Nullable Piece pieces) {
             this.pieces = pieces;

@@ -146,6 +146,19 @@ record Notes(List<ReplicaId> replicas, Bytes bytes) implements Weighed {
                 : decode(new CausalReader(bytes, numbers(replicas)), new Counters(), 0);
     }
 
+    /// The key of the first child.
+    OrderKey firstKey() {
+        if (isEmpty()) {
+            return OrderKey.FIRST;
+        }
+        var in = new CausalReader(bytes, numbers(replicas));
+        in.skipVarints(1);
+        var head = in.readVarint();
+        return head >> FLAG_BITS > 0
+                ? OrderKey.FIRST
+                : decodeKey(head, OrderKey.FIRST, 0, new Counters(), in);
+    }
+
     private static List<Note> decode(CausalReader in, Counters counters, int depth) {
         if (depth > JsonText.DEEPEST) {
             throw in.malformed(in.position(), "notes as deep as a document", "deeper ones");
@@ -161,19 +174,24 @@ record Notes(List<ReplicaId> replicas, Bytes bytes) implements Weighed {
                 throw in.malformed(in.position(), "a note that says something", "an empty one");
             }
             index += distance;
-            key =
-                    switch ((int) head & ANY_KEY) {
-                        case IMPLIED -> key.plus(i == 0 ? index : distance);
-                        case OFFSET -> key.plus(in.readSigned());
-                        case INSERT -> decodeInsert(key, counters, in);
-                        default -> decodeKey(key, in);
-                    };
+            key = decodeKey(head, key, i == 0 ? index : distance, counters, in);
             var dot = (head & HAS_DOT) == 0 ? null : decodeDot(counters, in);
             var folded = (head & HAS_RANK) == 0 ? 0 : in.readVarint(OrderKey.MOST, "a rank");
             var inner = (head & HAS_INNER) == 0 ? List.<Note>of() : decode(in, counters, depth + 1);
             notes.add(new Note(index, key, dot, folded, inner));
         }
         return notes;
+    }
+
+    /// @param distance the number of children since the one with the key `base`
+    private static OrderKey decodeKey(
+            long head, OrderKey base, int distance, Counters counters, CausalReader in) {
+        return switch ((int) head & ANY_KEY) {
+            case IMPLIED -> base.plus(distance);
+            case OFFSET -> base.plus(in.readSigned());
+            case INSERT -> decodeInsert(base, counters, in);
+            default -> decodeAnyKey(base, in);
+        };
     }
 
     private static OrderKey decodeInsert(OrderKey base, Counters counters, CausalReader in) {
@@ -185,7 +203,7 @@ record Notes(List<ReplicaId> replicas, Bytes bytes) implements Weighed {
         return new OrderKey(base.parent, base.side, base.slot, replica, counter, 0);
     }
 
-    private static OrderKey decodeKey(OrderKey base, CausalReader in) {
+    private static OrderKey decodeAnyKey(OrderKey base, CausalReader in) {
         var shared = (int) in.readVarint(base.depth + 1L, "the steps of the key before");
         return OrderKey.readWhole(shared == 0 ? null : base.upTo(shared - 1), in);
     }

@@ -13,7 +13,9 @@ import io.minidote.json.JsonValue;
 public sealed interface Step extends Comparable<Step>, Weighed {
 
     /// Stands for the document itself. No path has it.
-    record Root() implements Step {}
+    record Root() implements Step {
+        static final Root STEP = new Root();
+    }
 
     /// @param name with its escapes, without quotes
     record Member(Bytes name) implements Step {
@@ -38,8 +40,6 @@ public sealed interface Step extends Comparable<Step>, Weighed {
             return key.isLiteral() ? key + " of " + dot : key.toString();
         }
     }
-
-    Step ROOT = new Root();
 
     @Override
     default int compareTo(Step other) {

@@ -1,0 +1,173 @@
+package io.minidote.crdt;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.minidote.base.Bytes;
+import io.minidote.clock.HybridTime;
+import io.minidote.crdt.json.JsonOperation;
+import io.minidote.json.JsonPlace;
+import io.minidote.json.JsonText;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// The rules of documents as examples.
+class JsonRulesTest {
+
+    private static JsonSites sites(String start) {
+        var sites = new JsonSites();
+        sites.a.run(start.equals("-") ? "" : "assign [] " + start);
+        sites.settle();
+        return sites;
+    }
+
+    /// The operations of b are the newer ones.
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+                    {}        | assign [] {'a':1}        | assign [] {'b':2}        | {'b':2}
+                    {}        | assign ['p'] [1]         | assign ['p'] 'x'         | {'p':'x'}
+                    {}        | assign ['p'] 1           | create ['p'] 2           | {'p':1}
+                    {}        | create ['p'] 1           | create ['p'] 2           | {'p':1}
+                    {'a':1}   | assign [] {'c':3}        | assign ['b'] 2           | {'c':3,'b':2}
+                    {'a':1}   | assign ['b'] 2           | assign [] {'c':3}        | {'c':3,'b':2}
+                    [1]       | insert [] -1 2           | assign [] [7,8]          | [7,8,2]
+                    [{'n':1}] | increment [0,'n'] 1      | assign [] [{'n':7}]      | [{'n':7}]
+                    {'p':{}}  | remove ['p']             | assign ['p','q'] 1       | {}
+                    {'p':1}   | assign ['p'] 2           | remove ['p']             | {'p':2}
+                    {'p':1}   | assign ['q'] 2           | clear []                 | {'q':2}
+                    [1]       | insert [] 0 2            | clear []                 | [2]
+                    1         | increment [] 2           | increment [] 0.5         | 3.5
+                    {'n':1}   | increment ['n'] 2        | assign [] {'n':10}       | {'n':12}
+                    {'n':1}   | increment ['n'] 2        | assign ['n'] 'x'         | {'n':'x'}
+                    's'       | append [] 'a'            | append [] 'b'            | 'sab'
+                    true      | toggle []                | toggle []                | false
+                    -         | merge [] {'o':{'a':1}}   | merge [] {'o':{'b':null}} | {'o':{'a':1,'b':null}}
+                    [0,9]     | insert [] 1 1; insert [] 2 2 | insert [] 1 3; insert [] 2 4 | [0,1,2,3,4,9]
+                    []        | insert [] 0 2; insert [] 0 1 | insert [] 0 4; insert [] 0 3 | [1,2,3,4]
+                    [{'n':1}] | remove [0]               | assign [0,'n'] 2         | []
+                    [1]       | remove [0]               | assign [0] 2             | []
+                    [1,2,3]   | trim [] 2 3              | insert [] 1 7            | [7,3]
+                    9223372036854775806 | increment [] 1 | increment [] 1           | 9223372036854775807
+                    - | create [] {'l':[],'n':0}; insert ['l'] -1 'x'; increment ['n'] 1 \
+                      | create [] {'l':[],'n':0}; insert ['l'] -1 'y'; increment ['n'] 1 | {'l':['x','y'],'n':2}
+                    """)
+    void concurrentOperations(String start, String atA, String atB, String result) {
+        var sites = sites(start);
+        sites.a.run(atA);
+        sites.b.run(atB);
+        var merged = sites.a.state.merge(sites.a.clock, sites.b.state, sites.b.clock);
+        sites.exchange();
+        assertThat(List.of(sites.b.state, merged)).containsOnly(sites.a.state);
+        assertThat(sites.a.text()).isEqualTo(result.replace('\'', '"'));
+        sites.settle();
+        assertThat(sites.a.text()).isEqualTo(result.replace('\'', '"'));
+        assertThat(sites.a.state.isUnstable()).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+                    assign ['x','y'] 1     | $.x.y does not exist, and is no member of an existing object
+                    assign ['l',1] 1       | $.l[1] does not exist
+                    increment ['s'] 1      | $.s has the type string, but the operation needs the type number
+                    toggle ['é']           | $["é"] has no value
+                    increment ['n'] 1      | $.n is 9223372036854775807, and with 1 the result is not a number
+                    raise ['n'] 1e300      | the result is not a number
+                    insert ['l'] 2 0       | $.l has 1 elements, so the index 2 is out of bounds
+                    append ['s'] 1         | only a JSON string can be appended, not 1
+                    """)
+    void aRefusalNamesThePlaceAndTheCause(String operation, String why) {
+        var sites = sites("{'l':[0],'s':'','n':9223372036854775807}");
+        assertThat(sites.a.update(JsonSites.operation(operation)).toString()).contains(why);
+        assertThat(sites.a.unsent).isEmpty();
+    }
+
+    @Test
+    void noOperationMakesADocumentOf128Levels() {
+        var deep = "[".repeat(126) + "]".repeat(126);
+        var sites = sites("{'l':[],'o':{}}");
+        sites.a.run("assign ['x'] " + deep);
+        for (var words :
+                List.of(
+                        "assign ['o','x'] " + deep,
+                        "insert ['l'] 0 " + deep,
+                        "merge ['o'] {'x':" + deep + "}")) {
+            assertThat(sites.a.update(JsonSites.operation(words)).toString())
+                    .contains("recursion limit exceeded");
+        }
+    }
+
+    @Test
+    void aNameIsUtf8() {
+        var place = JsonPlace.ROOT.member(Bytes.copyOf(new byte[] {(byte) 0xFF}));
+        assertThat(sites("{}").a.update(new JsonOperation.Assign(place, JsonText.NULL)).toString())
+                .contains("not UTF-8");
+    }
+
+    @Test
+    void operationsInOneEffectReferToTheDocumentBefore() {
+        var sites = sites("{'l':[0,1,2,3],'o':{'o':{'n':1}},'n':1}");
+        var all = new ArrayList<JsonOperation>();
+        for (var words :
+                "remove ['l',0]; remove ['l',2]; assign ['o'] {'o':5}; assign ['o','o','n'] 6; increment ['n'] 1"
+                        .split("; ", -1)) {
+            all.add(JsonSites.operation(words));
+        }
+        sites.a.update(new JsonOperation.All(all));
+        sites.settle();
+        assertThat(sites.b.text()).isEqualTo("{\"l\":[1,3],\"o\":{\"o\":5},\"n\":2}");
+    }
+
+    /// The second column is the effect of a forgotten replica, which had not seen the third.
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+                    {'n':1} | increment ['n'] 2 | increment ['n'] 4 | {'n':7}
+                    {'n':1} | assign ['m'] 2    | assign ['n'] 4    | {'n':4,'m':2}
+                    [1]     | insert [] -1 2; insert [] -1 3 | insert [] 0 0 | [0,1,2,3]
+                    -       | create [] [1]; insert [] -1 2  | create [] [0] | [0,2]
+                    {'n':1} | assign ['n'] 2    | assign ['n'] 4    | a newer value stands here
+                    {'n':1} | assign [] {}      | assign ['m'] 4    | a newer value stands here
+                    {'o':{}} | assign ['o','n'] 2 | remove ['o']    | its place in the document does not exist here
+                    {'n':1} | remove ['n']      | assign ['m'] 4    | it takes something away
+                    """)
+    void reissuedEffects(String start, String lost, String meanwhile, String result) {
+        var sites = sites(start);
+        sites.a.run(lost);
+        sites.b.run(meanwhile);
+        sites.b.stabilize();
+        for (var sent : sites.a.unsent) {
+            switch (sites.b.state.again(sent.effect(), sent.stamp()::saw, sent.stamp().time())) {
+                case Prepared.Effect<JsonOperation>(var operation) -> sites.b.update(operation);
+                case Prepared.Nothing<JsonOperation> _ -> {}
+                case Prepared.Refused<JsonOperation>(var why) -> {
+                    assertThat(why).isEqualTo(result);
+                    return;
+                }
+            }
+        }
+        assertThat(sites.b.text()).isEqualTo(result.replace('\'', '"'));
+    }
+
+    @Test
+    void aReissuedAssignmentReplacesAnOlderOne() {
+        var sites = sites("{}");
+        sites.b.run("assign [] {'old':[1]}");
+        sites.a.run("assign [] {}");
+        var sent = sites.a.unsent.getFirst();
+        assertThat(sites.b.state.again(sent.effect(), sent.stamp()::saw, new HybridTime(99)))
+                .isInstanceOf(Prepared.Effect.class);
+    }
+}
