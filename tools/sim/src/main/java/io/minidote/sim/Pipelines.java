@@ -16,6 +16,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /// Batches of an intent and small updates behind it, on a few keys of one type each. So all kinds
 /// of updates follow each other at one key, in the sections of one transaction.
@@ -32,6 +34,16 @@ final class Pipelines {
     /// that tests search for were found only in such runs.
     static Function<Intent, Batch> maker(long seed, Chance chance) {
         return first -> seed % 2 == 0 ? behind(first, chance) : Batch.of(List.of(first));
+    }
+
+    /// Makes batches whose further updates come from `more`.
+    static Function<Intent, Batch> maker(Supplier<Intent> more, Chance chance) {
+        return first ->
+                Batch.of(
+                        Stream.concat(
+                                        Stream.of(first),
+                                        Stream.generate(more).limit(chance.below(MOST + 1)))
+                                .toList());
     }
 
     private static Batch behind(Intent first, Chance chance) {

@@ -64,6 +64,12 @@ public final class Simulation {
     /// The rest of those seeds have strong keys, too.
     static final long SLOW_AND_STRONG_FROM = 17_900_000;
 
+    /// This and the next million seeds also change JSON documents.
+    static final long DOCUMENTS_FROM = 19_000_000;
+
+    /// The rest of those seeds have strong keys, too.
+    static final long DOCUMENTS_AND_STRONG_FROM = 19_900_000;
+
     /// In the first million from [#PACED_FROM], the second of this number of seeds also has a
     /// [LimitClient].
     static final int LIMIT_EVERY = 4;
@@ -91,9 +97,13 @@ public final class Simulation {
         var chance = new Chance(options.seed());
         var damage = new Chance(~options.seed());
         var isSlow = hasSlowLinks();
+        var hasDocuments = options.seed() / 1_000_000 == DOCUMENTS_FROM / 1_000_000;
         var isStrong =
                 options.seed() / 1_000_000 == STRONG_FROM / 1_000_000 && options.faulty().isEmpty()
-                        || isSlow && options.seed() >= SLOW_AND_STRONG_FROM;
+                        || isSlow && options.seed() >= SLOW_AND_STRONG_FROM
+                        || hasDocuments
+                                && options.seed() >= DOCUMENTS_AND_STRONG_FROM
+                                && options.faulty().isEmpty();
         var isOnlySlow = isSlow && options.seed() % 2 == 0;
         var isPaced = options.seed() >= PACED_FROM && options.seed() % 3 == 0;
         run =
@@ -119,7 +129,10 @@ public final class Simulation {
         nodes = new Nodes(options.replicas(), run, network, chance.split(), maker);
         operator = new Operator(run, nodes, chance.split());
         var workload =
-                new Workload(chance.split(), new DriftingClock(run.agenda, 0, Duration.ZERO));
+                new Workload(
+                        chance.split(),
+                        new DriftingClock(run.agenda, 0, Duration.ZERO),
+                        hasDocuments);
         var clients = chance.between(options.replicas(), 2L * options.replicas());
         for (var client = 1; client <= clients; client++) {
             sessions.add(new Session(client, nodes, workload, run, chance.split()));
@@ -135,7 +148,9 @@ public final class Simulation {
                         nodes,
                         run,
                         ofBuyer.split(),
-                        Pipelines.maker(options.seed(), ofBuyer.split()));
+                        hasDocuments
+                                ? Pipelines.maker(workload::document, ofBuyer.split())
+                                : Pipelines.maker(options.seed(), ofBuyer.split()));
         expiryClient =
                 new ExpiryClient(
                         nodes,

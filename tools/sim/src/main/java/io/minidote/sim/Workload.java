@@ -6,11 +6,13 @@ import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.DataTypes;
 import io.minidote.crdt.Expiry;
+import io.minidote.crdt.JsonDocument;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.ResettableCounter;
 import io.minidote.crdt.Syntax;
 import io.minidote.replica.Change;
 import io.minidote.replica.Intent;
+import io.minidote.sim.checker.Cart;
 import io.minidote.sim.checker.Contested;
 import io.minidote.sim.checker.Mark;
 import io.minidote.sim.checker.Mortal;
@@ -18,6 +20,7 @@ import io.minidote.transaction.Announcement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /// The requests of clients: any operation of any type in the catalogue on a few keys, so that
 /// replicas conflict, and marks that the checkers recognise.
@@ -49,12 +52,15 @@ final class Workload {
     private final Chance chance;
     private final DriftingClock clock;
     private final List<Mark> recent = new ArrayList<>();
+    private final boolean hasDocuments;
+    private int items;
     private int marks;
     private int contested;
     private int turns;
 
     /// @param clock a clock that belongs to no node
-    Workload(Chance chance, DriftingClock clock) {
+    Workload(Chance chance, DriftingClock clock, boolean hasDocuments) {
+        this.hasDocuments = hasDocuments;
         this.chance = chance;
         this.clock = clock;
     }
@@ -104,7 +110,33 @@ final class Workload {
         for (var more = chance.below(MOST_CHANGES) + (marks.isEmpty() ? 1 : 0); more > 0; more--) {
             changes.add(chance.below(changes.size() + 1), change());
         }
-        return Change.all(changes);
+        return hasDocuments && chance.percent(70)
+                ? withDocuments(Change.all(changes))
+                : Change.all(changes);
+    }
+
+    /// Changes documents before another intent. A cluster that is not upgraded refuses them, so
+    /// they are then left out in most cases.
+    private Intent withDocuments(Intent last) {
+        var isBold = chance.percent(5);
+        var first = IntStream.rangeClosed(0, chance.below(3)).mapToObj(_ -> document()).toList();
+        return writing -> {
+            if (isBold || writing.level() >= JsonDocument.LEVEL) {
+                for (var intent : first) {
+                    if (intent.on(writing) instanceof Intent.Outcome.Refused refused) {
+                        return refused;
+                    }
+                }
+            }
+            return last.on(writing);
+        };
+    }
+
+    /// An addition to the cart, or any change of a document that other clients change as well.
+    Intent document() {
+        return chance.percent(15)
+                ? Change.all(Cart.add("i" + ++items, chance.percent(30)))
+                : DocumentChanges.intent(key(JsonDocument.TYPE), chance.below(Integer.MAX_VALUE));
     }
 
     /// An intent that reads and changes objects, and then refuses.

@@ -11,6 +11,9 @@ import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.crdt.AddWinsSet;
 import io.minidote.crdt.BoundedCounter;
+import io.minidote.crdt.Crdt;
+import io.minidote.crdt.JsonDocument;
+import io.minidote.crdt.Key;
 import io.minidote.membership.Release;
 import io.minidote.replica.Action;
 import io.minidote.replica.Input;
@@ -19,6 +22,7 @@ import io.minidote.replica.Response;
 import io.minidote.replica.Status;
 import io.minidote.replica.Writing;
 import io.minidote.sim.BrokenReplicas.Broken;
+import io.minidote.sim.checker.Cart;
 import io.minidote.sim.checker.Contested;
 import io.minidote.sim.checker.Stock;
 import io.minidote.state.View;
@@ -92,18 +96,45 @@ class BrokenValuesTest {
                                             latest = shown;
                                             return view;
                                         }
-                                        var objects = view.objects().builder();
-                                        objects.put(Contested.SET, latest);
-                                        return new View(
-                                                view.clock(),
-                                                view.stable(),
-                                                view.time(),
-                                                objects.build(),
-                                                view.membership(),
-                                                view.answers(),
-                                                view.isUpgraded());
+                                        return with(view, Contested.SET, latest);
                                     }
                                 }));
+    }
+
+    /// As if a document were a register: a view shows the cart as it was when it first appeared.
+    @Test
+    void laterItemsOfACartAreNotShown() {
+        checker("no item is lost")
+                .from(1)
+                .in(seed -> SimulationOptions.of(Simulation.DOCUMENTS_FROM + seed))
+                .notices(
+                        breaking(real ->
+                                new Broken(real) {
+                                    private JsonDocument first = JsonDocument.EMPTY;
+
+                                    @Override
+                                    List<Action> actions(List<Action> actions) {
+                                        return publishing(actions, this::withFirstCart);
+                                    }
+
+                                    private View withFirstCart(View view) {
+                                        first = first.exists() ? first : view.read(Cart.KEY);
+                                        return with(view, Cart.KEY, first);
+                                    }
+                                }));
+    }
+
+    private static <S extends Crdt<S, O, E>, O, E> View with(View view, Key<S, O, E> key, S state) {
+        var objects = view.objects().builder();
+        objects.put(key, state);
+        return new View(
+                view.clock(),
+                view.stable(),
+                view.time(),
+                objects.build(),
+                view.membership(),
+                view.answers(),
+                view.isUpgraded());
     }
 
     /// Its list has each write twice.

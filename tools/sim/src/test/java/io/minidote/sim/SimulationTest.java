@@ -33,6 +33,10 @@ class SimulationTest {
         }
         for (var i = 0; i < SEEDS / 10; i++) {
             runs.add(SimulationOptions.of(Simulation.SLOW_FROM + i));
+            runs.add(SimulationOptions.of(Simulation.DOCUMENTS_FROM + i));
+        }
+        for (var i = 0; i < SEEDS / 40; i++) {
+            runs.add(SimulationOptions.of(Simulation.DOCUMENTS_AND_STRONG_FROM + i));
         }
 
         var tally = new Tally();

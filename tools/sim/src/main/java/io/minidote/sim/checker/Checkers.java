@@ -41,6 +41,7 @@ public final class Checkers {
                 new NeverBelowZero(),
                 new WithinTheLimit(),
                 new DeletionsWin(),
+                new NoItemIsLost(),
                 new EachLossListedOnce());
     }
 }
