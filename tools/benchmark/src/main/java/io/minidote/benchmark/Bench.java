@@ -5,6 +5,7 @@ import io.minidote.benchmark.measurement.BullMq;
 import io.minidote.benchmark.measurement.Comparing;
 import io.minidote.benchmark.measurement.Connections;
 import io.minidote.benchmark.measurement.Counters;
+import io.minidote.benchmark.measurement.Documents;
 import io.minidote.benchmark.measurement.Everyday;
 import io.minidote.benchmark.measurement.Features;
 import io.minidote.benchmark.measurement.Healing;
@@ -62,6 +63,7 @@ public final class Bench {
                     new PacedLatency(),
                     new BullMq(),
                     new StrongWrites(),
+                    new Documents(),
                     Sweep.ONE_NODE,
                     Sweep.THREE_REPLICAS,
                     new Throughput(),

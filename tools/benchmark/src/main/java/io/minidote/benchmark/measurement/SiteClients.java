@@ -24,23 +24,29 @@ final class SiteClients implements AutoCloseable {
     private final CatchUp replication;
     private final RespConnection control;
 
-    /// Replaces the data of the system.
+    /// Leaves the data of the system as it is.
     ///
     /// @param steps those of each site
-    SiteClients(Started system, Workload workload, Steps data, List<Steps> steps)
-            throws IOException {
+    SiteClients(Started system, List<Steps> steps) throws IOException {
         this.steps = steps;
         replication = new CatchUp(system, system.writers());
         control = system.connect(0);
+        replication.await();
+        for (var port : system.ports().subList(0, system.writers())) {
+            loops.add(new ClosedLoop(port, CONNECTIONS / system.writers()));
+        }
+    }
+
+    /// Replaces the data of the system.
+    SiteClients(Started system, Workload workload, Steps data, List<Steps> steps)
+            throws IOException {
+        this(system, steps);
         control.call("FLUSHALL").text();
         ClosedLoop.fill(system.port(), data);
         replication.await();
         if (workload.hasBlockedClient()) {
             control.send("BLPOP", "other", "0");
             control.flush();
-        }
-        for (var port : system.ports().subList(0, system.writers())) {
-            loops.add(new ClosedLoop(port, CONNECTIONS / system.writers()));
         }
     }
 
