@@ -104,7 +104,7 @@ public final class JavaConversation implements Conversation {
     }
 
     private List<Operation> change(List<Operation> operations) {
-        session.update(operations.stream().<Change<?, ?, ?>>map(JavaConversation::change).toList());
+        session.update(operations.stream().flatMap(each -> changes(each).stream()).toList());
         return operations;
     }
 
@@ -115,7 +115,7 @@ public final class JavaConversation implements Conversation {
                 switch (ask) {
                     case Ask.Look look -> done.add(seen(look, transaction.read(key(look)).value()));
                     case Ask.Change(var operation) -> {
-                        transaction.update(List.of(change(operation)));
+                        transaction.update(changes(operation));
                         done.add(operation);
                     }
                 }
@@ -123,6 +123,11 @@ public final class JavaConversation implements Conversation {
             transaction.commit();
         }
         return done;
+    }
+
+    private static List<Change<?, ?, ?>> changes(Operation operation) {
+        var ask = new Ask.Change(operation);
+        return Documents.has(ask) ? Documents.changes(ask) : List.of(change(operation));
     }
 
     private static Change<?, ?, ?> change(Operation operation) {
@@ -161,6 +166,7 @@ public final class JavaConversation implements Conversation {
     private Key<?, ?, ?> key(Ask look) {
         var key = Bytes.of(look.key());
         return switch (look.type()) {
+            case Keys.JSON -> Documents.key(look);
             case Keys.SET -> set(key);
             case Keys.COUNTER -> counter(key);
             case Keys.STRING -> string(key);
@@ -199,6 +205,7 @@ public final class JavaConversation implements Conversation {
 
     private static Operation seen(Ask.Look look, Object value) {
         return switch (value) {
+            case Bytes text when Documents.has(look) -> Documents.seen(look, text.text());
             case Long number -> look.was(number);
             case Bytes bytes ->
                     look.was(bytes.equals(Bytes.EMPTY) ? List.of() : List.of(bytes.text()));

@@ -16,6 +16,7 @@ public record Keys(int age) {
     static final String STRING = "string";
     static final String LAST_WRITER = "register_lww";
     static final String MULTI_VALUE = "register_mv";
+    static final String JSON = "json";
 
     /// The bucket of database 0, which a new Redis connection uses.
     static final String BUCKET = "0";
@@ -41,6 +42,7 @@ public record Keys(int age) {
                 keys.add(key(type, Integer.toString(i)));
             }
         }
+        keys.add(key(JSON, Documents.REGISTER));
         return keys;
     }
 
@@ -49,7 +51,9 @@ public record Keys(int age) {
     }
 
     List<String> counters() {
-        return numbered(COUNTER);
+        var keys = numbered(COUNTER);
+        keys.add(key(JSON, Documents.COUNTER));
+        return keys;
     }
 
     private List<String> numbered(String type) {
@@ -69,6 +73,11 @@ public record Keys(int age) {
                             key(SET, "marks-b-" + i),
                             key(COUNTER, "marks-" + i)));
         }
+        groups.add(
+                new Marks(
+                        key(SET, "marks-of-items"),
+                        key(JSON, Documents.ITEMS),
+                        key(JSON, Documents.ITEM_COUNT)));
         return groups;
     }
 

@@ -51,7 +51,7 @@ public final class RedisConversation implements Conversation {
     @Override
     public Answer ask(List<Ask> asks) {
         try {
-            if (asks.size() == 1) {
+            if (asks.size() == 1 && creations(asks).isEmpty()) {
                 return one(asks.getFirst());
             }
             return Ask.changes(asks).isEmpty() ? look(asks) : together(asks);
@@ -67,7 +67,12 @@ public final class RedisConversation implements Conversation {
     /// Reads all keys by one command.
     private Answer look(List<Ask> asks) throws IOException {
         var words = new ArrayList<>(List.of("MINIDOTE.READ"));
-        asks.forEach(ask -> words.addAll(List.of(Keys.BUCKET, ask.type(), ask.key())));
+        asks.forEach(ask ->
+                words.addAll(
+                        List.of(
+                                Keys.BUCKET,
+                                ask.type(),
+                                Documents.has(ask) ? Documents.name(ask) : ask.key())));
         return answered(
                 exchange(words),
                 reply -> {
@@ -79,15 +84,27 @@ public final class RedisConversation implements Conversation {
                 });
     }
 
+    private static List<List<String>> creations(List<Ask> asks) {
+        return asks.stream()
+                .filter(ask -> ask instanceof Ask.Change && Documents.has(ask))
+                .map(Documents::creation)
+                .distinct()
+                .toList();
+    }
+
     private Answer together(List<Ask> asks) throws IOException {
         connection.send("MULTI");
+        var creations = creations(asks);
+        for (var creation : creations) {
+            connection.send(creation);
+        }
         for (var ask : asks) {
             connection.send(words(ask));
         }
         connection.send("EXEC");
         connection.send("MINIDOTE.CLOCK");
         connection.flush();
-        for (var i = 0; i <= asks.size(); i++) {
+        for (var i = 0; i <= creations.size() + asks.size(); i++) {
             connection.receive(); // an error of a queued command is reported by EXEC
         }
         return answered(
@@ -95,7 +112,7 @@ public final class RedisConversation implements Conversation {
                 reply -> {
                     var done = new ArrayList<Operation>();
                     for (var i = 0; i < asks.size(); i++) {
-                        done.add(operation(asks.get(i), reply.many().get(i)));
+                        done.add(operation(asks.get(i), reply.many().get(creations.size() + i)));
                     }
                     return done;
                 });
@@ -125,6 +142,9 @@ public final class RedisConversation implements Conversation {
     }
 
     private static List<String> words(Ask ask) {
+        if (Documents.has(ask)) {
+            return Documents.words(ask);
+        }
         return switch (ask) {
             case Ask.Change(var operation) ->
                     switch (operation) {
@@ -163,7 +183,7 @@ public final class RedisConversation implements Conversation {
             case Ask.Change(var operation) -> operation;
             case Ask.Look look ->
                     switch (look.type()) {
-                        case Keys.STRING, Keys.SET -> seen(look, reply);
+                        case Keys.STRING, Keys.SET, Keys.JSON -> seen(look, reply);
                         // MINIDOTE.READ returns a list of values.
                         default -> seen(look, reply.many().getFirst());
                     };
@@ -172,6 +192,8 @@ public final class RedisConversation implements Conversation {
 
     private static Operation seen(Ask.Look look, Reply value) {
         return switch (value) {
+            case Reply.Nil() when Documents.has(look) -> Documents.seen(look, "");
+            case Reply.Text(var text) when Documents.has(look) -> Documents.seen(look, text);
             case Reply.Number(var number) -> look.was(number);
             case Reply.Nil() -> look.was(List.of());
             case Reply.Text(var text) -> look.was(List.of(text));
