@@ -16,6 +16,7 @@ module io.minidote.doors {
     requires org.slf4j;
 
     exports io.minidote.doors.heap to
+            io.minidote.http,
             io.minidote.migration;
     exports io.minidote.doors.redis;
     exports io.minidote.doors.redis.backup to

@@ -10,14 +10,11 @@ public final class ChangeSize {
     /// The heap for the draft, the effect and the new object of a change.
     private static final int PER_CHANGE = 500;
 
-    /// The heap for an element or another part of an operation, while it is put into its object.
-    private static final int PER_PART = 100;
-
     /// The bytes of a value are copied to its object, to the frame, and to the frame's buffer.
     private static final int COPIES = 3;
 
     private long changes;
-    private long parts;
+    private long elements;
     private long bytes;
     private int longest;
 
@@ -34,11 +31,11 @@ public final class ChangeSize {
         return size;
     }
 
-    private void add(Object part) {
-        parts++;
-        if (part instanceof Bytes value) {
+    private void add(Object element) {
+        elements++;
+        if (element instanceof Bytes value) {
             addBytes(value);
-        } else if (part instanceof Elements elements) {
+        } else if (element instanceof Elements elements) {
             bytes += elements.weight();
             longest = Math.max(longest, elements.longest());
         }
@@ -61,6 +58,6 @@ public final class ChangeSize {
 
     /// An estimate of the heap that the writer needs for the changes.
     public long heap() {
-        return PER_CHANGE * changes + PER_PART * parts + COPIES * bytes;
+        return PER_CHANGE * changes + HeapBudget.ELEMENT * elements + COPIES * bytes;
     }
 }

@@ -1,5 +1,6 @@
 package io.minidote.http;
 
+import io.minidote.doors.heap.OutputBudget;
 import io.minidote.clock.VectorClock;
 import io.minidote.codec.ClockText;
 import io.minidote.crdt.Key;
@@ -76,7 +77,7 @@ final class ChangeFeed implements Feed, Watcher {
         this.refusal = refusal;
         this.values = values;
         this.from = from;
-        queued = output.share(this::drop);
+        queued = output.share(_ -> drop());
     }
 
     /// @param watch the replica's number of the watch
@@ -105,7 +106,7 @@ final class ChangeFeed implements Feed, Watcher {
         over = true;
         dropped = true;
         queue.clear();
-        queued.leave();
+        queued.close();
     }
 
     private static long weight(WatchEvent event) {

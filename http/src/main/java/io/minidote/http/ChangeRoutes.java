@@ -1,5 +1,6 @@
 package io.minidote.http;
 
+import io.minidote.doors.heap.OutputBudget;
 import io.minidote.base.Bytes;
 import io.minidote.clock.VectorClock;
 import io.minidote.doors.users.Access;

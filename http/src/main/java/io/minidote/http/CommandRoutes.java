@@ -1,5 +1,6 @@
 package io.minidote.http;
 
+import static io.minidote.replica.HeapBudget.ELEMENT;
 import io.minidote.base.Bytes;
 import io.minidote.base.Excerpt;
 import io.minidote.doors.redis.InnerClient;
@@ -27,9 +28,6 @@ final class CommandRoutes {
     private static final int MOST = 1_000;
     private static final Duration USUAL_WAIT = Duration.ofSeconds(10);
     private static final Duration LONGEST_WAIT = Duration.ofMinutes(1);
-
-    /// The heap for one element of a reply, without its bytes.
-    private static final int ELEMENT = 100;
 
     /// Commands that only make sense on a connection that lasts, or that don't have one reply.
     private static final Set<String> LASTING =

@@ -1,5 +1,7 @@
 package io.minidote.http;
 
+import io.minidote.doors.heap.FreeHeap;
+import io.minidote.replica.HeapBudget;
 import io.minidote.doors.redis.RedisDoor;
 import io.minidote.doors.redis.statistics.DoorStatistics;
 import io.minidote.doors.users.Users;
@@ -34,10 +36,9 @@ public interface HttpBackend {
         return Map.of();
     }
 
-    /// The heap that one large request may take now.
-    default long roomForRequest() {
-        return node().map(Node::roomForRequest).orElse(Runtime.getRuntime().maxMemory() / 8);
-    }
+    /// See [HeapBudget#roomForRequest].
+ default long roomForRequest(long needed, long taken) {
+ return FreeHeap.BUDGET.roomForRequest(needed, taken); }
 
     /// A node without a Redis door, as in a program that embeds it.
     static HttpBackend of(Node node) {

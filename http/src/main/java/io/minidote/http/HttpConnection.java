@@ -1,5 +1,6 @@
 package io.minidote.http;
 
+import io.minidote.doors.heap.OutputBudget;
 import io.minidote.doors.redis.TlsGate;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -90,7 +91,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         this.door = door;
         this.channel = channel;
         arrival = new Arrival(this, channel, door.options().limits(), door.input());
-        untaken = door.output().share(this::close);
+        untaken = door.output().share(_ -> close());
     }
 
     static void open(HttpDoor door, Channel channel) {
@@ -149,7 +150,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-        untaken.leave();
+        untaken.close();
         door.left(this);
     }
 
@@ -279,7 +280,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
 
     /// The reply, or a problem if the reply is too long.
     private Reply fitting(Reply reply) {
-        var limit = door.output().limit();
+        var limit = door.options().limits().output();
         return size(reply) <= limit
                 ? reply
                 : new Problem(

@@ -1,5 +1,8 @@
 package io.minidote.http;
 
+import io.minidote.doors.heap.OutputBudget;
+import org.slf4j.LoggerFactory;
+import org.slf4j.Logger;
 import io.minidote.doors.redis.TlsGate;
 import io.minidote.doors.sockets.Transport;
 import io.minidote.node.Node;
@@ -18,7 +21,9 @@ import java.util.concurrent.TimeUnit;
 /// It uses Netty, as the Redis door does. Each request runs on a virtual thread.
 public final class HttpDoor implements AutoCloseable {
 
-    private static final int THREADS = 2;
+    private static final Logger LOG = LoggerFactory.getLogger(HttpDoor.class);
+
+private static final int THREADS = 2;
     private static final int BACKLOG = 511;
 
     private final HttpDoorOptions options;
@@ -35,11 +40,13 @@ public final class HttpDoor implements AutoCloseable {
     private HttpDoor(HttpDoorOptions options, HttpBackend backend) throws IOException {
         this.options = options;
         input = new InputBudget(options.limits().input());
-        output = new OutputBudget(options.limits().output(), statistics);
+        var limit = options.limits().output();
+ // A quarter becomes free at a time, so that clients are disconnected rarely.
+ output = new OutputBudget(limit, limit / 4 * 3, System::nanoTime, this::disconnected);
         memory =
                 new RequestMemory(
                         backend::roomForRequest,
-                        Math.min(Runtime.getRuntime().maxMemory() / 16, backend.roomForRequest()),
+                        backend.roomForRequest(0, 0) / 2,
                         options.limits().output());
         var gate = new Gate(backend.replica(), backend.users());
         var pulse = new Pulse(backend, statistics);
@@ -112,7 +119,13 @@ public final class HttpDoor implements AutoCloseable {
         return input;
     }
 
-    RequestMemory memory() {
+    private void disconnected(int clients) {
+statistics.closedForOutput.add(clients);
+LOG.warn("disconnected {} HTTP clients that did not take their output: that of all clients"
+ + " was more than limit.http-output, {} bytes", clients, options.limits().output());
+}
+
+RequestMemory memory() {
         return memory;
     }
 

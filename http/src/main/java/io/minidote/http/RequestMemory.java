@@ -3,13 +3,13 @@ package io.minidote.http;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.LongSupplier;
+import java.util.function.LongBinaryOperator;
 
 /// Limits the heap in which requests are parsed, carried out and answered. A request announces
 /// memory before it allocates it.
 ///
 /// Small requests share a pool. A request that does not fit into the pool waits for its turn as the
-/// only large one, and may then take all the room that the node has. The large request never waits
+/// only large one, and may then take all the room in the heap. The large request never waits
 /// for memory, so requests cannot block each other.
 final class RequestMemory {
 
@@ -20,16 +20,16 @@ final class RequestMemory {
 
     private static final ScopedValue<Share> CURRENT = ScopedValue.newInstance();
 
-    private final LongSupplier room;
+    private final LongBinaryOperator room;
     private final long pool;
     private final long longestReply;
     private final AtomicLong pooled = new AtomicLong();
     private final Semaphore turn = new Semaphore(1, true);
 
-    /// @param room the heap that the large request may take now
+    /// @param room see [HttpBackend#roomForRequest]
     /// @param pool the heap of all small requests together
     /// @param longestReply `limit.http-output`
-    RequestMemory(LongSupplier room, long pool, long longestReply) {
+    RequestMemory(LongBinaryOperator room, long pool, long longestReply) {
         this.room = room;
         this.pool = pool;
         this.longestReply = longestReply;
@@ -102,14 +102,15 @@ final class RequestMemory {
             if (!hasTurn) {
                 awaitTurn();
             }
-            granted = room.getAsLong();
-            if (taken > granted) {
+            var most = room.applyAsLong(taken, taken - bytes);
+ // Earlier announcements may not be allocated yet, so it asks again halfway.
+ granted = Math.min(most, (taken + most) / 2);
+ if (taken > most) {
                 throw new Problem(
                                 otherwise,
                                 "the request needs at least %d bytes of heap, and %d are free for it:"
                                         + " divide it, or raise -Xmx",
-                                taken,
-                                granted)
+                                taken, most)
                         .with("limit", "heap");
             }
         }

@@ -1,5 +1,6 @@
 package io.minidote.http;
 
+import io.minidote.doors.heap.OutputBudget;
 import java.util.ArrayList;
 import java.util.List;
 

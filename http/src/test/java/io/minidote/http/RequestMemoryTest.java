@@ -50,7 +50,7 @@ class RequestMemoryTest {
         }
 
         @Override
-        public long roomForRequest() {
+        public long roomForRequest(long needed, long taken) {
             return ROOM;
         }
     }
@@ -136,7 +136,7 @@ class RequestMemoryTest {
 
     @Test
     void largeRequestWaitsForAnotherButASmallOneDoesNot() throws Exception {
-        var memory = new RequestMemory(() -> ROOM, ROOM / 4, ROOM);
+        var memory = new RequestMemory((_, _) -> ROOM, ROOM / 4, ROOM);
         var large = new Thread(() -> memory.run(() -> RequestMemory.takeForRequest(ROOM)));
         memory.run(() -> {
             RequestMemory.takeForRequest(ROOM);

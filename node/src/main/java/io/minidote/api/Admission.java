@@ -1,5 +1,6 @@
 package io.minidote.api;
 
+import io.minidote.replica.HeapBudget;
 import io.minidote.replica.Change;
 import io.minidote.replica.ChangeSize;
 import io.minidote.replica.Intent;
@@ -9,12 +10,9 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /// Refuses changes that exceed `limit.value` or would fill the heap, before the writer gets them.
-///
-/// @param room the heap that one request may take now
-record Admission(ValueLimit limit, LongSupplier room) {
+record Admission(ValueLimit limit) {
 
-    /// Changes that need less heap always have room.
-    private static final int SMALL = 1 << 20;
+private static final HeapBudget BUDGET = new HeapBudget(Runtime.getRuntime().maxMemory(), () -> Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory(), System::gc);
 
     /// The intent that makes all changes or none.
     Intent intent(List<Change<?, ?, ?>> changes) {
@@ -25,16 +23,12 @@ record Admission(ValueLimit limit, LongSupplier room) {
                 : Change.all(changes, limit).holding(size.bytes());
     }
 
-    /// @param besides the heap that the request needs in addition to these changes
+    /// @param besides the heap that a transaction needs in addition: half of it is taken already
     Optional<String> refusal(ChangeSize size, long besides) {
         var tooLong = limit.refusal(size.longest());
-        var needed = size.heap() + besides;
-        if (tooLong.isPresent() || needed < SMALL) {
-            return tooLong;
-        }
-        var free = room.getAsLong();
-        return needed <= free
-                ? Optional.empty()
+ var needed = size.heap() + besides;
+ var free = BUDGET.roomForRequest(needed, besides / 2);
+ return tooLong.isPresent() || needed <= free ? tooLong
                 : Optional.of(
                         "the changes need about %d bytes of heap, and %d are free for them: make them in several transactions, or raise -Xmx"
                                 .formatted(needed, free));

@@ -466,19 +466,6 @@ public final class Node implements ReplicaAccess, AutoCloseable {
         return new Administration(this);
     }
 
-    /// The heap that one large request may take now, beside the data and the queued updates. A
-    /// quarter of the heap is left for other work. An eighth is always granted, because much of the
-    /// data may lie outside the heap.
-    public long roomForRequest() {
-        var heap = Runtime.getRuntime().maxMemory();
-        var here = runtime;
-        var queued = here == null ? 0 : here.loop().gateway().unanswered().held();
-        var view = view();
-        return Math.max(
-                heap / 8,
-                heap / 4 * 3 - view.objects().weight() - view.answers().weight() - queued);
-    }
-
     public Configuration configuration() {
         return started().configuration();
     }

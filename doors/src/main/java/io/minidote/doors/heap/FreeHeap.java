@@ -1,21 +1,14 @@
 package io.minidote.doors.heap;
 
-/// Checks the free heap before a large step of a request. Each method throws [HeapFull] if there is
+import io.minidote.replica.HeapBudget;
+/// Asks the [HeapBudget] before a large step of a request. Each method throws [HeapFull] if there is
 /// no room. Small steps always have room, and cost one comparison.
 public final class FreeHeap {
 
     /// The size from which a step is checked.
     static final int LARGE = 1 << 20;
 
-    static final long HEAP = Runtime.getRuntime().maxMemory();
-
-    /// Stays free for the collector and for small requests.
-    private static final long RESERVE = Math.min(HEAP / 16, 256 << 20);
-
-    /// The heap of a short element in lists and replies, and in an operation and its new object.
-    private static final int PER_ELEMENT = 100;
-
-    private static final int PER_WRITTEN = 150;
+    public static final HeapBudget BUDGET = new HeapBudget(Runtime.getRuntime().maxMemory(), () -> Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory(), System::gc);
 
     /// A growing collection is checked at each multiple of this size.
     private static final int STRIDE = 1 << 14;
@@ -23,24 +16,24 @@ public final class FreeHeap {
     private FreeHeap() {}
 
     public static void require(long bytes) {
-        if (bytes >= LARGE && !has(bytes)) {
+        if (bytes >= LARGE && BUDGET.room(bytes) < bytes) {
             throw new HeapFull();
         }
     }
 
     /// For elements that are about to be listed.
     public static void toList(long elements) {
-        require(elements * PER_ELEMENT);
+        require(elements * HeapBudget.ELEMENT);
     }
 
     /// For elements that are about to be listed with copies of their `bytes`.
     public static void toCopy(long elements, long bytes) {
-        require(elements * PER_ELEMENT + bytes);
+        require(elements * HeapBudget.ELEMENT + bytes);
     }
 
-    /// For elements that are about to be added or removed.
+    /// For elements that are about to be added or removed, in an operation and its new object.
     public static void toWrite(long elements) {
-        require(elements * PER_WRITTEN);
+        toList(elements + elements / 2);
     }
 
     /// For a collection whose final size is unknown, after each new element.
@@ -53,23 +46,7 @@ public final class FreeHeap {
     /// For work that has allocated `taken` bytes. Its next step may take as much again, but most of
     /// a large amount is garbage.
     public static void toContinue(long taken) {
-        require(Math.min(taken, 3 * RESERVE));
+        require(Math.min(taken, 3 * BUDGET.reserve()));
     }
 
-    /// Garbage counts as used until a collection. After one there must be some more room, or each
-    /// check would collect.
-    private static boolean has(long bytes) {
-        if (free() >= bytes + RESERVE) {
-            return true;
-        }
-        if (bytes + RESERVE < HEAP) {
-            System.gc();
-        }
-        return free() >= bytes + RESERVE + RESERVE / 2;
-    }
-
-    private static long free() {
-        var runtime = Runtime.getRuntime();
-        return HEAP - runtime.totalMemory() + runtime.freeMemory();
-    }
 }

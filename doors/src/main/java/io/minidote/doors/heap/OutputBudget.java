@@ -1,5 +1,6 @@
 package io.minidote.doors.heap;
 
+import java.util.function.IntConsumer;
 import java.util.Comparator;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -15,8 +16,16 @@ public final class OutputBudget {
     /// A client that has taken bytes within this time is reading.
     private static final long PAUSE_NANOS = 100_000_000;
 
-    private final long limit;
-    private final LongSupplier nanos;
+    /// Maximum time of [#awaitRoom].
+private static final int PATIENCE_MILLIS = 1_000;
+
+/// The bytes of a closed share, which stay negative whatever is added.
+private static final long CLOSED = Long.MIN_VALUE / 2;
+
+private final long limit;
+private final long relieved;
+private final LongSupplier nanos;
+private final IntConsumer onDropped;
     private final Set<Share> shares = ConcurrentHashMap.newKeySet();
 
     /// The sum of all shares. Includes dropped and closed clients until their bytes are freed.
@@ -24,12 +33,13 @@ public final class OutputBudget {
 
     /// A limit for incoming bytes, which depends on no time.
     public OutputBudget(long limit) {
-        this(limit, () -> 0);
+        this(limit, limit, () -> 0, _ -> {});
     }
 
-    /// @param nanos the present time, to measure for how long a client has taken nothing
-    public OutputBudget(long limit, LongSupplier nanos) {
-        this.limit = limit;
+    /// @param relieved the bytes that may remain when clients have to be dropped
+/// @param nanos the present time, to measure for how long a client has taken nothing
+    /// @param onDropped gets the number of clients that were dropped together
+public OutputBudget(long limit, long relieved, LongSupplier nanos, IntConsumer onDropped) { this.limit = limit; this.relieved = relieved; this.onDropped = onDropped;
         this.nanos = nanos;
     }
 
@@ -44,7 +54,14 @@ public final class OutputBudget {
         return bytes.get() > limit;
     }
 
-    /// The waiting bytes of one client, which count from [Share#enter] on.
+    /// Waits until the bytes of dropped clients are freed, if the limit is exceeded.
+public void awaitRoom() throws InterruptedException {
+for (var waited = 0; isOver() && waited < PATIENCE_MILLIS; waited++) {
+Thread.sleep(1);
+}
+}
+
+/// The waiting bytes of one client, which count from [Share#enter] on.
     ///
     /// @param drop closes the client, and receives the number of its bytes; called on any thread
     public Share share(LongConsumer drop) {
@@ -67,19 +84,19 @@ public final class OutputBudget {
                         .filter(each -> each.bytes() > 0)
                         .toList();
         var rest = all.stream().mapToLong(Untaken::bytes).sum();
-        var little = all.isEmpty() ? 0 : rest / all.size() / 2;
+        if (rest <= limit) {
+ return; // clients were dropped before, and their bytes are not freed yet
+}
+ var little = rest / all.size() / 2;
+ var dropped = 0;
         var order =
                 Comparator.<Untaken, Boolean>comparing(each -> each.bytes() < little)
                         .thenComparing(Comparator.comparingLong(Untaken::pauses).reversed())
                         .thenComparing(Comparator.comparingLong(Untaken::bytes).reversed());
         for (var each : all.stream().sorted(order).toList()) {
-            if (rest <= limit) {
-                return;
-            }
-            rest -= each.bytes();
+            if (rest <= (each.bytes() < little ? limit : relieved)) { break; } dropped++; rest -= each.bytes();
             shares.remove(each.share());
-            each.share().drop.accept(each.bytes());
-        }
+            each.share().drop.accept(each.bytes()); } onDropped.accept(dropped);
     }
 
     public final class Share {
@@ -96,7 +113,7 @@ public final class OutputBudget {
         }
 
         public long bytes() {
-            return untaken.get();
+            return Math.max(0, untaken.get());
         }
 
         public void enter() {
@@ -107,13 +124,21 @@ public final class OutputBudget {
             shares.remove(this);
         }
 
-        /// Adds waiting bytes. They are added here before they are added to the sum, so that a
+        /// Leaves, frees its bytes at once, and ignores later changes.
+public void close() {
+leave();
+var rest = untaken.getAndSet(CLOSED);
+ bytes.addAndGet(rest > CLOSED / 2 ? -rest : 0);
+}
+
+/// Adds waiting bytes. They are added here before they are added to the sum, so that a
         /// thread that finds the sum too large also finds the client responsible.
         public void waits(long more) {
-            if (untaken.getAndAdd(more) == 0) {
+            var before = untaken.getAndAdd(more);
+ if (before == 0) {
                 movedAt = nanos.getAsLong();
             }
-            if (bytes.addAndGet(more) > limit) {
+            if (before > CLOSED / 2 && bytes.addAndGet(more) > limit) {
                 relieve();
             }
         }
@@ -131,8 +156,7 @@ public final class OutputBudget {
         /// Removes bytes that no longer wait.
         public void taken(long less) {
             movedAt = nanos.getAsLong();
-            untaken.addAndGet(-less);
-            bytes.addAndGet(-less);
+            if (untaken.addAndGet(-less) > CLOSED / 2) { bytes.addAndGet(-less); }
         }
     }
 }

@@ -126,7 +126,8 @@ public final class DoorContext implements ScriptContext {
         users.password(options.password());
         deadlines = new Deadlines(options.sessionTimeout());
         runningScript = new RunningScript(options.scripts().timeout());
-        output = new OutputBudget(options.limits().output(), System::nanoTime);
+        var limit = options.limits().output();
+ output = new OutputBudget(limit, limit, System::nanoTime, _ -> {});
         input = new OutputBudget(options.limits().input());
         deleting = new Deleting(options.deleteWins());
         subscriptions = new Subscriptions(replica);
