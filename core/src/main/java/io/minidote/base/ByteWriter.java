@@ -118,6 +118,20 @@ public class ByteWriter {
         return Bytes.owning(toArray());
     }
 
+    public static Bytes joined(Bytes... all) {
+        var length = 0;
+        for (var each : all) {
+            length += each.length();
+        }
+        var joined = new byte[length];
+        var at = 0;
+        for (var each : all) {
+            each.copyTo(joined, at);
+            at += each.length();
+        }
+        return Bytes.owning(joined);
+    }
+
     /// The written bytes with others inserted at a position.
     public Bytes toBytes(int at, Bytes inserted) {
         if (large.isEmpty()) { // nearly always

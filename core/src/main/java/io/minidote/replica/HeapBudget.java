@@ -33,7 +33,8 @@ public record HeapBudget(long heap, LongSupplier used, Runnable collect) {
     /// The same for a whole request whose size is estimated before it begins. An eighth of the heap
     /// needs no measurement, so a program that embeds a node rarely sees a collection.
     ///
-/// @param taken the share of `needed` that the request has allocated already
-public long roomForRequest(long needed, long taken) {
-return Math.max(heap / 8, needed <= heap / 8 ? 0 : taken + room(needed - taken)); }
+    /// @param taken the share of `needed` that the request has allocated already
+    public long roomForRequest(long needed, long taken) {
+        return Math.max(heap / 8, needed <= heap / 8 ? 0 : taken + room(needed - taken));
+    }
 }

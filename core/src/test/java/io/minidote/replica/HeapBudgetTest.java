@@ -38,9 +38,9 @@ class HeapBudgetTest {
         assertThat(budget.roomForRequest(201, 0)).isEqualTo(budget.room(201)).isEqualTo(500);
     }
 
-@Test
-void memoryThatARequestHasTakenCountsOnce() {
-assertThat(budget.roomForRequest(700, 300)).isEqualTo(700);
-assertThat(collections).isZero();
-}
+    @Test
+    void memoryThatARequestHasTakenCountsOnce() {
+        assertThat(budget.roomForRequest(700, 300)).isEqualTo(700);
+        assertThat(collections).isZero();
+    }
 }

@@ -1,9 +1,9 @@
 package io.minidote.http;
 
-import io.minidote.doors.heap.OutputBudget;
 import io.minidote.clock.VectorClock;
 import io.minidote.codec.ClockText;
 import io.minidote.crdt.Key;
+import io.minidote.doors.heap.OutputBudget;
 import io.minidote.replica.ReplicaAccess;
 import io.minidote.replica.Response;
 import io.minidote.replica.WatchEvent;

@@ -1,8 +1,8 @@
 package io.minidote.http;
 
-import io.minidote.doors.heap.OutputBudget;
 import io.minidote.base.Bytes;
 import io.minidote.clock.VectorClock;
+import io.minidote.doors.heap.OutputBudget;
 import io.minidote.doors.users.Access;
 import io.minidote.doors.users.Access.KeyUse;
 import io.minidote.doors.users.UserData;

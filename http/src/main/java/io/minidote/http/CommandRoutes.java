@@ -1,6 +1,7 @@
 package io.minidote.http;
 
 import static io.minidote.replica.HeapBudget.ELEMENT;
+
 import io.minidote.base.Bytes;
 import io.minidote.base.Excerpt;
 import io.minidote.doors.redis.InnerClient;

@@ -1,11 +1,11 @@
 package io.minidote.http;
 
 import io.minidote.doors.heap.FreeHeap;
-import io.minidote.replica.HeapBudget;
 import io.minidote.doors.redis.RedisDoor;
 import io.minidote.doors.redis.statistics.DoorStatistics;
 import io.minidote.doors.users.Users;
 import io.minidote.node.Node;
+import io.minidote.replica.HeapBudget;
 import io.minidote.replica.ReplicaAccess;
 import java.time.Instant;
 import java.util.Map;
@@ -37,8 +37,9 @@ public interface HttpBackend {
     }
 
     /// See [HeapBudget#roomForRequest].
- default long roomForRequest(long needed, long taken) {
- return FreeHeap.BUDGET.roomForRequest(needed, taken); }
+    default long roomForRequest(long needed, long taken) {
+        return FreeHeap.BUDGET.roomForRequest(needed, taken);
+    }
 
     /// A node without a Redis door, as in a program that embeds it.
     static HttpBackend of(Node node) {

@@ -1,8 +1,6 @@
 package io.minidote.http;
 
 import io.minidote.doors.heap.OutputBudget;
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
 import io.minidote.doors.redis.TlsGate;
 import io.minidote.doors.sockets.Transport;
 import io.minidote.node.Node;
@@ -15,6 +13,8 @@ import java.net.InetSocketAddress;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// A port for HTTP.
 ///
@@ -23,7 +23,7 @@ public final class HttpDoor implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(HttpDoor.class);
 
-private static final int THREADS = 2;
+    private static final int THREADS = 2;
     private static final int BACKLOG = 511;
 
     private final HttpDoorOptions options;
@@ -41,8 +41,8 @@ private static final int THREADS = 2;
         this.options = options;
         input = new InputBudget(options.limits().input());
         var limit = options.limits().output();
- // A quarter becomes free at a time, so that clients are disconnected rarely.
- output = new OutputBudget(limit, limit / 4 * 3, System::nanoTime, this::disconnected);
+        // A quarter becomes free at a time, so that clients are disconnected rarely.
+        output = new OutputBudget(limit, limit / 4 * 3, System::nanoTime, this::disconnected);
         memory =
                 new RequestMemory(
                         backend::roomForRequest,
@@ -120,12 +120,15 @@ private static final int THREADS = 2;
     }
 
     private void disconnected(int clients) {
-statistics.closedForOutput.add(clients);
-LOG.warn("disconnected {} HTTP clients that did not take their output: that of all clients"
- + " was more than limit.http-output, {} bytes", clients, options.limits().output());
-}
+        statistics.closedForOutput.add(clients);
+        LOG.warn(
+                "disconnected {} HTTP clients that did not take their output: that of all clients"
+                        + " was more than limit.http-output, {} bytes",
+                clients,
+                options.limits().output());
+    }
 
-RequestMemory memory() {
+    RequestMemory memory() {
         return memory;
     }
 

@@ -93,10 +93,6 @@ public record HttpDoorOptions(
                 version);
     }
 
-    public HttpDoorOptions withOrigins(List<String> some) {
-        return with(some, consoles, limits, tls, sessionTimeout);
-    }
-
     public HttpDoorOptions withConsoles(List<String> some) {
         return with(origins, some, limits, tls, sessionTimeout);
     }
@@ -107,10 +103,6 @@ public record HttpDoorOptions(
 
     public HttpDoorOptions withTls(Optional<DoorTls> other) {
         return with(origins, consoles, limits, other, sessionTimeout);
-    }
-
-    public HttpDoorOptions withSessionTimeout(Duration timeout) {
-        return with(origins, consoles, limits, tls, timeout);
     }
 
     private HttpDoorOptions with(

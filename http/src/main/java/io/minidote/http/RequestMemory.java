@@ -9,8 +9,8 @@ import java.util.function.LongBinaryOperator;
 /// memory before it allocates it.
 ///
 /// Small requests share a pool. A request that does not fit into the pool waits for its turn as the
-/// only large one, and may then take all the room in the heap. The large request never waits
-/// for memory, so requests cannot block each other.
+/// only large one, and may then take all the room in the heap. The large request never waits for
+/// memory, so requests cannot block each other.
 final class RequestMemory {
 
     /// Every request may take this much without a check.
@@ -103,14 +103,15 @@ final class RequestMemory {
                 awaitTurn();
             }
             var most = room.applyAsLong(taken, taken - bytes);
- // Earlier announcements may not be allocated yet, so it asks again halfway.
- granted = Math.min(most, (taken + most) / 2);
- if (taken > most) {
+            // Earlier announcements may not be allocated yet, so it asks again halfway.
+            granted = Math.min(most, (taken + most) / 2);
+            if (taken > most) {
                 throw new Problem(
                                 otherwise,
                                 "the request needs at least %d bytes of heap, and %d are free for it:"
                                         + " divide it, or raise -Xmx",
-                                taken, most)
+                                taken,
+                                most)
                         .with("limit", "heap");
             }
         }

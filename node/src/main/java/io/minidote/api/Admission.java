@@ -1,18 +1,21 @@
 package io.minidote.api;
 
-import io.minidote.replica.HeapBudget;
 import io.minidote.replica.Change;
 import io.minidote.replica.ChangeSize;
+import io.minidote.replica.HeapBudget;
 import io.minidote.replica.Intent;
 import io.minidote.replica.ValueLimit;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.LongSupplier;
 
 /// Refuses changes that exceed `limit.value` or would fill the heap, before the writer gets them.
 record Admission(ValueLimit limit) {
 
-private static final HeapBudget BUDGET = new HeapBudget(Runtime.getRuntime().maxMemory(), () -> Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory(), System::gc);
+    private static final HeapBudget BUDGET =
+            new HeapBudget(
+                    Runtime.getRuntime().maxMemory(),
+                    () -> Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory(),
+                    System::gc);
 
     /// The intent that makes all changes or none.
     Intent intent(List<Change<?, ?, ?>> changes) {
@@ -26,9 +29,10 @@ private static final HeapBudget BUDGET = new HeapBudget(Runtime.getRuntime().max
     /// @param besides the heap that a transaction needs in addition: half of it is taken already
     Optional<String> refusal(ChangeSize size, long besides) {
         var tooLong = limit.refusal(size.longest());
- var needed = size.heap() + besides;
- var free = BUDGET.roomForRequest(needed, besides / 2);
- return tooLong.isPresent() || needed <= free ? tooLong
+        var needed = size.heap() + besides;
+        var free = BUDGET.roomForRequest(needed, besides / 2);
+        return tooLong.isPresent() || needed <= free
+                ? tooLong
                 : Optional.of(
                         "the changes need about %d bytes of heap, and %d are free for them: make them in several transactions, or raise -Xmx"
                                 .formatted(needed, free));

@@ -66,9 +66,7 @@ public final class Minidote extends Database implements AutoCloseable {
         this.node = node;
         slots = new SlotCheck(node.shards());
         timeout = node.configuration().get(Setting.SESSION_TIMEOUT);
-        admission =
-                new Admission(
-                        new ValueLimit(node.configuration().get(Setting.LIMIT_VALUE)));
+        admission = new Admission(new ValueLimit(node.configuration().get(Setting.LIMIT_VALUE)));
     }
 
     /// Opens a node and begins to run; [#awaitServing] waits until it serves. A node without peers

@@ -1,14 +1,19 @@
 package io.minidote.doors.heap;
 
 import io.minidote.replica.HeapBudget;
-/// Asks the [HeapBudget] before a large step of a request. Each method throws [HeapFull] if there is
-/// no room. Small steps always have room, and cost one comparison.
+
+/// Asks the [HeapBudget] before a large step of a request. Each method throws [HeapFull] if there
+/// is no room. Small steps always have room, and cost one comparison.
 public final class FreeHeap {
 
     /// The size from which a step is checked.
     static final int LARGE = 1 << 20;
 
-    public static final HeapBudget BUDGET = new HeapBudget(Runtime.getRuntime().maxMemory(), () -> Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory(), System::gc);
+    public static final HeapBudget BUDGET =
+            new HeapBudget(
+                    Runtime.getRuntime().maxMemory(),
+                    () -> Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory(),
+                    System::gc);
 
     /// A growing collection is checked at each multiple of this size.
     private static final int STRIDE = 1 << 14;
@@ -48,5 +53,4 @@ public final class FreeHeap {
     public static void toContinue(long taken) {
         require(Math.min(taken, 3 * BUDGET.reserve()));
     }
-
 }

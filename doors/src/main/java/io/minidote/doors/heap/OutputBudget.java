@@ -1,10 +1,10 @@
 package io.minidote.doors.heap;
 
-import java.util.function.IntConsumer;
 import java.util.Comparator;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntConsumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
@@ -17,15 +17,15 @@ public final class OutputBudget {
     private static final long PAUSE_NANOS = 100_000_000;
 
     /// Maximum time of [#awaitRoom].
-private static final int PATIENCE_MILLIS = 1_000;
+    private static final int PATIENCE_MILLIS = 1_000;
 
-/// The bytes of a closed share, which stay negative whatever is added.
-private static final long CLOSED = Long.MIN_VALUE / 2;
+    /// The bytes of a closed share, which stay negative whatever is added.
+    private static final long CLOSED = Long.MIN_VALUE / 2;
 
-private final long limit;
-private final long relieved;
-private final LongSupplier nanos;
-private final IntConsumer onDropped;
+    private final long limit;
+    private final long relieved;
+    private final LongSupplier nanos;
+    private final IntConsumer onDropped;
     private final Set<Share> shares = ConcurrentHashMap.newKeySet();
 
     /// The sum of all shares. Includes dropped and closed clients until their bytes are freed.
@@ -37,9 +37,12 @@ private final IntConsumer onDropped;
     }
 
     /// @param relieved the bytes that may remain when clients have to be dropped
-/// @param nanos the present time, to measure for how long a client has taken nothing
+    /// @param nanos the present time, to measure for how long a client has taken nothing
     /// @param onDropped gets the number of clients that were dropped together
-public OutputBudget(long limit, long relieved, LongSupplier nanos, IntConsumer onDropped) { this.limit = limit; this.relieved = relieved; this.onDropped = onDropped;
+    public OutputBudget(long limit, long relieved, LongSupplier nanos, IntConsumer onDropped) {
+        this.limit = limit;
+        this.relieved = relieved;
+        this.onDropped = onDropped;
         this.nanos = nanos;
     }
 
@@ -55,13 +58,13 @@ public OutputBudget(long limit, long relieved, LongSupplier nanos, IntConsumer o
     }
 
     /// Waits until the bytes of dropped clients are freed, if the limit is exceeded.
-public void awaitRoom() throws InterruptedException {
-for (var waited = 0; isOver() && waited < PATIENCE_MILLIS; waited++) {
-Thread.sleep(1);
-}
-}
+    public void awaitRoom() throws InterruptedException {
+        for (var waited = 0; isOver() && waited < PATIENCE_MILLIS; waited++) {
+            Thread.sleep(1);
+        }
+    }
 
-/// The waiting bytes of one client, which count from [Share#enter] on.
+    /// The waiting bytes of one client, which count from [Share#enter] on.
     ///
     /// @param drop closes the client, and receives the number of its bytes; called on any thread
     public Share share(LongConsumer drop) {
@@ -85,18 +88,24 @@ Thread.sleep(1);
                         .toList();
         var rest = all.stream().mapToLong(Untaken::bytes).sum();
         if (rest <= limit) {
- return; // clients were dropped before, and their bytes are not freed yet
-}
- var little = rest / all.size() / 2;
- var dropped = 0;
+            return; // clients were dropped before, and their bytes are not freed yet
+        }
+        var little = rest / all.size() / 2;
+        var dropped = 0;
         var order =
                 Comparator.<Untaken, Boolean>comparing(each -> each.bytes() < little)
                         .thenComparing(Comparator.comparingLong(Untaken::pauses).reversed())
                         .thenComparing(Comparator.comparingLong(Untaken::bytes).reversed());
         for (var each : all.stream().sorted(order).toList()) {
-            if (rest <= (each.bytes() < little ? limit : relieved)) { break; } dropped++; rest -= each.bytes();
+            if (rest <= (each.bytes() < little ? limit : relieved)) {
+                break;
+            }
+            dropped++;
+            rest -= each.bytes();
             shares.remove(each.share());
-            each.share().drop.accept(each.bytes()); } onDropped.accept(dropped);
+            each.share().drop.accept(each.bytes());
+        }
+        onDropped.accept(dropped);
     }
 
     public final class Share {
@@ -125,17 +134,17 @@ Thread.sleep(1);
         }
 
         /// Leaves, frees its bytes at once, and ignores later changes.
-public void close() {
-leave();
-var rest = untaken.getAndSet(CLOSED);
- bytes.addAndGet(rest > CLOSED / 2 ? -rest : 0);
-}
+        public void close() {
+            leave();
+            var rest = untaken.getAndSet(CLOSED);
+            bytes.addAndGet(rest > CLOSED / 2 ? -rest : 0);
+        }
 
-/// Adds waiting bytes. They are added here before they are added to the sum, so that a
+        /// Adds waiting bytes. They are added here before they are added to the sum, so that a
         /// thread that finds the sum too large also finds the client responsible.
         public void waits(long more) {
             var before = untaken.getAndAdd(more);
- if (before == 0) {
+            if (before == 0) {
                 movedAt = nanos.getAsLong();
             }
             if (before > CLOSED / 2 && bytes.addAndGet(more) > limit) {
@@ -156,7 +165,9 @@ var rest = untaken.getAndSet(CLOSED);
         /// Removes bytes that no longer wait.
         public void taken(long less) {
             movedAt = nanos.getAsLong();
-            if (untaken.addAndGet(-less) > CLOSED / 2) { bytes.addAndGet(-less); }
+            if (untaken.addAndGet(-less) > CLOSED / 2) {
+                bytes.addAndGet(-less);
+            }
         }
     }
 }

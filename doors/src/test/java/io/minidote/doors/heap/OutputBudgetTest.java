@@ -59,29 +59,29 @@ class OutputBudgetTest {
         assertThat(other.bytes()).isEqualTo(50);
     }
 
-@Test
-void aClosedShareCountsNothing() {
-var closed = client("closed");
-client("open").waits(10);
-closed.waits(40);
-closed.close();
-closed.waits(500);
-closed.taken(40);
-closed.close();
-assertThat(output.bytes()).isEqualTo(10);
-assertThat(closed.bytes()).isZero();
-assertThat(dropped).isEmpty();
-}
+    @Test
+    void aClosedShareCountsNothing() {
+        var closed = client("closed");
+        client("open").waits(10);
+        closed.waits(40);
+        closed.close();
+        closed.waits(500);
+        closed.taken(40);
+        closed.close();
+        assertThat(output.bytes()).isEqualTo(10);
+        assertThat(closed.bytes()).isZero();
+        assertThat(dropped).isEmpty();
+    }
 
-@Test
-void moreThanTheExcessCanBeFreedAtATime() {
-var together = new ArrayList<Integer>();
-var budget = new OutputBudget(100, 75, () -> nanos, together::add);
-for (var i = 0; i < 6; i++) {
-var share = budget.share(_ -> {});
-share.enter();
-share.waits(20);
-}
-assertThat(together).containsExactly(3);
-}
+    @Test
+    void moreThanTheExcessCanBeFreedAtATime() {
+        var together = new ArrayList<Integer>();
+        var budget = new OutputBudget(100, 75, () -> nanos, together::add);
+        for (var i = 0; i < 6; i++) {
+            var share = budget.share(_ -> {});
+            share.enter();
+            share.waits(20);
+        }
+        assertThat(together).containsExactly(3);
+    }
 }

@@ -10,9 +10,7 @@ import io.minidote.codec.ClockText;
 import io.minidote.doors.redis.options.Admin;
 import io.minidote.doors.redis.options.NodeInfo;
 import io.minidote.doors.redis.options.RedisDoorOptions;
-import io.minidote.doors.redis.protocol.Limits;
 import java.io.IOException;
-import java.time.Duration;
 import org.junit.jupiter.api.Timeout;
 
 /// A door with one replica behind it, and helpers that several tests share.
@@ -22,15 +20,7 @@ abstract class OneDoor {
     /// One event loop: once a later request of another connection is answered, all that was sent
     /// before it has been read.
     static final RedisDoorOptions OPTIONS =
-            new RedisDoorOptions(
-                    "127.0.0.1",
-                    0,
-                    1,
-                    Duration.ofSeconds(5),
-                    Duration.ofSeconds(5),
-                    Limits.DEFAULT,
-                    "0.1.0",
-                    () -> 0);
+            RedisDoorOptions.at(0).withThreads(1).withChance(() -> 0);
 
     static RedisDoor open(Replicas.Node node) throws IOException {
         return open(OPTIONS, node);

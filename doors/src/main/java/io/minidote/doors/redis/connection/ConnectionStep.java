@@ -26,6 +26,11 @@ public record ConnectionStep(
         Optional<Once> once)
         implements Command.Step {
 
+    @FunctionalInterface
+    public interface Ending {
+        void run(ClientTransaction transaction, Request request, Optional<StoredReply> reply);
+    }
+
     /// Runs a step under a request id.
     @FunctionalInterface
     public interface Once {
@@ -41,6 +46,25 @@ public record ConnectionStep(
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty());
+    }
+
+    /// A step that runs at once, and replies in its turn.
+    public static ConnectionStep replying(ConnectionGroup.Talking talking) {
+        return of((connection, request) ->
+                connection.replyQueue().reply(talking.answer(connection, request)));
+    }
+
+    /// A step of MULTI or of an interactive transaction, which replies by itself.
+    public static ConnectionStep inTransaction(BiConsumer<ClientTransaction, Request> handler) {
+        return of((connection, request) -> handler.accept(connection.transaction(), request));
+    }
+
+    /// A step that ends a transaction, perhaps under a request id.
+    public static ConnectionStep ending(Ending end) {
+        return inTransaction((open, request) -> end.run(open, request, Optional.empty()))
+                .withData()
+                .once((connection, request, reply) ->
+                        end.run(connection.transaction(), request, Optional.of(reply)));
     }
 
     /// A step that waits for another member, a client, an operator or time.

@@ -85,10 +85,8 @@ public final class ClientCommands {
                             "client|reply ON|OFF|SKIP",
                             Manner.ORDERS,
                             "Switches replies on, off, or off for the next request.",
-                            ConnectionStep.of((connection, request) ->
-                                    connection
-                                            .replyQueue()
-                                            .reply(connection.replyMode().choose(request)))),
+                            ConnectionStep.replying((connection, request) ->
+                                    connection.replyMode().choose(request))),
                     CLIENT.flow(
                             "client|unblock client-id [TIMEOUT|ERROR]",
                             Manner.ADMINISTERS,

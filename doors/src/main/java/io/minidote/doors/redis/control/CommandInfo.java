@@ -12,13 +12,13 @@ import io.minidote.doors.redis.connection.ConnectionGroup;
 import io.minidote.doors.redis.data.AnyTypeCommands;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.protocol.Glob;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// The commands about commands: what the table says.
@@ -53,25 +53,11 @@ public final class CommandInfo {
                     SERVER.talk(
                             "command|getkeys command [argument …]",
                             "Returns the keys of a request.",
-                            (_, request) -> keys(request, (_, key, _) -> new Answer.Bulk(key))),
+                            (_, request) -> keys(request, false)),
                     SERVER.talk(
                             "command|getkeysandflags command [argument …]",
                             "Returns the keys of a request and their use.",
-                            (_, request) ->
-                                    keys(
-                                            request,
-                                            (command, key, place) ->
-                                                    new Answer.Many(
-                                                            List.of(
-                                                                    new Answer.Bulk(key),
-                                                                    Answer.statuses(
-                                                                            command.keys()
-                                                                                    .accessTo(
-                                                                                            request
-                                                                                                    .from(
-                                                                                                            2),
-                                                                                            place)
-                                                                                    .flags()))))),
+                            (_, request) -> keys(request, true)),
                     SERVER.help("command"),
                     new ConnectionGroup(CommandGroup.MINIDOTE)
                             .talk(
@@ -165,11 +151,7 @@ public final class CommandInfo {
         return Answer.pairs(docs);
     }
 
-    private interface Naming {
-        Answer answer(Command command, Bytes key, int place);
-    }
-
-    private static Answer keys(Request request, Naming naming) {
+    private static Answer keys(Request request, boolean withFlags) {
         var words = request.from(2);
         var found = request.door().commands().asked(request.behind(2)).filter(Command::isThere);
         // A container with another word behind it is a subcommand that does not exist.
@@ -184,17 +166,26 @@ public final class CommandInfo {
         if (!command.takes(words.size())) {
             return Answer.error("Invalid number of arguments specified for command");
         }
-        return command.keys()
-                .in(words)
-                .<Answer>map(keys ->
-                        new Answer.Many(
-                                IntStream.range(0, keys.size())
-                                        .mapToObj(i -> naming.answer(command, keys.get(i), i))
-                                        .toList()))
-                .orElse(
-                        command.flags().contains("no_mandatory_keys")
-                                ? Answer.NOTHING
-                                : Answer.error("Invalid arguments specified for command"));
+        var keys = command.keys().in(words);
+        if (keys.isEmpty()) {
+            return command.flags().contains("no_mandatory_keys")
+                    ? Answer.NOTHING
+                    : Answer.error("Invalid arguments specified for command");
+        }
+        var all = new ArrayList<Answer>();
+        for (var key : Answer.bytes(keys.get())) {
+            all.add(
+                    withFlags
+                            ? new Answer.Many(
+                                    List.of(
+                                            key,
+                                            Answer.statuses(
+                                                    command.keys()
+                                                            .accessTo(words, all.size())
+                                                            .flags())))
+                            : key);
+        }
+        return new Answer.Many(all);
     }
 
     private static Answer help(Connection connection, Request request) {

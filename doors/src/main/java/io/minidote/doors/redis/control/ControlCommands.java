@@ -13,6 +13,8 @@ import io.minidote.doors.redis.command.Keys;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.command.Trait;
 import io.minidote.doors.redis.connection.BlockingRequests;
+import io.minidote.doors.redis.connection.ClientTransaction;
+import io.minidote.doors.redis.connection.Connection;
 import io.minidote.doors.redis.connection.ConnectionGroup;
 import io.minidote.doors.redis.connection.ConnectionStep;
 import io.minidote.doors.redis.protocol.Answer;
@@ -20,7 +22,6 @@ import io.minidote.doors.users.Access.KeyUse;
 import io.minidote.shard.Slots;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /// The commands about the order of requests itself, which only their `Connection` can carry out.
 public final class ControlCommands {
@@ -35,10 +36,8 @@ public final class ControlCommands {
                             "multi",
                             Manner.ORDERS,
                             "Begins an atomic transaction.",
-                            ConnectionStep.of((connection, _) ->
-                                            connection
-                                                    .replyQueue()
-                                                    .reply(connection.transaction().begin()))
+                            ConnectionStep.replying(
+                                            (connection, _) -> connection.transaction().begin())
                                     .anywhere(),
                             Trait.KEEPS_CACHING),
                     TRANSACTIONS.flow(
@@ -46,26 +45,16 @@ public final class ControlCommands {
                             Manner.EXECUTES,
                             "Runs all commands since MULTI as one transaction. A command that fails "
                                     + "returns its error, the others run.",
-                            ConnectionStep.of((connection, request) ->
-                                            connection
-                                                    .transaction()
-                                                    .execute(request, Optional.empty()))
+                            ConnectionStep.ending(ClientTransaction::execute)
                                     .anywhere()
-                                    .withData()
-                                    .writing(connection -> connection.transaction().changes())
-                                    .once((connection, request, reply) ->
-                                            connection
-                                                    .transaction()
-                                                    .execute(request, Optional.of(reply))),
+                                    .writing(connection -> connection.transaction().changes()),
                             Trait.RUNS_TRANSACTION),
                     TRANSACTIONS.flow(
                             "discard",
                             Manner.ORDERS,
                             "Discards the commands since MULTI, and the watched keys.",
-                            ConnectionStep.of((connection, _) ->
-                                            connection
-                                                    .replyQueue()
-                                                    .reply(connection.transaction().discard()))
+                            ConnectionStep.replying(
+                                            (connection, _) -> connection.transaction().discard())
                                     .anywhere(),
                             Trait.DISCARDS_TRANSACTION),
                     TRANSACTIONS.flow(
@@ -76,8 +65,7 @@ public final class ControlCommands {
                                     + "then.",
                             "changes that are visible at this replica count, local or remote; "
                                     + "concurrent ones elsewhere do not",
-                            ConnectionStep.of((connection, request) ->
-                                            connection.transaction().watch(request))
+                            ConnectionStep.inTransaction(ClientTransaction::watch)
                                     .anywhere()
                                     .withData()),
                     TRANSACTIONS.talk(
@@ -103,14 +91,7 @@ public final class ControlCommands {
                             "reset",
                             Manner.GREETS,
                             "Resets the connection: queued commands, watched keys and options.",
-                            ConnectionStep.of(
-                                            (connection, _) -> {
-                                                connection.reset();
-                                                connection
-                                                        .replyQueue()
-                                                        .reply(new Answer.Status("RESET"));
-                                            })
-                                    .anywhere(),
+                            ConnectionStep.replying(ControlCommands::reset).anywhere(),
                             Trait.FOR_SUBSCRIBERS),
                     CONNECTION.flow(
                             "quit [argument …]",
@@ -128,14 +109,7 @@ public final class ControlCommands {
                             Manner.READS_AT_ONCE,
                             "Returns the clock of everything this connection has seen and done, for "
                                     + "use at another replica. NODE includes all other connections to this node.",
-                            ConnectionStep.of((connection, request) ->
-                                            connection
-                                                    .replyQueue()
-                                                    .replyInTurn(() ->
-                                                            connection.session().clock(request)))
-                                    .withData()
-                                    .queued((connection, request) ->
-                                            connection.session().clock(request))),
+                            clock((connection, request) -> connection.session().clock(request))),
                     MINIDOTE.flow(
                             "minidote.after clock|NOW [timeout-ms]",
                             Manner.READS,
@@ -149,9 +123,7 @@ public final class ControlCommands {
                             "Begins an interactive transaction: until MINIDOTE.COMMIT all data "
                                     + "commands are answered at once, from one view and the transaction's own "
                                     + "changes. The view covers the clock, if one is given.",
-                            ConnectionStep.of((connection, request) ->
-                                            connection.transaction().open(request))
-                                    .withData()),
+                            ConnectionStep.inTransaction(ClientTransaction::open).withData()),
                     MINIDOTE.flow(
                             "minidote.commit [UNCHANGED]",
                             Manner.ADDS,
@@ -159,27 +131,15 @@ public final class ControlCommands {
                                     + "it has read is still the same.",
                             "later changes by others are concurrent and merge as each command says; "
                                     + "UNCHANGED checks this replica only",
-                            ConnectionStep.of((connection, request) ->
-                                            connection
-                                                    .transaction()
-                                                    .commit(request, Optional.empty()))
-                                    .withData()
-                                    .writing()
-                                    .once((connection, request, reply) ->
-                                            connection
-                                                    .transaction()
-                                                    .commit(request, Optional.of(reply)))),
+                            ConnectionStep.ending(ClientTransaction::commit).writing()),
                     MINIDOTE.flow(
                             "minidote.abort",
                             Manner.READS_AT_ONCE,
                             "Discards the interactive transaction.",
-                            ConnectionStep.of((connection, _) ->
-                                    connection
-                                            .replyQueue()
-                                            .reply(
-                                                    connection.transaction().leave()
-                                                            ? Answer.OK
-                                                            : Errors.NOT_BEGUN))),
+                            ConnectionStep.replying((connection, _) ->
+                                    connection.transaction().leave()
+                                            ? Answer.OK
+                                            : Errors.NOT_BEGUN)),
                     MINIDOTE.flow(
                             "minidote.once request-id command [argument …]",
                             Manner.ADDS,
@@ -266,5 +226,17 @@ public final class ControlCommands {
                 .filter(use -> !use.isPrefix())
                 .mapToInt(use -> Slots.of(use.key()))
                 .reduce(Slots.NONE, Slots::common);
+    }
+
+    private static Answer reset(Connection connection, Request request) {
+        connection.reset();
+        return new Answer.Status("RESET");
+    }
+
+    private static ConnectionStep clock(ConnectionGroup.Talking tell) {
+        return ConnectionStep.of((connection, request) ->
+                        connection.replyQueue().replyInTurn(() -> tell.answer(connection, request)))
+                .withData()
+                .queued(tell);
     }
 }

@@ -81,27 +81,12 @@ public final class DiagnosticCommands {
                             "latency|history event",
                             Manner.ADMINISTERS,
                             "Returns the latest events of a kind: command, or fast-command.",
-                            (connection, request) ->
-                                    history(
-                                            connection
-                                                    .door()
-                                                    .commandStats()
-                                                    .latency()
-                                                    .history(request.word(2).text()))),
+                            DiagnosticCommands::history),
                     SERVER.talk(
                             "latency|reset [event …]",
                             Manner.ADMINISTERS,
                             "Deletes the entries.",
-                            (connection, request) ->
-                                    Answer.number(
-                                            connection
-                                                    .door()
-                                                    .commandStats()
-                                                    .latency()
-                                                    .reset(
-                                                            request.from(2).stream()
-                                                                    .map(Bytes::text)
-                                                                    .toList()))),
+                            DiagnosticCommands::resetLatency),
                     SERVER.talk(
                             "latency|histogram [command …]",
                             Manner.ADMINISTERS,
@@ -232,7 +217,8 @@ public final class DiagnosticCommands {
                         .toList());
     }
 
-    private static Answer history(List<Latency.Spike> spikes) {
+    private static Answer history(Connection connection, Request request) {
+        var spikes = connection.door().commandStats().latency().history(request.word(2).text());
         return new Answer.Many(
                 spikes.stream()
                         .<Answer>map(spike ->
@@ -345,5 +331,10 @@ public final class DiagnosticCommands {
                                 memory.get("maxmemory"),
                                 ServerInfo.usedMemory())
                 : "The Java machine has %d bytes in use.\n".formatted(ServerInfo.usedMemory());
+    }
+
+    private static Answer resetLatency(Connection connection, Request request) {
+        var events = request.from(2).stream().map(Bytes::text).toList();
+        return Answer.number(connection.door().commandStats().latency().reset(events));
     }
 }

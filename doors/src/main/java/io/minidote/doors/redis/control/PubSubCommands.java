@@ -14,6 +14,7 @@ import io.minidote.doors.redis.connection.ConnectionStep;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.protocol.Glob;
 import io.minidote.doors.redis.pubsub.ClientSubscriptions;
+import io.minidote.doors.redis.pubsub.ClientSubscriptions.Kind;
 import io.minidote.doors.redis.pubsub.Subscriptions;
 import io.minidote.doors.redis.pubsub.Subscriptions.Where;
 import io.minidote.doors.users.Access.ChannelUse;
@@ -49,27 +50,27 @@ public final class PubSubCommands {
                             "subscribe channel …",
                             Manner.SUBSCRIBES,
                             "Subscribes to channels.",
-                            hearing(ClientSubscriptions::subscribeChannels),
+                            subscribing(Kind.CHANNELS),
                             Trait.FOR_SUBSCRIBERS,
                             channels(false)),
                     PUBSUB.flow(
                             "psubscribe pattern …",
                             Manner.SUBSCRIBES,
                             "Subscribes to channels whose names match patterns.",
-                            hearing(ClientSubscriptions::subscribePatterns),
+                            subscribing(Kind.PATTERNS),
                             Trait.FOR_SUBSCRIBERS,
                             channels(true)),
                     PUBSUB.flow(
                             "unsubscribe [channel …]",
                             Manner.SUBSCRIBES,
                             "Unsubscribes from channels, or from all.",
-                            hearing(ClientSubscriptions::unsubscribeChannels),
+                            unsubscribing(Kind.CHANNELS),
                             Trait.FOR_SUBSCRIBERS),
                     PUBSUB.flow(
                             "punsubscribe [pattern …]",
                             Manner.SUBSCRIBES,
                             "Unsubscribes from patterns, or from all.",
-                            hearing(ClientSubscriptions::unsubscribePatterns),
+                            unsubscribing(Kind.PATTERNS),
                             Trait.FOR_SUBSCRIBERS),
                     PUBSUB.write(
                             "spublish shardchannel message",
@@ -86,7 +87,7 @@ public final class PubSubCommands {
                             "ssubscribe shardchannel …",
                             Manner.SUBSCRIBES,
                             "Subscribes to the messages of SPUBLISH.",
-                            hearing(ClientSubscriptions::subscribeShards),
+                            subscribing(Kind.SHARDS),
                             Trait.FOR_SUBSCRIBERS,
                             channels(false),
                             new Fact.Slot(Keys.ALL::slot)),
@@ -94,7 +95,7 @@ public final class PubSubCommands {
                             "sunsubscribe [shardchannel …]",
                             Manner.SUBSCRIBES,
                             "Ends these subscriptions, or all.",
-                            hearing(ClientSubscriptions::unsubscribeShards),
+                            unsubscribing(Kind.SHARDS),
                             Trait.FOR_SUBSCRIBERS,
                             new Fact.Slot(Keys.ALL::slot)),
                     PUBSUB.container("pubsub", "Shows subscriptions at all reachable replicas."),
@@ -103,12 +104,7 @@ public final class PubSubCommands {
                             Manner.LOOKS_AT_SUBSCRIPTIONS,
                             "Returns the channels that have subscribers.",
                             (connection, request) ->
-                                    channels(
-                                            request,
-                                            connection
-                                                    .door()
-                                                    .subscriptions()
-                                                    .channels(Where.EVERYWHERE))),
+                                    channels(request, all(connection).channels(Where.EVERYWHERE))),
                     PUBSUB.talk(
                             "pubsub|numsub [channel …]",
                             Manner.LOOKS_AT_SUBSCRIPTIONS,
@@ -119,17 +115,12 @@ public final class PubSubCommands {
                             Manner.LOOKS_AT_SUBSCRIPTIONS,
                             "Returns the number of subscribed patterns.",
                             (connection, _) ->
-                                    Answer.number(
-                                            connection
-                                                    .door()
-                                                    .subscriptions()
-                                                    .patterns(Where.EVERYWHERE))),
+                                    Answer.number(all(connection).patterns(Where.EVERYWHERE))),
                     PUBSUB.talk(
                             "pubsub|shardchannels [pattern]",
                             Manner.LOOKS_AT_SUBSCRIPTIONS,
                             "Returns the SSUBSCRIBE channels that have subscribers.",
-                            (connection, request) ->
-                                    channels(request, connection.door().subscriptions().shards())),
+                            (connection, request) -> channels(request, all(connection).shards())),
                     PUBSUB.talk(
                             "pubsub|shardnumsub [channel …]",
                             Manner.LOOKS_AT_SUBSCRIPTIONS,
@@ -138,14 +129,20 @@ public final class PubSubCommands {
                                     numbers(
                                             request.from(2),
                                             channel ->
-                                                    connection
-                                                            .door()
-                                                            .subscriptions()
+                                                    all(connection)
                                                             .subscribers(
                                                                     Subscriptions.shard(channel)))),
                     PUBSUB.help("pubsub"));
 
     private PubSubCommands() {}
+
+    private static ConnectionStep subscribing(Kind kind) {
+        return hearing((own, request) -> own.subscribe(kind, request));
+    }
+
+    private static ConnectionStep unsubscribing(Kind kind) {
+        return hearing((own, request) -> own.unsubscribe(kind, request));
+    }
 
     private static ConnectionStep hearing(BiFunction<ClientSubscriptions, Request, Answer> change) {
         return ConnectionStep.alone(
@@ -179,7 +176,7 @@ public final class PubSubCommands {
     }
 
     private static Answer subscribers(Connection connection, Request request) {
-        var subscriptions = connection.door().subscriptions();
+        var subscriptions = all(connection);
         return numbers(request.from(2), subscriptions::subscribers);
     }
 
@@ -199,5 +196,9 @@ public final class PubSubCommands {
     private static Fact channels(boolean arePatterns) {
         return new Fact.Channels(words ->
                 words.stream().skip(1).map(word -> new ChannelUse(word, arePatterns)).toList());
+    }
+
+    private static Subscriptions all(Connection connection) {
+        return connection.door().subscriptions();
     }
 }

@@ -1,12 +1,9 @@
 package io.minidote.doors.redis.data;
 
 import static io.minidote.doors.redis.command.CommandGroup.LIST;
+import static io.minidote.doors.redis.data.Pops.FIRST;
 
 import io.minidote.base.Bytes;
-import io.minidote.crdt.Key;
-import io.minidote.crdt.Sequence;
-import io.minidote.crdt.Sequence.Effect;
-import io.minidote.crdt.Sequence.Operation;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Command.Manner;
 import io.minidote.doors.redis.command.Errors;
@@ -35,7 +32,7 @@ public final class BlockingPops {
                             "LPOP on the first list that has elements; otherwise waits up to the "
                                     + "timeout, 0: for ever.",
                             Lists.POPS + WAITS,
-                            (writing, request) -> pop(writing, request, End.LEFT),
+                            (writing, request) -> FIRST.awaitOne(writing, request, End.LEFT),
                             Blocking.LAST,
                             KeyEvent.named("lpop")),
                     LIST.write(
@@ -44,7 +41,7 @@ public final class BlockingPops {
                             Keys.ALL_BUT_LAST.as(KeyAccess.TAKEN_FROM),
                             "RPOP on the first list that has elements; otherwise waits.",
                             Lists.POPS + WAITS,
-                            (writing, request) -> pop(writing, request, End.RIGHT),
+                            (writing, request) -> FIRST.awaitOne(writing, request, End.RIGHT),
                             Blocking.LAST,
                             KeyEvent.named("rpop")),
                     LIST.write(
@@ -53,9 +50,9 @@ public final class BlockingPops {
                             Keys.counted(2).as(KeyAccess.TAKEN_FROM),
                             "LMPOP; waits if all lists are empty.",
                             Lists.POPS + WAITS,
-                            BlockingPops::popFirst,
+                            FIRST::awaitSeveral,
                             Blocking.FIRST,
-                            Pops.event("LEFT", "lpop", "rpop")),
+                            FIRST.event()),
                     LIST.write(
                             "blmove source destination LEFT|RIGHT LEFT|RIGHT timeout",
                             Manner.WAITS_AND_ADDS,
@@ -77,40 +74,6 @@ public final class BlockingPops {
                             Pops.ROTATED));
 
     private BlockingPops() {}
-
-    private static Answer pop(Writing writing, Request request, End end) {
-        var last = request.size() - 1;
-        return pop(
-                writing,
-                request.bucket(),
-                new Pops.Asked(request.from(1).subList(0, last - 1), end, 1, Pops::pair),
-                request.word(last));
-    }
-
-    private static Answer popFirst(Writing writing, Request request) {
-        return switch (Pops.Asking.of(request, 2)) {
-            case Pops.Asking.Wrong(var why) -> why;
-            case Pops.Asking.For(var asked) ->
-                    pop(writing, request.bucket(), asked, request.word(1));
-        };
-    }
-
-    private static Answer pop(Writing writing, Bytes bucket, Pops.Asked asked, Bytes timeout) {
-        return Blocking.answer(
-                writing,
-                timeout,
-                asked.keys().stream().map(key -> key(bucket, key)).toList(),
-                now -> Pops.popFirst(now, bucket, asked),
-                again ->
-                        Pops.popFirst(
-                                again,
-                                bucket,
-                                asked.of(Blocking.shown(Lists.KIND, again, bucket, asked.keys()))));
-    }
-
-    private static Key<Sequence, Operation, Effect> key(Bytes bucket, Bytes key) {
-        return new Key<>(bucket, key, Sequence.TYPE);
-    }
 
     private static Answer move(Writing writing, Request request) {
         var from = End.of(request, 3);

@@ -31,15 +31,10 @@ public final class ConditionalStrings {
                             Manner.READS_AT_ONCE,
                             Keys.ONE,
                             "Returns the XXH3 hash of a string.",
-                            (context, request) ->
-                                    Strings.KIND.look(
-                                            context,
-                                            request,
-                                            string ->
-                                                    string.exists()
-                                                            ? Answer.bulk(
-                                                                    ValueCondition.digest(string))
-                                                            : Answer.NIL),
+                            Strings.KIND.looking((string, _) ->
+                                    string.exists()
+                                            ? Answer.bulk(ValueCondition.digest(string))
+                                            : Answer.NIL),
                             ReadWork.WHOLE),
                     STRING.write(
                             "delex key [" + ValueCondition.USAGE + "]",

@@ -71,9 +71,7 @@ public final class Hashes {
                             Manner.READS_AT_ONCE,
                             Keys.ONE,
                             "Returns the value of a field.",
-                            (context, request) ->
-                                    KIND.look(
-                                            context, request, hash -> get(hash, request.word(2)))),
+                            KIND.looking((hash, request) -> get(hash, request.word(2)))),
                     HASH.read(
                             "hmget key field …",
                             Manner.READS_AT_ONCE,
@@ -110,53 +108,31 @@ public final class Hashes {
                             Manner.READS_AT_ONCE,
                             Keys.ONE.as(KeyAccess.LOOKED_AT),
                             "Tells whether a field exists.",
-                            (context, request) ->
-                                    KIND.look(
-                                            context,
-                                            request,
-                                            hash ->
-                                                    string(hash, request.word(2)).exists()
-                                                            ? Answer.ONE
-                                                            : Answer.ZERO)),
+                            KIND.looking((hash, request) ->
+                                    string(hash, request.word(2)).exists()
+                                            ? Answer.ONE
+                                            : Answer.ZERO)),
                     HASH.read(
                             "hlen key",
                             Manner.READS_AT_ONCE,
                             Keys.ONE.as(KeyAccess.LOOKED_AT),
                             "Returns the number of fields.",
-                            (context, request) ->
-                                    KIND.look(
-                                            context,
-                                            request,
-                                            hash -> Answer.number(hash.strings()))),
+                            KIND.looking((hash, _) -> Answer.number(hash.strings()))),
                     HASH.read(
                             "hstrlen key field",
                             Manner.READS_AT_ONCE,
                             Keys.ONE.as(KeyAccess.LOOKED_AT),
                             "Returns the length of a field's value.",
-                            (context, request) ->
-                                    KIND.look(
-                                            context,
-                                            request,
-                                            hash ->
-                                                    Answer.number(
-                                                            string(hash, request.word(2))
-                                                                    .length()))),
+                            KIND.looking((hash, request) ->
+                                    Answer.number(string(hash, request.word(2)).length()))),
                     HASH.read(
                             "hkeys key",
                             Manner.READS,
                             Keys.ONE,
                             "Returns all fields.",
-                            (context, request) ->
-                                    KIND.look(
-                                            context,
-                                            request,
-                                            hash ->
-                                                    new Answer.Many(
-                                                            each(
-                                                                    hash,
-                                                                    (name, _) ->
-                                                                            new Answer.Bulk(
-                                                                                    name)))),
+                            KIND.looking((hash, _) ->
+                                    new Answer.Many(
+                                            each(hash, (name, _) -> new Answer.Bulk(name)))),
                             ReadWork.WHOLE),
                     HASH.read(
                             "hvals key",

@@ -117,8 +117,8 @@ public final class Lists {
                             Keys.counted(1).as(KeyAccess.TAKEN_FROM),
                             "Removes elements from the first list that has any, and returns them.",
                             POPS,
-                            Pops::popFirst,
-                            Pops.event("LEFT", "lpop", "rpop")),
+                            Pops.FIRST::several,
+                            Pops.FIRST.event()),
                     LIST.write(
                             "lmove source destination LEFT|RIGHT LEFT|RIGHT",
                             Manner.ADDS,
@@ -140,9 +140,7 @@ public final class Lists {
                             Manner.READS_AT_ONCE,
                             Keys.ONE.as(KeyAccess.LOOKED_AT),
                             "Returns the number of elements.",
-                            (context, request) ->
-                                    KIND.look(
-                                            context, request, list -> Answer.number(list.size()))),
+                            KIND.looking((list, _) -> Answer.number(list.size()))),
                     LIST.read(
                             "lrange key start end",
                             Manner.READS,

@@ -11,11 +11,11 @@ import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.data.Lists.End;
 import io.minidote.doors.redis.protocol.Answer;
+import io.minidote.doors.redis.types.ListKeys;
 import io.minidote.doors.redis.types.RedisType;
 import io.minidote.replica.Writing;
 import java.util.List;
 import java.util.OptionalLong;
-import java.util.function.BiFunction;
 
 /// Commands that remove elements of lists and return them.
 public final class Pops {
@@ -36,18 +36,6 @@ public final class Pops {
 
     private static boolean adds(String effect) {
         return !effect.equals("lrem") && !effect.equals(KeyEvent.NONE);
-    }
-
-    /// The event of a pop from several keys, whose last option but COUNT names the end.
-    public static KeyEvent event(String end, String atThatEnd, String atTheOther) {
-        return KeyEvent.of((request, _) -> {
-            var last = request.size() - 1;
-            var isThatEnd =
-                    request.isKeyword(last, end)
-                            || request.isKeyword(last - 2, end)
-                                    && request.word(last).integer().isPresent();
-            return isThatEnd ? atThatEnd : atTheOther;
-        });
     }
 
     /// LPOP and RPOP.
@@ -104,102 +92,20 @@ public final class Pops {
                 () -> done);
     }
 
-    /// LMPOP.
-    static Answer popFirst(Writing writing, Request request) {
-        return switch (Asking.of(request, 1)) {
-            case Asking.Wrong(var why) -> why;
-            case Asking.For(var asked) -> popFirst(writing, request.bucket(), asked);
-        };
-    }
+    /// LMPOP and the blocking pops.
+    static final FirstPops<Sequence, Operation, Effect, End> FIRST =
+            new FirstPops<>(
+                    ListKeys.KIND, List.of(End.values()), List.of("lpop", "rpop"), Pops::withKey);
 
-    /// The arguments of a pop from the first list that is not empty.
-    ///
-    /// @param shown makes the reply from the key and the elements
-    record Asked(
-            List<Bytes> keys, End end, long count, BiFunction<Bytes, List<Bytes>, Answer> shown) {
-
-        /// The same arguments for other keys.
-        Asked of(List<Bytes> others) {
-            return new Asked(others, end, count, shown);
-        }
-    }
-
-    /// A reply with the key and the popped elements.
-    private static Answer several(Bytes key, List<Bytes> elements) {
-        return new Answer.Many(
-                List.of(new Answer.Bulk(key), new Answer.Many(Answer.bytes(elements))));
-    }
-
-    /// A reply with the key and the popped element.
-    static Answer pair(Bytes key, List<Bytes> elements) {
-        return new Answer.Many(List.of(new Answer.Bulk(key), new Answer.Bulk(elements.getFirst())));
-    }
-
-    /// The parsed arguments of LMPOP, or an error.
-    sealed interface Asking {
-
-        record Wrong(Answer why) implements Asking {}
-
-        record For(Asked asked) implements Asking {}
-
-        /// @param number the index of the word with the number of keys
-        static Asking of(Request request, int number) {
-            var keys = request.word(number).integer();
-            if (keys.isEmpty() || keys.getAsLong() < 1) {
-                return wrong("numkeys should be greater than 0");
-            }
-            if (keys.getAsLong() >= request.size() - number - 1L) {
-                return new Wrong(Errors.SYNTAX);
-            }
-            var where = number + 1 + (int) keys.getAsLong();
-            var end = End.of(request, where);
-            if (end.isEmpty()) {
-                return new Wrong(Errors.SYNTAX);
-            }
-            var count = OptionalLong.of(1);
-            if (request.size() > where + 1) {
-                if (!request.keyword(where + 1).equals("COUNT") || request.size() == where + 2) {
-                    return new Wrong(Errors.SYNTAX);
-                }
-                count = request.word(where + 2).integer();
-                if (count.isEmpty() || count.getAsLong() < 1) {
-                    return wrong("count should be greater than 0");
-                }
-                if (request.size() > where + 3) {
-                    return new Wrong(Errors.SYNTAX);
-                }
-            }
-            return new For(
-                    new Asked(
-                            request.from(number + 1).subList(0, (int) keys.getAsLong()),
-                            end.get(),
-                            count.getAsLong(),
-                            Pops::several));
-        }
-
-        private static Asking wrong(String why) {
-            return new Wrong(Answer.error(why));
-        }
-    }
-
-    static Answer popFirst(Writing writing, Bytes bucket, Asked asked) {
-        var context = ReadContext.of(writing);
-        for (var key : asked.keys()) {
-            var list = Lists.KIND.find(context, bucket, key);
-            if (list.isEmpty()) {
-                return Errors.WRONG_TYPE;
-            }
-            if (list.get().exists()) {
-                var elements = at(list.get(), asked.end(), asked.count());
-                return take(
-                        writing,
-                        new Key<>(bucket, key, Sequence.TYPE),
-                        asked.end(),
-                        elements.size(),
-                        asked.shown().apply(key, elements));
-            }
-        }
-        return Answer.NO_ARRAY;
+    private static Answer withKey(
+            Writing writing,
+            Key<Sequence, Operation, Effect> key,
+            Sequence list,
+            FirstPops.Asked<End> asked) {
+        var elements = Answer.bytes(at(list, asked.end(), asked.count()));
+        var shown = asked.isSingle() ? elements.getFirst() : new Answer.Many(elements);
+        var done = new Answer.Many(List.of(new Answer.Bulk(key.key()), shown));
+        return take(writing, key, asked.end(), elements.size(), done);
     }
 
     /// LMOVE.

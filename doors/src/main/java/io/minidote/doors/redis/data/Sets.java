@@ -72,8 +72,7 @@ public final class Sets {
                             Manner.READS_AT_ONCE,
                             Keys.ONE.as(KeyAccess.LOOKED_AT),
                             "Returns the number of members.",
-                            (context, request) ->
-                                    KIND.look(context, request, set -> Answer.number(set.size()))),
+                            KIND.looking((set, _) -> Answer.number(set.size()))),
                     SET.write(
                             "smove key destination member",
                             Manner.TAKES_AT_ONCE,

@@ -1,5 +1,6 @@
 package io.minidote.doors.redis.data;
 
+import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
 import io.minidote.crdt.AddWinsSet;
 import io.minidote.crdt.Crdt;
@@ -377,7 +378,7 @@ public final class Sorting {
         }
         var arrow = arrow(pattern, star);
         var end = arrow < 0 ? pattern.length() : arrow;
-        var key = joined(pattern.slice(0, star), element, pattern.slice(star + 1, end));
+        var key = ByteWriter.joined(pattern.slice(0, star), element, pattern.slice(star + 1, end));
         if (arrow < 0) {
             return Strings.KIND
                     .find(context, bucket, key)
@@ -400,20 +401,6 @@ public final class Sorting {
             }
         }
         return -1;
-    }
-
-    private static Bytes joined(Bytes... parts) {
-        var length = 0;
-        for (var part : parts) {
-            length += part.length();
-        }
-        var all = new byte[length];
-        var at = 0;
-        for (var part : parts) {
-            part.copyTo(all, at);
-            at += part.length();
-        }
-        return Bytes.owning(all);
     }
 
     /// Redis reads a number up to the first zero byte, and an empty one as 0.

@@ -63,11 +63,7 @@ public final class Substrings {
                             Manner.READS_AT_ONCE,
                             Keys.ONE.as(KeyAccess.LOOKED_AT),
                             "Returns the length of a string in bytes.",
-                            (context, request) ->
-                                    Strings.KIND.look(
-                                            context,
-                                            request,
-                                            string -> Answer.number(string.length()))),
+                            Strings.KIND.looking((string, _) -> Answer.number(string.length()))),
                     STRING.read(
                             "lcs key1 key2 [LEN] [IDX] [MINMATCHLEN n] [WITHMATCHLEN]",
                             Manner.READS,

@@ -52,35 +52,6 @@ public record RedisDoorOptions(
 
     private static final Duration TAKE_TIMEOUT = Duration.ofSeconds(5);
 
-    /// With as many databases as Redis, where concurrent updates survive every deletion.
-    public RedisDoorOptions(
-            String host,
-            int port,
-            int threads,
-            Duration sessionTimeout,
-            Duration shutdownTimeout,
-            Limits limits,
-            String version,
-            LongSupplier chance) {
-        this(
-                host,
-                port,
-                threads,
-                DATABASES,
-                sessionTimeout,
-                TAKE_TIMEOUT,
-                shutdownTimeout,
-                limits,
-                ScriptOptions.USUAL,
-                version,
-                List.of(),
-                Optional.empty(),
-                Long.MAX_VALUE,
-                false,
-                Optional.empty(),
-                chance);
-    }
-
     public RedisDoorOptions {
         deleteWins = List.copyOf(deleteWins);
         if (port < 0 || port > 65_535) {
@@ -120,6 +91,10 @@ public record RedisDoorOptions(
 
     public RedisDoorOptions withHost(String host) {
         return with(copy -> copy.host = host);
+    }
+
+    public RedisDoorOptions withThreads(int threads) {
+        return with(copy -> copy.threads = threads);
     }
 
     public RedisDoorOptions withDatabases(int databases) {
@@ -174,48 +149,29 @@ public record RedisDoorOptions(
     }
 
     private RedisDoorOptions with(Consumer<Copy> change) {
-        var copy = new Copy(this);
+        var copy = new Copy();
         change.accept(copy);
         return copy.options();
     }
 
     /// A copy of the options that can be changed.
-    private static final class Copy {
-        private String host;
-        private int port;
-        private int threads;
-        private int databases;
-        private Duration sessionTimeout;
-        private Duration takeTimeout;
-        private Duration shutdownTimeout;
-        private Limits limits;
-        private ScriptOptions scripts;
-        private String version;
-        private List<KeyPrefix> deleteWins;
-        private Optional<Bytes> password;
-        private long memory;
-        private boolean cluster;
-        private Optional<DoorTls> tls;
-        private LongSupplier chance;
-
-        Copy(RedisDoorOptions from) {
-            host = from.host;
-            port = from.port;
-            threads = from.threads;
-            databases = from.databases;
-            sessionTimeout = from.sessionTimeout;
-            takeTimeout = from.takeTimeout;
-            shutdownTimeout = from.shutdownTimeout;
-            limits = from.limits;
-            scripts = from.scripts;
-            version = from.version;
-            deleteWins = from.deleteWins;
-            password = from.password;
-            memory = from.memory;
-            cluster = from.cluster;
-            tls = from.tls;
-            chance = from.chance;
-        }
+    private final class Copy {
+        private String host = host();
+        private int port = port();
+        private int threads = threads();
+        private int databases = databases();
+        private Duration sessionTimeout = sessionTimeout();
+        private Duration takeTimeout = takeTimeout();
+        private Duration shutdownTimeout = shutdownTimeout();
+        private Limits limits = limits();
+        private ScriptOptions scripts = scripts();
+        private String version = version();
+        private List<KeyPrefix> deleteWins = deleteWins();
+        private Optional<Bytes> password = password();
+        private long memory = memory();
+        private boolean cluster = cluster();
+        private Optional<DoorTls> tls = tls();
+        private LongSupplier chance = chance();
 
         RedisDoorOptions options() {
             return new RedisDoorOptions(

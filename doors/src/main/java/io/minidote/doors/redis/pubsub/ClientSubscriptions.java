@@ -10,11 +10,22 @@ import io.minidote.doors.redis.statistics.ClientInfo;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.SequencedSet;
-import java.util.function.Function;
-import java.util.function.Supplier;
 
 /// The subscriptions of one client. Runs on the connection's event loop.
 public final class ClientSubscriptions {
+
+    public enum Kind {
+        CHANNELS(""),
+        PATTERNS("p"),
+        SHARDS("s");
+
+        /// Of the commands and their replies.
+        private final String prefix;
+
+        Kind(String prefix) {
+            this.prefix = prefix;
+        }
+    }
 
     /// The approximate memory of a subscription, without its name.
     private static final int EACH = 200;
@@ -55,160 +66,75 @@ public final class ClientSubscriptions {
         return channels.size() + patterns.size() + shards.size();
     }
 
-    /// SUBSCRIBE
-    public Answer subscribeChannels(Request request) {
-        return begin(request, this::subscribe);
-    }
-
-    /// PSUBSCRIBE
-    public Answer subscribePatterns(Request request) {
-        return isTooLong(request) && admit(request) == Answer.OK
-                ? Errors.PATTERN_TOO_LONG
-                : begin(request, this::subscribePattern);
-    }
-
-    /// SSUBSCRIBE
-    public Answer subscribeShards(Request request) {
-        return begin(request, this::subscribeShard);
-    }
-
-    /// UNSUBSCRIBE: from the given channels, or from all.
-    public Answer unsubscribeChannels(Request request) {
-        return end(request, this::unsubscribe, this::unsubscribe);
-    }
-
-    /// PUNSUBSCRIBE
-    public Answer unsubscribePatterns(Request request) {
-        return end(request, this::unsubscribePattern, this::unsubscribePatterns);
-    }
-
-    /// SUNSUBSCRIBE
-    public Answer unsubscribeShards(Request request) {
-        return end(request, this::unsubscribeShard, this::unsubscribeShards);
-    }
-
-    private static boolean isTooLong(Request request) {
-        return request.from(1).stream().anyMatch(pattern -> pattern.length() > Glob.LONGEST);
-    }
-
-    private Answer begin(Request request, Function<Bytes, Answer> subscribe) {
-        var admitted = admit(request);
-        return admitted == Answer.OK
-                ? told(request.from(1).stream().map(subscribe).toList())
-                : admitted;
-    }
-
-    private Answer end(
-            Request request, Function<Bytes, Answer> unsubscribe, Supplier<List<Answer>> all) {
-        return told(
-                request.size() == 1
-                        ? all.get()
-                        : request.from(1).stream().map(unsubscribe).toList());
-    }
-
-    private Answer told(List<Answer> answers) {
-        tell();
-        return new Answer.Several(answers);
-    }
-
-    private void tell() {
-        clientInfo.channels = channels.size();
-        clientInfo.patterns = patterns.size();
-        clientInfo.shards = shards.size();
-    }
-
-    /// OK, or an error if the client's subscriptions would take too much memory.
-    private Answer admit(Request request) {
-        return bytes + request.weight() > limits.query()
-                ? Answer.error(
-                        "what a connection subscribes to takes at most %d bytes (limit.query)"
-                                .formatted(limits.query()))
-                : Answer.OK;
-    }
-
-    private Answer subscribe(Bytes channel) {
-        if (channels.add(channel)) {
-            bytes += channel.weight();
-            all.subscribe(channel, subscriber);
+    /// SUBSCRIBE and its like.
+    public Answer subscribe(Kind kind, Request request) {
+        if (bytes + request.weight() > limits.query()) {
+            return Answer.error(
+                    "what a connection subscribes to takes at most %d bytes (limit.query)"
+                            .formatted(limits.query()));
         }
-        return told("subscribe", new Answer.Bulk(channel));
-    }
-
-    private Answer subscribePattern(Bytes pattern) {
-        if (patterns.add(pattern)) {
-            bytes += pattern.weight();
-            all.subscribePattern(pattern, subscriber);
+        var asked = request.from(1);
+        if (kind == Kind.PATTERNS
+                && asked.stream().anyMatch(each -> each.length() > Glob.LONGEST)) {
+            return Errors.PATTERN_TOO_LONG;
         }
-        return told("psubscribe", new Answer.Bulk(pattern));
+        return new Answer.Several(asked.stream().map(name -> subscribe(kind, name)).toList());
     }
 
-    private Answer subscribeShard(Bytes channel) {
-        if (shards.add(channel)) {
-            bytes += channel.weight();
-            all.subscribe(Subscriptions.shard(channel), subscriber);
-        }
-        return toldOfShards("ssubscribe", new Answer.Bulk(channel));
-    }
-
-    private Answer unsubscribeShard(Bytes channel) {
-        if (shards.remove(channel)) {
-            bytes -= channel.weight();
-            all.unsubscribe(Subscriptions.shard(channel), subscriber);
-        }
-        return toldOfShards("sunsubscribe", new Answer.Bulk(channel));
-    }
-
-    private List<Answer> unsubscribeShards() {
-        return shards.isEmpty()
-                ? List.of(toldOfShards("sunsubscribe", Answer.NIL))
-                : List.copyOf(shards).stream().map(this::unsubscribeShard).toList();
-    }
-
-    private Answer unsubscribe(Bytes channel) {
-        if (channels.remove(channel)) {
-            bytes -= channel.weight();
-            all.unsubscribe(channel, subscriber);
-        }
-        return told("unsubscribe", new Answer.Bulk(channel));
-    }
-
-    private Answer unsubscribePattern(Bytes pattern) {
-        if (patterns.remove(pattern)) {
-            bytes -= pattern.weight();
-            all.unsubscribePattern(pattern, subscriber);
-        }
-        return told("punsubscribe", new Answer.Bulk(pattern));
-    }
-
-    /// Unsubscribes from all channels.
-    private List<Answer> unsubscribe() {
-        return channels.isEmpty()
-                ? List.of(told("unsubscribe", Answer.NIL))
-                : List.copyOf(channels).stream().map(this::unsubscribe).toList();
-    }
-
-    /// Unsubscribes from all patterns.
-    private List<Answer> unsubscribePatterns() {
-        return patterns.isEmpty()
-                ? List.of(told("punsubscribe", Answer.NIL))
-                : List.copyOf(patterns).stream().map(this::unsubscribePattern).toList();
+    /// UNSUBSCRIBE and its like: from the given names, or from all.
+    public Answer unsubscribe(Kind kind, Request request) {
+        var asked = request.size() == 1 ? List.copyOf(names(kind)) : request.from(1);
+        return new Answer.Several(
+                asked.isEmpty()
+                        ? List.of(told(kind, "unsubscribe", Answer.NIL))
+                        : asked.stream().map(name -> unsubscribe(kind, name)).toList());
     }
 
     public void end() {
-        if (size() > 0) {
-            var _ = unsubscribe();
-            var _ = unsubscribePatterns();
-            var _ = unsubscribeShards();
-            tell();
+        for (var kind : Kind.values()) {
+            List.copyOf(names(kind)).forEach(name -> unsubscribe(kind, name));
         }
     }
 
-    private Answer told(String what, Answer name) {
-        var count = channels.size() + patterns.size();
-        return new Answer.Push(List.of(Answer.bulk(what), name, Answer.number(count)));
+    private SequencedSet<Bytes> names(Kind kind) {
+        return switch (kind) {
+            case CHANNELS -> channels;
+            case PATTERNS -> patterns;
+            case SHARDS -> shards;
+        };
     }
 
-    private Answer toldOfShards(String what, Answer name) {
-        return new Answer.Push(List.of(Answer.bulk(what), name, Answer.number(shards.size())));
+    private Answer subscribe(Kind kind, Bytes name) {
+        if (names(kind).add(name)) {
+            bytes += name.weight();
+            switch (kind) {
+                case CHANNELS -> all.subscribe(name, subscriber);
+                case PATTERNS -> all.subscribePattern(name, subscriber);
+                case SHARDS -> all.subscribe(Subscriptions.shard(name), subscriber);
+            }
+        }
+        return told(kind, "subscribe", new Answer.Bulk(name));
+    }
+
+    private Answer unsubscribe(Kind kind, Bytes name) {
+        if (names(kind).remove(name)) {
+            bytes -= name.weight();
+            switch (kind) {
+                case CHANNELS -> all.unsubscribe(name, subscriber);
+                case PATTERNS -> all.unsubscribePattern(name, subscriber);
+                case SHARDS -> all.unsubscribe(Subscriptions.shard(name), subscriber);
+            }
+        }
+        return told(kind, "unsubscribe", new Answer.Bulk(name));
+    }
+
+    /// Updates the counts that lists of clients show, and makes the reply for one name.
+    private Answer told(Kind kind, String verb, Answer name) {
+        clientInfo.channels = channels.size();
+        clientInfo.patterns = patterns.size();
+        clientInfo.shards = shards.size();
+        var count = kind == Kind.SHARDS ? shards.size() : channels.size() + patterns.size();
+        return new Answer.Push(
+                List.of(Answer.bulk(kind.prefix + verb), name, Answer.number(count)));
     }
 }

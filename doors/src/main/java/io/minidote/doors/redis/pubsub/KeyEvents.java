@@ -1,5 +1,6 @@
 package io.minidote.doors.redis.pubsub;
 
+import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
 import io.minidote.crdt.Expiry;
 import io.minidote.doors.redis.command.Attempt;
@@ -198,21 +199,7 @@ public final class KeyEvents {
     }
 
     private void tell(Bytes prefix, KeyChange.OfKey notice, Bytes about, Bytes text) {
-        var channel = join(prefix, notice.bucket(), BEHIND_BUCKET, about);
+        var channel = ByteWriter.joined(prefix, notice.bucket(), BEHIND_BUCKET, about);
         subscriptions.announce(new Announcement(channel, text), Optional.of(notice.key()));
-    }
-
-    private static Bytes join(Bytes... parts) {
-        var length = 0;
-        for (var part : parts) {
-            length += part.length();
-        }
-        var joined = new byte[length];
-        var at = 0;
-        for (var part : parts) {
-            part.copyTo(joined, at);
-            at += part.length();
-        }
-        return Bytes.owning(joined);
     }
 }

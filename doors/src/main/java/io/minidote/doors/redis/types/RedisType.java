@@ -6,6 +6,7 @@ import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.Prepared;
+import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.command.KeyEvent;
 import io.minidote.doors.redis.command.ReadContext;
@@ -108,6 +109,14 @@ public abstract class RedisType<S extends Crdt<S, O, E>, O, E> {
         return RedisTypes.fits(context.types(request.bucket(), request.word(1)), type)
                 ? answer.apply(context.read(key(request, 1)))
                 : Errors.WRONG_TYPE;
+    }
+
+    /// The same as the action of a row.
+    public final Command.Reading looking(BiFunction<S, Request, Answer> answer) {
+        return (context, request) ->
+                RedisTypes.fits(context.types(request.bucket(), request.word(1)), type)
+                        ? answer.apply(context.read(key(request, 1)), request)
+                        : Errors.WRONG_TYPE;
     }
 
     /// The same for a command that also changes the object.

@@ -61,11 +61,7 @@ public final class Streams {
                             Manner.READS_AT_ONCE,
                             Keys.ONE.as(KeyAccess.LOOKED_AT),
                             "Returns the number of entries.",
-                            (context, request) ->
-                                    KIND.look(
-                                            context,
-                                            request,
-                                            stream -> Answer.number(stream.size()))),
+                            KIND.looking((stream, _) -> Answer.number(stream.size()))),
                     STREAM.read(
                             "xrange key start-id end-id [COUNT count]",
                             Manner.READS,

@@ -1,21 +1,19 @@
 package io.minidote.doors.redis.data.zset;
 
 import io.minidote.base.Bytes;
-import io.minidote.crdt.Key;
 import io.minidote.crdt.ScoredSet;
 import io.minidote.crdt.ScoredSet.Scored;
 import io.minidote.doors.heap.FreeHeap;
 import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
+import io.minidote.doors.redis.data.FirstPops;
 import io.minidote.doors.redis.data.RandomSelection;
 import io.minidote.doors.redis.protocol.Answer;
+import io.minidote.doors.redis.types.SortedSetKeys;
 import io.minidote.replica.Writing;
 import java.util.List;
-import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.function.BiFunction;
-import java.util.stream.Stream;
 
 /// Commands that remove members at one end of a sorted set, or choose random ones: ZPOPMIN,
 /// ZPOPMAX, ZMPOP, ZRANDMEMBER.
@@ -34,10 +32,6 @@ final class SortedSetPops {
             return this == MIN
                     ? SortedSets.slice(set, 0, most)
                     : SortedSets.slice(set, size - most, size).reversed();
-        }
-
-        private static Optional<End> named(String word) {
-            return Stream.of(values()).filter(end -> end.name().equals(word)).findFirst();
         }
     }
 
@@ -71,97 +65,27 @@ final class SortedSetPops {
                 : new Answer.Many(SortedSets.pair(popped.getFirst()));
     }
 
-    /// ZMPOP: removes members of the first set that is not empty.
-    static Answer popFirst(Writing writing, Request request) {
-        return switch (Asking.of(request, 1)) {
-            case Asking.Wrong(var why) -> why;
-            case Asking.For(var asked) -> popFirst(writing, request.bucket(), asked);
-        };
-    }
+    /// ZMPOP and the blocking pops.
+    static final FirstPops<ScoredSet, ScoredSet.Operation, ScoredSet.Effect, End> FIRST =
+            new FirstPops<>(
+                    SortedSetKeys.KIND,
+                    List.of(End.values()),
+                    List.of("zpopmin", "zpopmax"),
+                    (writing, key, set, asked) ->
+                            SortedSets.remove(
+                                    writing,
+                                    key,
+                                    asked.end().of(set, asked.count()),
+                                    popped -> withKey(key.key(), popped, asked.isSingle())));
 
-    /// The arguments of a pop from the first set that is not empty.
-    ///
-    /// @param shown makes the reply from the key and the members
-    record Asked(
-            List<Bytes> keys, End end, long count, BiFunction<Bytes, List<Scored>, Answer> shown) {
-
-        /// The same arguments for other keys.
-        Asked of(List<Bytes> others) {
-            return new Asked(others, end, count, shown);
+    /// Of several members, each one and its score are an array of two, in RESP2 too.
+    private static Answer withKey(Bytes key, List<Scored> popped, boolean isSingle) {
+        if (isSingle) {
+            var pair = SortedSets.pair(popped.getFirst());
+            return new Answer.Many(List.of(new Answer.Bulk(key), pair.getFirst(), pair.getLast()));
         }
-    }
-
-    /// The parsed arguments of ZMPOP, or an error.
-    sealed interface Asking {
-
-        record Wrong(Answer why) implements Asking {}
-
-        record For(Asked asked) implements Asking {}
-
-        /// @param number the index of the word with the number of keys
-        static Asking of(Request request, int number) {
-            var keys = request.word(number).integer();
-            if (keys.isEmpty() || keys.getAsLong() <= 0) {
-                return new Wrong(Answer.error("numkeys should be greater than 0"));
-            }
-            if (keys.getAsLong() >= request.size() - number - 1L) {
-                return new Wrong(Errors.SYNTAX);
-            }
-            var where = number + 1 + (int) keys.getAsLong();
-            var end = End.named(request.keyword(where));
-            var counted = request.size() > where + 2 && request.keyword(where + 1).equals("COUNT");
-            if (end.isEmpty() || request.size() > where + 1 && !counted) {
-                return new Wrong(Errors.SYNTAX);
-            }
-            var count = counted ? request.word(where + 2).integer() : OptionalLong.of(1);
-            if (count.isEmpty() || count.getAsLong() <= 0) {
-                return new Wrong(Answer.error("count should be greater than 0"));
-            }
-            if (request.size() > where + 3) {
-                return new Wrong(Errors.SYNTAX);
-            }
-            return new For(
-                    new Asked(
-                            request.from(number + 1).subList(0, (int) keys.getAsLong()),
-                            end.get(),
-                            count.getAsLong(),
-                            SortedSetPops::named));
-        }
-    }
-
-    static Answer popFirst(Writing writing, Bytes bucket, Asked asked) {
-        for (var key : asked.keys()) {
-            var set = SortedSets.KIND.find(ReadContext.of(writing), bucket, key);
-            if (set.isEmpty()) {
-                return Errors.WRONG_TYPE;
-            }
-            if (set.get().exists()) {
-                return SortedSets.remove(
-                        writing,
-                        new Key<>(bucket, key, ScoredSet.TYPE),
-                        asked.end().of(set.get(), asked.count()),
-                        popped -> asked.shown().apply(key, popped));
-            }
-        }
-        return Answer.NO_ARRAY;
-    }
-
-    /// A flat reply with the key, one member and its score.
-    static Answer triple(Bytes key, List<Scored> popped) {
-        var pair = SortedSets.pair(popped.getFirst());
-        return new Answer.Many(List.of(new Answer.Bulk(key), pair.getFirst(), pair.getLast()));
-    }
-
-    /// A reply with the key and the members. Each member and its score are an array of two, in
-    /// RESP2 too.
-    private static Answer named(Bytes key, List<Scored> popped) {
-        return new Answer.Many(
-                List.of(
-                        new Answer.Bulk(key),
-                        new Answer.Many(
-                                popped.stream()
-                                        .<Answer>map(each -> new Answer.Many(SortedSets.pair(each)))
-                                        .toList())));
+        var pairs = popped.stream().<Answer>map(each -> new Answer.Many(SortedSets.pair(each)));
+        return new Answer.Many(List.of(new Answer.Bulk(key), new Answer.Many(pairs.toList())));
     }
 
     /// ZRANDMEMBER.

@@ -21,7 +21,6 @@ import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.data.CopyLimit;
 import io.minidote.doors.redis.data.KeySpace;
-import io.minidote.doors.redis.data.Pops;
 import io.minidote.doors.redis.data.ReadWork;
 import io.minidote.doors.redis.data.SetAlgebra.Rule;
 import io.minidote.doors.redis.data.zset.Bounds.By;
@@ -81,16 +80,13 @@ public final class SortedSets {
                             Manner.READS_AT_ONCE,
                             Keys.ONE.as(KeyAccess.LOOKED_AT),
                             "Returns the number of members.",
-                            (context, request) ->
-                                    KIND.look(context, request, set -> Answer.number(set.size()))),
+                            KIND.looking((set, _) -> Answer.number(set.size()))),
                     SORTED_SET.read(
                             "zscore key member",
                             Manner.READS_AT_ONCE,
                             Keys.ONE,
                             "Returns the score of a member.",
-                            (context, request) ->
-                                    KIND.look(
-                                            context, request, set -> shown(set, request.word(2)))),
+                            KIND.looking((set, request) -> shown(set, request.word(2)))),
                     SORTED_SET.read(
                             "zmscore key member …",
                             Manner.READS_AT_ONCE,
@@ -229,8 +225,8 @@ public final class SortedSets {
                             Keys.counted(1).as(KeyAccess.TAKEN_FROM),
                             "ZPOPMIN or ZPOPMAX on the first set that has members.",
                             POPS,
-                            SortedSetPops::popFirst,
-                            Pops.event("MIN", "zpopmin", "zpopmax")),
+                            SortedSetPops.FIRST::several,
+                            SortedSetPops.FIRST.event()),
                     SORTED_SET.read(
                             "zrandmember key [count [WITHSCORES]]",
                             Manner.READS,
