@@ -149,13 +149,13 @@ final class ChangeFeed implements Feed, Watcher {
         }
     }
 
-    /// Text for the client. It is sent in parts, so that a feed holds little more than one value.
+    /// Text for the client. It is sent in chunks, so that a feed holds little more than one value.
     private final class Text {
 
         private final Events events;
-        private final List<byte[]> parts = new ArrayList<>();
+        private final List<byte[]> chunks = new ArrayList<>();
 
-        /// Collects short texts into the next part.
+        /// Collects short texts into the next chunk.
         private ByteArrayOutputStream shortTexts = new ByteArrayOutputStream();
 
         private int length;
@@ -178,13 +178,13 @@ final class ChangeFeed implements Feed, Watcher {
             if (more.length < LONG) {
                 shortTexts.writeBytes(more);
             } else {
-                endPart();
-                parts.add(more);
+                endChunk();
+                chunks.add(more);
             }
         }
 
-        private void endPart() {
-            parts.add(shortTexts.toByteArray());
+        private void endChunk() {
+            chunks.add(shortTexts.toByteArray());
             shortTexts = new ByteArrayOutputStream();
         }
 
@@ -201,12 +201,12 @@ final class ChangeFeed implements Feed, Watcher {
             }
         }
 
-        /// Returns the parts and releases them here, so that only the network holds them while the
+        /// Returns the chunks and releases them here, so that only the network holds them while the
         /// client reads.
         private byte[][] take() {
-            endPart();
-            var all = parts.toArray(byte[][]::new);
-            parts.clear();
+            endChunk();
+            var all = chunks.toArray(byte[][]::new);
+            chunks.clear();
             length = 0;
             return all;
         }

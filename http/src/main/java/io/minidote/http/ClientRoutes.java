@@ -78,14 +78,14 @@ final class ClientRoutes {
 
     private Reply clients(Call call) {
         var all = door(call, "client|list").clients();
-        var part = call.parameter("contains").orElse("");
+        var text = call.parameter("contains").orElse("");
         var body = Json.object().put("connected", all.size());
         var clients = body.putArray("clients");
         all.stream()
                 .filter(each ->
-                        each.remote().contains(part)
-                                || each.name.contains(part)
-                                || each.user.contains(part))
+                        each.remote().contains(text)
+                                || each.name.contains(text)
+                                || each.user.contains(text))
                 .limit(count(call))
                 .forEach(each -> clients.add(json(each)));
         return Reply.json(body);

@@ -11,9 +11,9 @@ non-sealed interface Feed extends HttpAnswer {
     /// Sends events to one client.
     interface Events {
 
-        /// Returns when all parts of a text have been handed to the network.
+        /// Returns when all chunks of a text have been handed to the network.
         ///
         /// @throws InterruptedException if the client has disconnected
-        void send(byte[]... parts) throws InterruptedException;
+        void send(byte[]... chunks) throws InterruptedException;
     }
 }

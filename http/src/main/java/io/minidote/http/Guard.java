@@ -52,7 +52,7 @@ final class Guard {
         }
         var origin = headers.get(HttpHeaderNames.ORIGIN);
         if (origin == null) {
-            demandNoForeignPart(headers);
+            demandNoForeignInclusion(headers);
             return Optional.empty();
         }
         if (host != null && (origin.equals("http://" + host) || origin.equals("https://" + host))) {
@@ -69,7 +69,7 @@ final class Guard {
 
     /// Requests for images and scripts of another page have no `Origin`. A followed link is
     /// harmless.
-    private static void demandNoForeignPart(HttpHeaders headers) {
+    private static void demandNoForeignInclusion(HttpHeaders headers) {
         if ("cross-site".equals(headers.get("Sec-Fetch-Site"))
                 && !"navigate".equals(headers.get("Sec-Fetch-Mode"))) {
             throw new Problem(

@@ -11,7 +11,7 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 
-/// The parts of a server that the HTTP door uses.
+/// The components of a server that the HTTP door uses.
 public interface HttpBackend {
 
     /// The replica; while its node starts, it reports the progress.

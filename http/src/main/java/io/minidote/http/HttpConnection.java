@@ -365,7 +365,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         var _ = write(response, HEAD);
         door.statistics().feeds.incrementAndGet();
         try {
-            feed.run(this::sendParts);
+            feed.run(this::sendChunks);
         } catch (InterruptedException left) {
             // The client has disconnected, which ends the feed.
         } finally {
@@ -383,9 +383,9 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         channel.read();
     }
 
-    private void sendParts(byte[]... parts) throws InterruptedException {
-        RequestMemory.release(); // from here on the parts count as output
-        var content = Unpooled.wrappedBuffer(parts.length, parts);
+    private void sendChunks(byte[]... chunks) throws InterruptedException {
+        RequestMemory.release(); // from here on the chunks count as output
+        var content = Unpooled.wrappedBuffer(chunks.length, chunks);
         untaken.waits(content.readableBytes());
         var written = write(content);
         channel.flush();

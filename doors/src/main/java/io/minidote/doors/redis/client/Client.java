@@ -11,7 +11,7 @@ import io.netty.channel.Channel;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
-/// The state that all parts of one connection share: identity, user, protocol, and how far the
+/// The state that all classes of one connection share: identity, user, protocol, and how far the
 /// connection has ended. Runs on the connection's event loop.
 public final class Client {
 

@@ -201,7 +201,7 @@ public final class DoorContext implements ScriptContext {
         longReads.close();
     }
 
-    // --- parts
+    // --- components
 
     @Override
     public RedisDoorOptions options() {

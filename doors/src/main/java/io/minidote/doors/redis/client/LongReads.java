@@ -21,7 +21,7 @@ public final class LongReads {
     /// The weight of a collection with about [#MANY] elements.
     private static final long HEAVY = 1 << 20;
 
-    /// Replies with at most this number of parts are searched for a long part.
+    /// Replies with at most this number of elements are searched for a long one.
     private static final int FEW = 16;
 
     private final ThreadPoolExecutor threads;

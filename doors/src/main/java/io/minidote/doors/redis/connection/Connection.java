@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 
 /// The connection of one client: reads its requests, and closes when they have ended.
 ///
-/// Its parts do the rest, and none of them knows the connection. [Incoming] holds the requests, and
+/// Its components do the rest, and none of them knows the connection. [Incoming] holds the requests, and
 /// [CommandDispatcher] begins them. [Updates] passes them to the writer, with the clock of
 /// [ClientSession]. [ReplyQueue] keeps the order of the replies, and [Outgoing] writes them.
 /// [ClientTransaction] handles MULTI, [BlockingRequests] handles WAIT and its like.

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// reads behind them.
 ///
 /// They go to the replica together and are answered together. Each still has its own transaction,
-/// or its own part of one. This saves most of what passes between the threads, which costs as much
+/// or its own section of one. This saves most of what passes between the threads, which costs as much
 /// as a small update. Replies that need no writer, such as QUEUED, wait in their places between
 /// them.
 final class UpdateBatch implements Batch, Pending.Batch, Consumer<Response> {

@@ -182,12 +182,12 @@ public record Tunable(
 
     /// As `redis.conf` has it: `512mb`.
     private static OptionalLong bytes(String text) {
-        var parts = MEMORY.matcher(text.toLowerCase(Locale.ROOT));
-        if (!parts.matches()) {
+        var matcher = MEMORY.matcher(text.toLowerCase(Locale.ROOT));
+        if (!matcher.matches()) {
             return OptionalLong.empty();
         }
         var unit =
-                switch (parts.group(2)) {
+                switch (matcher.group(2)) {
                     case "k" -> 1_000L;
                     case "kb" -> 1L << 10;
                     case "m" -> 1_000_000L;
@@ -196,7 +196,7 @@ public record Tunable(
                     case "gb" -> 1L << 30;
                     default -> 1L;
                 };
-        var number = Long.parseLong(parts.group(1));
+        var number = Long.parseLong(matcher.group(1));
         return number > Long.MAX_VALUE / unit
                 ? OptionalLong.empty()
                 : OptionalLong.of(number * unit);

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/// Shared parts of commands that wait for an element if there is none.
+/// Shared steps of commands that wait for an element if there is none.
 ///
 /// They wait in the replica, as the expectation of an intent, not in the door. So no update can
 /// come between the read and the wait, and elements from any replica serve the clients in order.

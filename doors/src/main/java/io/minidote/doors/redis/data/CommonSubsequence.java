@@ -116,7 +116,7 @@ final class CommonSubsequence {
         return Bytes.owning(bytes);
     }
 
-    /// The parts that are contiguous in both strings, last part first.
+    /// The ranges that are contiguous in both strings, last range first.
     private Answer matches(Options options) {
         var matches = new ArrayList<Answer>();
         var i = first.length();
@@ -147,14 +147,14 @@ final class CommonSubsequence {
     }
 
     private static Answer match(int i, int j, int length, boolean withLength) {
-        var parts = new ArrayList<>(List.of(part(i, length), part(j, length)));
+        var fields = new ArrayList<>(List.of(range(i, length), range(j, length)));
         if (withLength) {
-            parts.add(Answer.number(length));
+            fields.add(Answer.number(length));
         }
-        return new Answer.Many(parts);
+        return new Answer.Many(fields);
     }
 
-    private static Answer part(int from, int length) {
+    private static Answer range(int from, int length) {
         return new Answer.Many(List.of(Answer.number(from), Answer.number(from + length - 1L)));
     }
 }

@@ -176,10 +176,10 @@ public final class Hashes {
 
     /// Something of each field, in the order of their names.
     private static <T> List<T> each(
-            RecursiveResetMap hash, BiFunction<Bytes, StringValue, T> part) {
+            RecursiveResetMap hash, BiFunction<Bytes, StringValue, T> shown) {
         FreeHeap.toCopy(2L * hash.strings(), hash.bytes());
         var all = new ArrayList<T>(hash.strings());
-        hash.forEach(StringValue.TYPE, (name, string) -> all.add(part.apply(name, string)));
+        hash.forEach(StringValue.TYPE, (name, string) -> all.add(shown.apply(name, string)));
         return all;
     }
 

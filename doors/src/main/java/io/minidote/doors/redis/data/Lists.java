@@ -345,24 +345,24 @@ public final class Lists {
                                     writing,
                                     key,
                                     new Operation.DeleteEach(
-                                            parts(end == End.LEFT ? found : found.reversed())),
+                                            ranges(end == End.LEFT ? found : found.reversed())),
                                     () -> Answer.number(found.size()));
                 });
     }
 
-    /// Joins ascending indexes into parts.
-    private static List<Operation.Delete> parts(List<Long> indexes) {
-        var parts = new ArrayList<Operation.Delete>();
+    /// Joins ascending indexes into ranges.
+    private static List<Operation.Delete> ranges(List<Long> indexes) {
+        var ranges = new ArrayList<Operation.Delete>();
         for (var index : indexes) {
-            if (!parts.isEmpty() && parts.getLast().index() + parts.getLast().count() == index) {
-                var before = parts.removeLast();
-                parts.add(new Operation.Delete(before.index(), before.count() + 1));
+            if (!ranges.isEmpty() && ranges.getLast().index() + ranges.getLast().count() == index) {
+                var before = ranges.removeLast();
+                ranges.add(new Operation.Delete(before.index(), before.count() + 1));
             } else {
-                parts.add(new Operation.Delete(index, 1));
-                FreeHeap.toGrow(parts.size());
+                ranges.add(new Operation.Delete(index, 1));
+                FreeHeap.toGrow(ranges.size());
             }
         }
-        return parts;
+        return ranges;
     }
 
     private static Answer trim(Writing writing, Request request) {

@@ -32,7 +32,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
 
-/// Commands that iterate over keys, fields and members in parts.
+/// Commands that iterate over keys, fields and members in pages.
 ///
 /// A cursor is a place in an order that depends only on the names of the elements. It is the same
 /// at every replica and in every run. So the server keeps no state for a scan, and a client may
@@ -92,21 +92,21 @@ public final class Scans {
 
     private Scans() {}
 
-    /// Reads a part of a collection, and returns the place of the next one.
+    /// Reads a page of a collection, and returns the place of the next one.
     @FunctionalInterface
     private interface Walk<S> {
-        long walk(S collection, long place, int count, Part part);
+        long walk(S collection, long place, int count, Page page);
     }
 
     /// Collects the reply of a scan.
-    private static final class Part {
+    private static final class Page {
 
         private final Optional<Glob> match;
         private final boolean values;
         private final HeapMeter meter = new HeapMeter();
         private final List<Answer> found = new ArrayList<>();
 
-        Part(ScanOptions options) {
+        Page(ScanOptions options) {
             match = options.match();
             values = options.values();
         }
@@ -141,16 +141,16 @@ public final class Scans {
                 2,
                 null,
                 options -> {
-                    var part = new Part(options);
-                    return part.answer(
+                    var page = new Page(options);
+                    return page.answer(
                             context.bucket(request.bucket())
                                     .walk(
                                             place.getAsLong(),
                                             options.count(),
-                                            part::matches,
+                                            page::matches,
                                             (key, types) -> {
                                                 if (options.wants(KeySpace.shownAs(types))) {
-                                                    part.add(key);
+                                                    page.add(key);
                                                 }
                                             }));
                 });
@@ -179,37 +179,37 @@ public final class Scans {
     }
 
     private static Answer fields(ReadContext context, Request request) {
-        return part(
+        return page(
                 Hashes.KIND,
                 context,
                 request,
                 RecursiveResetMap::strings,
-                (hash, place, count, part) ->
+                (hash, place, count, page) ->
                         hash.walk(
                                 StringValue.TYPE,
                                 place,
                                 count,
-                                (name, string) -> part.add(name, Hashes.value(string))));
+                                (name, string) -> page.add(name, Hashes.value(string))));
     }
 
     private static Answer members(ReadContext context, Request request) {
-        return part(
+        return page(
                 Sets.KIND,
                 context,
                 request,
                 AddWinsSet::size,
-                (set, place, count, part) ->
-                        set.members().walk(place, count, member -> part.add(member)));
+                (set, place, count, page) ->
+                        set.members().walk(place, count, member -> page.add(member)));
     }
 
     private static Answer scores(ReadContext context, Request request) {
-        return part(SortedSetKeys.KIND, context, request, ScoredSet::size, Scans::scores);
+        return page(SortedSetKeys.KIND, context, request, ScoredSet::size, Scans::scores);
     }
 
     /// The ranking shows all members without passing removed ones, and in the order of Redis.
-    private static long scores(ScoredSet set, long place, int count, Part part) {
+    private static long scores(ScoredSet set, long place, int count, Page page) {
         Consumer<ScoredSet.Scored> add =
-                scored -> part.add(scored.member(), Answer.bulk(Doubles.text(scored.score())));
+                scored -> page.add(scored.member(), Answer.bulk(Doubles.text(scored.score())));
         if (place != 0 || count < set.size()) {
             return set.walk(place, count, add);
         }
@@ -217,8 +217,8 @@ public final class Scans {
         return 0;
     }
 
-    /// Scans a part of the collection at the key in word 1.
-    private static <S extends Crdt<S, O, E>, O, E> Answer part(
+    /// Scans a page of the collection at the key in word 1.
+    private static <S extends Crdt<S, O, E>, O, E> Answer page(
             RedisType<S, O, E> kind,
             ReadContext context,
             Request request,
@@ -239,15 +239,15 @@ public final class Scans {
                                         kind,
                                         options -> {
                                             var small = size.applyAsInt(collection) <= SMALL;
-                                            var part = new Part(options);
-                                            return part.answer(
+                                            var page = new Page(options);
+                                            return page.answer(
                                                     walk.walk(
                                                             collection,
                                                             place.getAsLong(),
                                                             small
                                                                     ? Integer.MAX_VALUE
                                                                     : options.count(),
-                                                            part));
+                                                            page));
                                         })
                                 : NOTHING);
     }

@@ -279,7 +279,7 @@ public final class Sorting {
             weighed.sort(order.descending() ? by.reversed() : by);
             elements = weighed.stream().map(Weighed::element).toList();
         }
-        return new Sorted.Elements(values(context, request, order, part(elements, order)));
+        return new Sorted.Elements(values(context, request, order, limited(elements, order)));
     }
 
     private static Comparator<Weighed> byNumber() {
@@ -295,7 +295,7 @@ public final class Sorting {
                 : Comparator.comparing(Weighed::element);
     }
 
-    private static List<Bytes> part(List<Bytes> elements, Asked.Order order) {
+    private static List<Bytes> limited(List<Bytes> elements, Asked.Order order) {
         var from = (int) Math.clamp(order.offset(), 0, elements.size());
         var size = (long) elements.size() - from;
         var count = order.count() < 0 ? size : Math.min(order.count(), size);

@@ -21,7 +21,7 @@ import io.minidote.doors.redis.types.RedisType;
 import io.minidote.replica.Writing;
 import java.util.List;
 
-/// Commands on parts of strings.
+/// Commands on ranges of strings.
 public final class Substrings {
 
     private static final String EDITS =

@@ -21,31 +21,31 @@ public record ItemSlots(CommandTable commands) {
                 .orElse(List.of());
     }
 
-    /// Passes on an item, or its parts, each with its slot. [Slots#NONE] means every shard.
-    public void divide(Item item, ObjIntConsumer<Item> parts) {
+    /// Passes on an item, or the items that it divides into, each with its slot. [Slots#NONE] means every shard.
+    public void divide(Item item, ObjIntConsumer<Item> to) {
         if (item instanceof Item.Data data) {
-            parts.accept(item, Slots.of(data.key()));
+            to.accept(item, Slots.of(data.key()));
             return;
         }
         var words = item.words();
         var command = commands.asked(words.toArray(Bytes[]::new)).orElse(null);
         if (command == null || !command.takes(words.size())) {
-            parts.accept(item, 0);
+            to.accept(item, 0);
             return;
         }
         var slot = command.slot(words);
         var divided = command.fact(Fact.Divided.class);
         if (command.has(Trait.FOR_EVERY_SHARD)) {
-            parts.accept(item, Slots.NONE);
+            to.accept(item, Slots.NONE);
         } else if (divided != null && (divided.always() || slot == Slots.SEVERAL)) {
             for (var one : divided.ofWords().apply(words)) {
-                parts.accept(new Item.Call(item.database(), one), Slots.of(one.get(1)));
+                to.accept(new Item.Call(item.database(), one), Slots.of(one.get(1)));
             }
         } else if (slot == Slots.SEVERAL) {
             var why = command.spoken() + " uses keys of several slots; give them the same hash tag";
-            parts.accept(Item.skipped(item.database(), words.get(1), why), 0);
+            to.accept(Item.skipped(item.database(), words.get(1), why), 0);
         } else {
-            parts.accept(item, Math.max(0, slot));
+            to.accept(item, Math.max(0, slot));
         }
     }
 }

@@ -5,7 +5,7 @@ import io.minidote.doors.heap.FreeHeap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 
-/// Collects the small parts of a reply in an array. Netty's buffer checks its bounds and its life
+/// Collects the small elements of a reply in an array. Netty's buffer checks its bounds and its life
 /// in each call, so it gets them in large pieces.
 final class ReplyBytes {
 
@@ -17,7 +17,7 @@ final class ReplyBytes {
     private static final byte[] NONE = {};
 
     /// Made for the first reply.
-    private byte[] part = NONE;
+    private byte[] buffer = NONE;
 
     private final long limit;
     private int length;
@@ -33,7 +33,7 @@ final class ReplyBytes {
         length = 0;
         if (out != target) {
             out = target;
-            part = part.length == 0 ? new byte[CAPACITY] : part;
+            buffer = buffer.length == 0 ? new byte[CAPACITY] : buffer;
         }
     }
 
@@ -44,7 +44,7 @@ final class ReplyBytes {
     /// Passes the collected bytes on.
     void flush() {
         room(length);
-        out.writeBytes(part, 0, length);
+        out.writeBytes(buffer, 0, length);
         length = 0;
     }
 
@@ -68,13 +68,13 @@ final class ReplyBytes {
 
     void add(char letter) {
         reserve(1);
-        part[length++] = (byte) letter;
+        buffer[length++] = (byte) letter;
     }
 
     void add(Bytes bytes) {
         reserve(bytes.length());
         if (bytes.length() <= CAPACITY) {
-            bytes.copyTo(part, length);
+            bytes.copyTo(buffer, length);
             length += bytes.length();
         } else {
             room(bytes.length() + SHORT);
@@ -86,8 +86,8 @@ final class ReplyBytes {
 
     void endLine() {
         reserve(2);
-        part[length++] = '\r';
-        part[length++] = '\n';
+        buffer[length++] = '\r';
+        buffer[length++] = '\n';
     }
 
     /// Adds a line with a letter and a number.
@@ -98,12 +98,12 @@ final class ReplyBytes {
 
     void addLine(long number) {
         reserve(SHORT);
-        part[length] = '-'; // a digit replaces it unless the number is negative
+        buffer[length] = '-'; // a digit replaces it unless the number is negative
         length += width(number);
         var at = length;
         var rest = number;
         do {
-            part[--at] = (byte) ('0' + Math.abs(rest % 10));
+            buffer[--at] = (byte) ('0' + Math.abs(rest % 10));
             rest /= 10;
         } while (rest != 0);
         endLine();

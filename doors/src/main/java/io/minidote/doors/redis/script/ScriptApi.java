@@ -126,8 +126,8 @@ final class ScriptApi {
 
     private static double versionNumber(String version) {
         var number = 0;
-        for (var part : version.split("\\.")) {
-            number = number << 8 | Integer.parseInt(part);
+        for (var digits : version.split("\\.")) {
+            number = number << 8 | Integer.parseInt(digits);
         }
         return number;
     }
@@ -219,9 +219,9 @@ final class ScriptApi {
         }
         var message = new StringBuilder();
         for (var place = 2; place <= arguments.count() && message.length() < LONGEST_LOG; place++) {
-            var part = ScriptReplies.bytes(arguments.string(place));
+            var text = ScriptReplies.bytes(arguments.string(place));
             message.append(place == 2 ? "" : " ")
-                    .append(part.slice(0, Math.min(part.length(), LONGEST_LOG)));
+                    .append(text.slice(0, Math.min(text.length(), LONGEST_LOG)));
         }
         if (level >= WARNING) {
             LOG.warn("a script says: {}", message);

@@ -7,7 +7,7 @@ import io.minidote.doors.redis.pubsub.Invalidations;
 import io.minidote.doors.redis.pubsub.KeyEvents;
 import io.minidote.doors.redis.statistics.Monitors;
 
-/// The parts of a door that its scripts need.
+/// The components of a door that its scripts need.
 public interface ScriptContext extends RequestContext {
 
     /// The door that a request came in by.

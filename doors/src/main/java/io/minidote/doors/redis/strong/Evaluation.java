@@ -65,12 +65,12 @@ public final class Evaluation implements Function<Bytes, Intent> {
     }
 
     private Intent encoding(Forwarded forwarded, Forwarded.Sender sender) {
-        var inParts = forwarded.kind() != Forwarded.Kind.COMMAND;
+        var byCommand = forwarded.kind() != Forwarded.Kind.COMMAND;
         return writing -> {
             var outcome = run(forwarded, writing);
             return outcome instanceof Intent.Outcome.Done(Answer answer)
                     ? new Intent.Outcome.Done(
-                            LeaderReply.write(answer, inParts, sender.protocol(), writer))
+                            LeaderReply.write(answer, byCommand, sender.protocol(), writer))
                     : outcome;
         };
     }

@@ -13,7 +13,7 @@ import java.util.ArrayList;
 
 /// A reply on its way from the leader to the door of its client.
 ///
-/// The leader encodes it in the client's protocol. Errors, the missing array and the parts of an
+/// The leader encodes it in the client's protocol. Errors, the missing array and the replies of an
 /// EXEC keep their form, because the door acts on them.
 final class LeaderReply {
 
@@ -28,12 +28,12 @@ final class LeaderReply {
 
     private LeaderReply() {}
 
-    /// @throws RespWriter.TooLong if a part exceeds the writer's limit
-    static Bytes write(Answer answer, boolean inParts, int protocol, RespWriter writer) {
+    /// @throws RespWriter.TooLong if a reply exceeds the writer's limit
+    static Bytes write(Answer answer, boolean byCommand, int protocol, RespWriter writer) {
         var out = new ByteWriter();
-        if (inParts && answer instanceof Answer.Many(var parts)) {
+        if (byCommand && answer instanceof Answer.Many(var replies)) {
             out.writeByte(PARTS);
-            parts.forEach(part -> write(part, protocol, writer, out));
+            replies.forEach(reply -> write(reply, protocol, writer, out));
         } else {
             write(answer, protocol, writer, out);
         }
@@ -80,11 +80,11 @@ final class LeaderReply {
         if (!in.skip(PARTS)) {
             return readOne(in);
         }
-        var parts = new ArrayList<Answer>();
+        var replies = new ArrayList<Answer>();
         while (in.remaining() > 0) {
-            parts.add(readOne(in));
+            replies.add(readOne(in));
         }
-        return new Answer.Many(parts);
+        return new Answer.Many(replies);
     }
 
     private static Answer readOne(ByteReader in) {

@@ -28,7 +28,7 @@ class NoCircleTest {
     }
 
     @Test
-    void aPartThatKnowsItsConnectionIsFound() throws IOException {
+    void aClassThatKnowsItsConnectionIsFound() throws IOException {
         var uses = uses("connection");
         uses.get("Updates").add("Connection");
         assertThat(unordered(uses))

@@ -38,7 +38,7 @@ record Area(Place center, double width, double height, boolean isCircle, List<Pl
             return 2 * (GeoScores.STEPS - step);
         }
 
-        Square part(int quarter) {
+        Square corner(int quarter) {
             return new Square(step + 1, bits << 2 | quarter);
         }
 
@@ -131,7 +131,7 @@ record Area(Place center, double width, double height, boolean isCircle, List<Pl
         }
         var sum = 0L;
         for (var quarter = 0; quarter < 4 && sum <= most; quarter++) {
-            sum += near(set, square.part(quarter), frame, most);
+            sum += near(set, square.corner(quarter), frame, most);
         }
         return sum;
     }
@@ -146,7 +146,7 @@ record Area(Place center, double width, double height, boolean isCircle, List<Pl
         var to = set.ranking().countBelow(end);
         if (to - from > FEW && square.step() < GeoScores.STEPS) {
             for (var quarter = 0; quarter < 4; quarter++) {
-                collect(set, square.part(quarter), frame, most, found);
+                collect(set, square.corner(quarter), frame, most, found);
             }
             return;
         }

@@ -73,12 +73,12 @@ final class GeoScores {
     }
 
     private static long bits(Place place, double mostLatitude) {
-        return spread(part(place.latitude(), mostLatitude))
-                | spread(part(place.longitude(), MOST_LONGITUDE)) << 1;
+        return spread(cell(place.latitude(), mostLatitude))
+                | spread(cell(place.longitude(), MOST_LONGITUDE)) << 1;
     }
 
-    /// The index of a number among the equal parts of the range from `-most` to `most`.
-    private static long part(double degrees, double most) {
+    /// The index of a number among the equal cells of the range from `-most` to `most`.
+    private static long cell(double degrees, double most) {
         return (long) ((degrees + most) / (2 * most) * (1L << STEPS));
     }
 
@@ -90,14 +90,14 @@ final class GeoScores {
                 middle(gather(bits >>> 1), MOST_LONGITUDE), middle(gather(bits), MOST_LATITUDE));
     }
 
-    private static double middle(long part, double most) {
-        var least = edge(part, most);
-        var middle = (least + edge(part + 1, most)) / 2;
+    private static double middle(long cell, double most) {
+        var least = edge(cell, most);
+        var middle = (least + edge(cell + 1, most)) / 2;
         return Math.clamp(middle, -most, most);
     }
 
-    private static double edge(long part, double most) {
-        return -most + part / (double) (1L << STEPS) * (2 * most);
+    private static double edge(long cell, double most) {
+        return -most + cell / (double) (1L << STEPS) * (2 * most);
     }
 
     /// Inserts a zero before each of 32 bits.

@@ -35,7 +35,7 @@ final class SortedSetRanges {
 
         /// @param skipped the number of members to skip within the bounds
         /// @param most the maximum number of members; negative for all
-        record Part(Bounds bounds, boolean backwards, long skipped, long most, boolean withScores)
+        record Selection(Bounds bounds, boolean backwards, long skipped, long most, boolean withScores)
                 implements Asked {
 
             /// The members in the order of the reply.
@@ -71,11 +71,11 @@ final class SortedSetRanges {
     private static Answer show(ReadContext context, Request request, Asked asked) {
         return switch (asked) {
             case Asked.Not(var why) -> why;
-            case Asked.Part part ->
+            case Asked.Selection selection ->
                     SortedSets.KIND.look(
                             context,
                             request,
-                            set -> SortedSets.answer(part.of(set), part.withScores()));
+                            set -> SortedSets.answer(selection.of(set), selection.withScores()));
         };
     }
 
@@ -83,10 +83,10 @@ final class SortedSetRanges {
     static Answer store(Writing writing, Request request) {
         return switch (asked(request, 2, Optional.empty(), false)) {
             case Asked.Not(var why) -> why;
-            case Asked.Part part ->
+            case Asked.Selection selection ->
                     SortedSets.KIND
                             .find(ReadContext.of(writing), request.bucket(), request.word(2))
-                            .map(set -> SortedSets.replace(writing, request, part.of(set)))
+                            .map(set -> SortedSets.replace(writing, request, selection.of(set)))
                             .orElse(Errors.WRONG_TYPE);
         };
     }
@@ -133,7 +133,7 @@ final class SortedSetRanges {
         var bounds = by.bounds(request.word(key + 1), request.word(key + 2), backwards);
         return bounds.isEmpty()
                 ? new Asked.Not(by.malformed())
-                : new Asked.Part(
+                : new Asked.Selection(
                         bounds.get(), backwards, by == By.RANK ? 0 : skipped, most, withScores);
     }
 
