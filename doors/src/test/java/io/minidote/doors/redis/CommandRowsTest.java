@@ -48,8 +48,7 @@ class CommandRowsTest {
 
     /// Their first words are no commands of this door: those of another server's replication, and
     /// the options of MINIDOTE.WATCH.
-    private static final Set<String> OTHER_WORDS =
-            Set.of("CommandReader.java", "Replay.java", "ObjectWatch.java");
+    private static final Set<String> OTHER_WORDS = Set.of("CommandReader.java", "ObjectWatch.java");
 
     private static final CommandGroup NEW =
             new CommandGroup("new", Fact.categories("novel"), Trait.OF_TYPE);

@@ -81,6 +81,17 @@ public interface Fact {
                                 .toList());
     }
 
+    /// The result in which a source's command may differ from that of a client here. An import
+    /// reproduces the source's.
+    enum Differs implements Fact {
+        SCORE,
+        SCORE_WITH_INCR,
+        LAST_ID,
+        CLAIM,
+        PLACE_OF_GROUP,
+        RANDOM_NUMBERS
+    }
+
     /// The keys or prefixes beside [Keys] to which a user needs rights.
     record OtherKeys(Function<List<Bytes>, List<Access.KeyUse>> ofWords) implements Fact {}
 

@@ -30,10 +30,10 @@ import org.slf4j.LoggerFactory;
 
 /// The connection of one client: reads its requests, and closes when they have ended.
 ///
-/// Its components do the rest, and none of them knows the connection. [Incoming] holds the requests, and
-/// [CommandDispatcher] begins them. [Updates] passes them to the writer, with the clock of
-/// [ClientSession]. [ReplyQueue] keeps the order of the replies, and [Outgoing] writes them.
-/// [ClientTransaction] handles MULTI, [BlockingRequests] handles WAIT and its like.
+/// Its components do the rest, and none of them knows the connection. [Incoming] holds the
+/// requests, and [CommandDispatcher] begins them. [Updates] passes them to the writer, with the
+/// clock of [ClientSession]. [ReplyQueue] keeps the order of the replies, and [Outgoing] writes
+/// them. [ClientTransaction] handles MULTI, [BlockingRequests] handles WAIT and its like.
 ///
 /// All of them run on the connection's event loop. Another thread may only hand over a reply and
 /// wake the connection.

@@ -19,9 +19,9 @@ import org.jspecify.annotations.Nullable;
 /// reads behind them.
 ///
 /// They go to the replica together and are answered together. Each still has its own transaction,
-/// or its own section of one. This saves most of what passes between the threads, which costs as much
-/// as a small update. Replies that need no writer, such as QUEUED, wait in their places between
-/// them.
+/// or its own section of one. This saves most of what passes between the threads, which costs as
+/// much as a small update. Replies that need no writer, such as QUEUED, wait in their places
+/// between them.
 final class UpdateBatch implements Batch, Pending.Batch, Consumer<Response> {
 
     /// The keys of this number of calls have room in the processor's cache.

@@ -21,7 +21,8 @@ public record ItemSlots(CommandTable commands) {
                 .orElse(List.of());
     }
 
-    /// Passes on an item, or the items that it divides into, each with its slot. [Slots#NONE] means every shard.
+    /// Passes on an item, or the items that it divides into, each with its slot. [Slots#NONE] means
+    /// every shard.
     public void divide(Item item, ObjIntConsumer<Item> to) {
         if (item instanceof Item.Data data) {
             to.accept(item, Slots.of(data.key()));

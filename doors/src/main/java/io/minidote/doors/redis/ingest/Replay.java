@@ -11,6 +11,7 @@ import io.minidote.crdt.StreamId;
 import io.minidote.crdt.StreamOperation;
 import io.minidote.crdt.pieces.Description;
 import io.minidote.doors.redis.command.Command;
+import io.minidote.doors.redis.command.Fact;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.data.Lifetimes;
@@ -38,24 +39,29 @@ final class Replay {
 
     /// @param usual the command as clients get it
     static Command.Changing of(Command command, Command.Changing usual) {
-        return switch (command.name()) {
-            case "zincrby", "zadd" -> (writing, request) -> increase(writing, request, usual);
-            case "xsetid" -> (writing, request) -> setLast(writing, request, usual);
-            case "xclaim" -> (writing, request) -> claim(writing, request, usual);
-            case "xgroup|create", "xgroup|setid" ->
-                    (writing, request) -> place(writing, request, usual);
-            case "eval", "evalsha" -> (writing, request) -> script(writing, request, usual);
-            default -> usual;
+        return switch (command.fact(Fact.Differs.class)) {
+            case SCORE -> (writing, request) -> increase(writing, request, usual);
+            case SCORE_WITH_INCR ->
+                    (writing, request) ->
+                            hasIncr(request)
+                                    ? increase(writing, request, usual)
+                                    : usual.answer(writing, request);
+            case LAST_ID -> (writing, request) -> setLast(writing, request, usual);
+            case CLAIM -> (writing, request) -> claim(writing, request, usual);
+            case PLACE_OF_GROUP -> (writing, request) -> place(writing, request, usual);
+            case RANDOM_NUMBERS -> (writing, request) -> script(writing, request, usual);
+            case null -> usual;
         };
+    }
+
+    private static boolean hasIncr(Request request) {
+        return IntStream.range(2, Math.min(6, request.size()))
+                .anyMatch(i -> request.isKeyword(i, "INCR"));
     }
 
     /// Minidote adds increments exactly. Redis rounds after each one.
     private static Answer increase(Writing writing, Request request, Command.Changing usual) {
-        if (!request.isKeyword(0, "ZINCRBY")
-                && IntStream.range(2, Math.min(6, request.size()))
-                        .noneMatch(i -> request.isKeyword(i, "INCR"))) {
-            return usual.answer(writing, request);
-        }
+
         var key = new Key<>(request.bucket(), request.word(1), ScoredSet.TYPE);
         var member = request.word(request.size() - 1);
         var before = writing.read(key).score(member).orElse(0);

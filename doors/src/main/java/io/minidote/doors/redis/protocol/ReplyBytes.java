@@ -5,8 +5,8 @@ import io.minidote.doors.heap.FreeHeap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 
-/// Collects the small elements of a reply in an array. Netty's buffer checks its bounds and its life
-/// in each call, so it gets them in large pieces.
+/// Collects the small elements of a reply in an array. Netty's buffer checks its bounds and its
+/// life in each call, so it gets them in large pieces.
 final class ReplyBytes {
 
     /// More than a line with a number takes.

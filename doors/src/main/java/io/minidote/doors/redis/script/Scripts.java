@@ -69,7 +69,8 @@ public final class Scripts {
                             CONCURRENT,
                             (writing, request) -> eval(writing, request, true),
                             Trait.SENDS_SCRIPT,
-                            Trait.ONLY_READS.when((_, request) -> onlyReads(request.word(1)))),
+                            Trait.ONLY_READS.when((_, request) -> onlyReads(request.word(1))),
+                            Fact.Differs.RANDOM_NUMBERS),
                     RUNNING.write(
                             "eval_ro script numkeys [key …] [argument …]",
                             Manner.RUNS_READING_SCRIPTS,
@@ -87,7 +88,8 @@ public final class Scripts {
                             CONCURRENT,
                             (writing, request) -> evalKnown(writing, request, true),
                             Trait.NAMES_SCRIPT,
-                            Trait.ONLY_READS.when(Scripts::onlyReads)),
+                            Trait.ONLY_READS.when(Scripts::onlyReads),
+                            Fact.Differs.RANDOM_NUMBERS),
                     RUNNING.write(
                             "evalsha_ro sha1 numkeys [key …] [argument …]",
                             Manner.RUNS_READING_SCRIPTS,

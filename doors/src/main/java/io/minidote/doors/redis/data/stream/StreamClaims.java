@@ -10,6 +10,7 @@ import io.minidote.crdt.StreamOperation.Claimed;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Command.Manner;
 import io.minidote.doors.redis.command.Errors;
+import io.minidote.doors.redis.command.Fact;
 import io.minidote.doors.redis.command.KeyAccess;
 import io.minidote.doors.redis.command.KeyEvent;
 import io.minidote.doors.redis.command.Keys;
@@ -38,7 +39,8 @@ public final class StreamClaims {
                             "Makes entries pending for a consumer that have been pending for long.",
                             CONCURRENT,
                             StreamClaims::claim,
-                            KeyEvent.renaming("xgroup-setid", KeyEvent.NONE)),
+                            KeyEvent.renaming("xgroup-setid", KeyEvent.NONE),
+                            Fact.Differs.CLAIM),
                     STREAM.write(
                             "xautoclaim key group consumer min-idle-time start-id [COUNT count]"
                                     + " [JUSTID]",

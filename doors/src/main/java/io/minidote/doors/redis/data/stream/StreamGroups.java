@@ -40,14 +40,16 @@ public final class StreamGroups {
                                     + " `$`.",
                             "one group, which begins at the earlier place",
                             StreamGroups::create,
-                            KeyEvent.renaming("xsetid", KeyEvent.NONE)),
+                            KeyEvent.renaming("xsetid", KeyEvent.NONE),
+                            Fact.Differs.PLACE_OF_GROUP),
                     STREAM.write(
                             "xgroup|setid key group id [ENTRIESREAD entries-read]",
                             Manner.TAKES,
                             Keys.SECOND.as(KeyAccess.UPDATED),
                             "Has a group begin again behind an ID.",
                             "what is delivered meanwhile is delivered again",
-                            StreamGroups::move),
+                            StreamGroups::move,
+                            Fact.Differs.PLACE_OF_GROUP),
                     STREAM.write(
                             "xgroup|destroy key group",
                             Manner.TAKES,

@@ -99,7 +99,8 @@ public final class Streams {
                             Keys.ONE.as(KeyAccess.UPDATED),
                             "Sets the last ID of a stream, which can't go back.",
                             "the greatest counts",
-                            Streams::setLast));
+                            Streams::setLast,
+                            Fact.Differs.LAST_ID));
 
     private static final Answer TOO_SMALL =
             Answer.error(

@@ -35,7 +35,8 @@ final class SortedSetRanges {
 
         /// @param skipped the number of members to skip within the bounds
         /// @param most the maximum number of members; negative for all
-        record Selection(Bounds bounds, boolean backwards, long skipped, long most, boolean withScores)
+        record Selection(
+                Bounds bounds, boolean backwards, long skipped, long most, boolean withScores)
                 implements Asked {
 
             /// The members in the order of the reply.

@@ -59,7 +59,8 @@ public final class SortedSets {
                                     + ". GT and LT also hold against concurrent scores; one given"
                                     + " with NX gives way to all others. XX looks at this replica;"
                                     + " INCR is ZINCRBY",
-                            SortedSetAdds::add),
+                            SortedSetAdds::add,
+                            Fact.Differs.SCORE_WITH_INCR),
                     SORTED_SET.write(
                             "zincrby key number member",
                             Manner.ADDS_AT_ONCE,
@@ -67,7 +68,8 @@ public final class SortedSets {
                             "Adds to the score of a member; a missing one starts at 0.",
                             "all of them count, and add to a concurrent score; the answer is the sum"
                                     + " known here",
-                            SortedSetAdds::increase),
+                            SortedSetAdds::increase,
+                            Fact.Differs.SCORE),
                     SORTED_SET.write(
                             "zrem key member …",
                             Manner.TAKES_AT_ONCE,
