@@ -12,17 +12,18 @@ import org.jspecify.annotations.Nullable;
 /// @param time packed
 record Application(Dot dot, long time, Seen seen) {
 
-    Node apply(Node root, JsonEffect.Change change) {
+    JsonNode apply(JsonNode root, JsonEffect.Change change) {
         return root.update(
                 change.path(), 0, Content.TOP, (node, owner) -> applyAt(node, owner, change));
     }
 
-    private Node applyAt(Node node, @Nullable Dot owner, JsonEffect.Change change) {
+    private JsonNode applyAt(JsonNode node, @Nullable Dot owner, JsonEffect.Change change) {
         var removal = new Removal(seen);
         return switch (change) {
             case JsonEffect.Assign assign -> {
                 var rest = removal.values(node, node.exists, owner);
-                var fresh = Node.open(node.step, value(assign), assign.value().value(), List.of());
+                var fresh =
+                        JsonNode.open(node.step, value(assign), assign.value().value(), List.of());
                 yield rest.plus(fresh, rest.exists, owner);
             }
             case JsonEffect.Remove _ -> removal.all(node, owner);
@@ -31,7 +32,7 @@ record Application(Dot dot, long time, Seen seen) {
                     removal.range(node, first, last, array);
             case JsonEffect.Insert(_, var gap, var values) -> insert(node, gap, values);
             case JsonEffect.Edited(_, var rank, var edit) ->
-                    node.with(node.edits.with(new EditRope.Ranked(rank, dot, edit)));
+                    node.with(node.edits.with(new EditTree.Ranked(rank, dot, edit)));
         };
     }
 
@@ -42,12 +43,12 @@ record Application(Dot dot, long time, Seen seen) {
                 dot, strength, time, assign.position(), assign.value().bytes(), 0, null);
     }
 
-    private Node insert(Node array, Gap gap, List<JsonText> values) {
+    private JsonNode insert(JsonNode array, Gap gap, List<JsonText> values) {
         var part = new Assigned(dot, Strength.PART, Assigned.NO_TIME, 0, Bytes.EMPTY, 0, null);
         var changed = array;
         for (var i = 0; i < values.size(); i++) {
-            var step = new Step.Element(gap.key(dot, i), dot);
-            var element = Node.open(step, part, values.get(i).value(), List.of());
+            var step = new PathStep.Element(gap.key(dot, i), dot);
+            var element = JsonNode.open(step, part, values.get(i).value(), List.of());
             changed =
                     changed.updateChild(
                             step,

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// time. The parameter `owner` is always the dot of the container.
 ///
 /// @param index null for an array, and for an object that is quick to scan
-record Children(@Nullable Piece pieces, @Nullable NameIndex index) implements Weighed {
+record Children(@Nullable Siblings pieces, @Nullable NameIndex index) implements Weighed {
 
     static final Children NONE = new Children(null, null);
 
@@ -28,13 +28,14 @@ record Children(@Nullable Piece pieces, @Nullable NameIndex index) implements We
     ///
     /// @param run null if the child is a leaf itself
     /// @param text stands on the child in the run
-    record Spot(Node node, int leaf, @Nullable Slice run, int index, @Nullable TextCursor text) {}
+    record Spot(
+            JsonNode node, int leaf, @Nullable Slice run, int index, @Nullable TextCursor text) {}
 
     /// @param index of a child in the leaf
-    private record InLeaf(Piece piece, int leaf, int index) {}
+    private record InLeaf(Siblings piece, int leaf, int index) {}
 
-    static Children of(List<Piece> leaves) {
-        return indexed(Rope.of(leaves), null);
+    static Children of(List<Siblings> leaves) {
+        return indexed(LeafTree.of(leaves), null);
     }
 
     /// The children of a container in a text.
@@ -43,7 +44,7 @@ record Children(@Nullable Piece pieces, @Nullable NameIndex index) implements We
             return NONE;
         }
         var all = Slice.inside(container, notes);
-        if (all.cost() <= Piece.SMALL) {
+        if (all.cost() <= Siblings.SMALL) {
             return new Children(all.pack(), null);
         }
         var packer = new Packer();
@@ -59,11 +60,11 @@ record Children(@Nullable Piece pieces, @Nullable NameIndex index) implements We
         var text = container.slice(1, container.length() - 1);
         var count = Texts.count(text, 0, text.length());
         var first = notes.firstKey();
-        return new Children(new Run(text, count, first, notes, container.at(0) == '{'), null);
+        return new Children(new TextRun(text, count, first, notes, container.at(0) == '{'), null);
     }
 
     /// @param index has all members, or is null
-    private static Children indexed(@Nullable Piece pieces, @Nullable NameIndex index) {
+    private static Children indexed(@Nullable Siblings pieces, @Nullable NameIndex index) {
         if (pieces == null) {
             return NONE;
         }
@@ -72,7 +73,7 @@ record Children(@Nullable Piece pieces, @Nullable NameIndex index) implements We
                 pieces.leaves() * slack > FEW_LEAVES
                         || pieces.leaves() > 1
                                 && pieces.count() > FEW_LEAVES
-                                && pieces.length() * slack > 2 * Piece.SMALL;
+                                && pieces.length() * slack > 2 * Siblings.SMALL;
         if (!isLarge || !areMembers(pieces.firstLeaf())) {
             return new Children(pieces, null);
         }
@@ -80,10 +81,10 @@ record Children(@Nullable Piece pieces, @Nullable NameIndex index) implements We
         return new Children(pieces, isKept ? index : NameIndex.of(pieces));
     }
 
-    private static boolean areMembers(Piece leaf) {
-        return leaf instanceof Run run
+    private static boolean areMembers(Siblings leaf) {
+        return leaf instanceof TextRun run
                 ? run.areMembers()
-                : ((Node) leaf).step instanceof Step.Member;
+                : ((JsonNode) leaf).step instanceof PathStep.Member;
     }
 
     boolean isEmpty() {
@@ -94,27 +95,29 @@ record Children(@Nullable Piece pieces, @Nullable NameIndex index) implements We
         return pieces == null ? 0 : pieces.count();
     }
 
-    List<Piece> leaves() {
-        return Rope.list(pieces);
+    List<Siblings> leaves() {
+        return LeafTree.list(pieces);
     }
 
-    List<Node> nodes(Dot owner) {
-        var nodes = new ArrayList<Node>(count());
+    List<JsonNode> nodes(Dot owner) {
+        var nodes = new ArrayList<JsonNode>(count());
         leaves().forEach(leaf -> nodes.addAll(nodes(leaf, owner)));
         return nodes;
     }
 
-    static List<Node> nodes(Piece leaf, Dot owner) {
-        return leaf instanceof Run run ? run.slice().nodes(owner) : List.of((Node) leaf);
+    static List<JsonNode> nodes(Siblings leaf, Dot owner) {
+        return leaf instanceof TextRun run ? run.slice().nodes(owner) : List.of((JsonNode) leaf);
     }
 
-    /// The notes of all children, which must be settled.
+    /// The notes of all children, which must be packable.
     List<Note> notes() {
         var notes = new ArrayList<Note>();
         var count = 0;
         for (var leaf : leaves()) {
             var more =
-                    leaf instanceof Run run ? run.slice().notes() : List.of(((Node) leaf).note());
+                    leaf instanceof TextRun run
+                            ? run.slice().notes()
+                            : List.of(((JsonNode) leaf).note());
             Packer.addNotes(more, count, notes);
             count += leaf.count();
         }
@@ -123,7 +126,7 @@ record Children(@Nullable Piece pieces, @Nullable NameIndex index) implements We
 
     /// The same as bytes.
     Notes packedNotes() {
-        return pieces instanceof Run run && !run.notes().isEmpty()
+        return pieces instanceof TextRun run && !run.notes().isEmpty()
                 ? run.notes()
                 : Notes.of(notes());
     }
@@ -135,26 +138,26 @@ record Children(@Nullable Piece pieces, @Nullable NameIndex index) implements We
         return search(
                 name,
                 (leaf, _) ->
-                        leaf instanceof Run run
+                        leaf instanceof TextRun run
                                 ? Texts.member(run.text(), 0, run.text().length(), name)
                                 : leaf.firstName().compareTo(name) == 0
-                                        ? new NodeValue((Node) leaf)
+                                        ? new NodeValue((JsonNode) leaf)
                                         : null);
     }
 
     /// @param index from 0 and below the count
     JsonValue element(int index) {
         var at = locate(index);
-        if (at.piece instanceof Run run) {
+        if (at.piece instanceof TextRun run) {
             var text = run.text();
             return TextValue.at(text, Texts.child(text, 0, text.length(), at.index));
         }
-        return new NodeValue((Node) at.piece);
+        return new NodeValue((JsonNode) at.piece);
     }
 
     OrderKey key(int index) {
         var at = locate(index);
-        return at.piece instanceof Run run
+        return at.piece instanceof TextRun run
                 ? Note.of(run.slice().notes(), at.index).key()
                 : at.piece.firstKey();
     }
@@ -163,7 +166,7 @@ record Children(@Nullable Piece pieces, @Nullable NameIndex index) implements We
         var piece = Objects.requireNonNull(pieces);
         var leaf = 0;
         var rest = index;
-        while (piece instanceof Piece.Branch branch) {
+        while (piece instanceof Siblings.Branch branch) {
             var goesLeft = rest < branch.left().count();
             leaf += goesLeft ? 0 : branch.left().leaves();
             rest -= goesLeft ? 0 : branch.left().count();
@@ -176,7 +179,7 @@ record Children(@Nullable Piece pieces, @Nullable NameIndex index) implements We
     int indexOf(Spot spot) {
         var index = spot.index;
         var leaf = spot.leaf;
-        for (var piece = pieces; piece instanceof Piece.Branch branch; ) {
+        for (var piece = pieces; piece instanceof Siblings.Branch branch; ) {
             var goesLeft = leaf < branch.left().leaves();
             index += goesLeft ? 0 : branch.left().count();
             leaf -= goesLeft ? 0 : branch.left().leaves();
@@ -186,13 +189,13 @@ record Children(@Nullable Piece pieces, @Nullable NameIndex index) implements We
     }
 
     /// The first result for the leaves, with their indexes, that may have a member.
-    private <T> @Nullable T search(Bytes name, BiFunction<Piece, Integer, @Nullable T> look) {
+    private <T> @Nullable T search(Bytes name, BiFunction<Siblings, Integer, @Nullable T> look) {
         if (pieces == null || index == null) {
             return pieces == null ? null : search(pieces, 0, Long.MAX_VALUE, look);
         }
         for (var group : index.groups(name)) {
             var from = group << NameIndex.GROUP_BITS;
-            var first = Rope.last(pieces, leaf -> leaf.firstKey().offset < from);
+            var first = LeafTree.last(pieces, leaf -> leaf.firstKey().offset < from);
             var found = search(pieces, first, from + (1 << NameIndex.GROUP_BITS), look);
             if (found != null) {
                 return found;
@@ -202,9 +205,9 @@ record Children(@Nullable Piece pieces, @Nullable NameIndex index) implements We
     }
 
     private static <T> @Nullable T search(
-            Piece pieces, int first, long end, BiFunction<Piece, Integer, @Nullable T> look) {
+            Siblings pieces, int first, long end, BiFunction<Siblings, Integer, @Nullable T> look) {
         for (var at = first; at < pieces.leaves(); at++) {
-            var leaf = Rope.leaf(pieces, at);
+            var leaf = LeafTree.leaf(pieces, at);
             if (leaf.firstKey().offset >= end) {
                 break;
             }
@@ -218,9 +221,9 @@ record Children(@Nullable Piece pieces, @Nullable NameIndex index) implements We
 
     Spot at(int index, Dot owner) {
         var at = locate(index);
-        return at.piece instanceof Run run
+        return at.piece instanceof TextRun run
                 ? spot(run.slice(), at.leaf, at.index, owner)
-                : new Spot((Node) at.piece, at.leaf, null, 0, null);
+                : new Spot((JsonNode) at.piece, at.leaf, null, 0, null);
     }
 
     private static Spot spot(Slice run, int leaf, int index, Dot owner) {
@@ -228,22 +231,22 @@ record Children(@Nullable Piece pieces, @Nullable NameIndex index) implements We
         return new Spot(run.node(text, index, owner), leaf, run, index, text);
     }
 
-    @Nullable Spot find(Step step, Dot owner) {
-        if (pieces == null || areMembers(pieces.firstLeaf()) != step instanceof Step.Member) {
+    @Nullable Spot find(PathStep step, Dot owner) {
+        if (pieces == null || areMembers(pieces.firstLeaf()) != step instanceof PathStep.Member) {
             return null;
         }
-        if (step instanceof Step.Element element) {
+        if (step instanceof PathStep.Element element) {
             var leaf = leafOf(element.key(), Bytes.EMPTY);
-            var spot = findElement(Rope.leaf(pieces, leaf), leaf, element.key(), owner);
+            var spot = findElement(LeafTree.leaf(pieces, leaf), leaf, element.key(), owner);
             return spot != null && spot.node.step.equals(step) ? spot : null;
         }
-        var name = ((Step.Member) step).name();
+        var name = ((PathStep.Member) step).name();
         return search(name, (piece, leaf) -> findMember(piece, leaf, name, owner));
     }
 
-    private static @Nullable Spot findElement(Piece piece, int leaf, OrderKey key, Dot owner) {
-        if (!(piece instanceof Run run)) {
-            return new Spot((Node) piece, leaf, null, 0, null);
+    private static @Nullable Spot findElement(Siblings piece, int leaf, OrderKey key, Dot owner) {
+        if (!(piece instanceof TextRun run)) {
+            return new Spot((JsonNode) piece, leaf, null, 0, null);
         }
         var slice = run.slice();
         var index = slice.countBefore(key, Bytes.EMPTY);
@@ -252,10 +255,10 @@ record Children(@Nullable Piece pieces, @Nullable NameIndex index) implements We
                 : null;
     }
 
-    private static @Nullable Spot findMember(Piece piece, int leaf, Bytes name, Dot owner) {
-        if (!(piece instanceof Run run)) {
+    private static @Nullable Spot findMember(Siblings piece, int leaf, Bytes name, Dot owner) {
+        if (!(piece instanceof TextRun run)) {
             var isIt = piece.firstName().compareTo(name) == 0;
-            return isIt ? new Spot((Node) piece, leaf, null, 0, null) : null;
+            return isIt ? new Spot((JsonNode) piece, leaf, null, 0, null) : null;
         }
         var text = run.text();
         var index = 0;
@@ -270,11 +273,11 @@ record Children(@Nullable Piece pieces, @Nullable NameIndex index) implements We
 
     /// The index of the leaf to which a child belongs.
     int leafOf(OrderKey key, Bytes name) {
-        return pieces == null ? 0 : Rope.last(pieces, leaf -> compare(leaf, key, name) <= 0);
+        return pieces == null ? 0 : LeafTree.last(pieces, leaf -> compare(leaf, key, name) <= 0);
     }
 
     /// Compares the first child of a piece with another child.
-    static int compare(Piece piece, OrderKey key, Bytes name) {
+    static int compare(Siblings piece, OrderKey key, Bytes name) {
         var order = piece.firstKey().compareTo(key);
         return order != 0 ? order : piece.firstName().compareTo(name);
     }
@@ -282,7 +285,7 @@ record Children(@Nullable Piece pieces, @Nullable NameIndex index) implements We
     // --- changing
 
     /// Replaces a child by one with the same step, or removes it.
-    Children with(Spot spot, @Nullable Node node) {
+    Children with(Spot spot, @Nullable JsonNode node) {
         var old = spot.node;
         var stays = node != null && node.firstKey().equals(old.firstKey());
         var packer = begin(spot.leaf);
@@ -305,13 +308,13 @@ record Children(@Nullable Piece pieces, @Nullable NameIndex index) implements We
     }
 
     /// Adds a child whose step is new here.
-    Children with(Node node) {
+    Children with(JsonNode node) {
         var key = node.firstKey();
         var name = node.firstName();
         var names = index == null ? null : index.with(name, key.offset, true);
         var leaf = leafOf(key, name);
-        var piece = pieces == null ? null : Rope.leaf(pieces, leaf);
-        if (piece instanceof Run run) {
+        var piece = pieces == null ? null : LeafTree.leaf(pieces, leaf);
+        if (piece instanceof TextRun run) {
             var slice = run.slice();
             var at = slice.countBefore(key, name);
             var start = at == run.count() ? slice.to() + 1 : slice.at(at).start();
@@ -331,7 +334,7 @@ record Children(@Nullable Piece pieces, @Nullable NameIndex index) implements We
     Packer begin(int from) {
         var packer = new Packer();
         if (pieces != null && from > 0) {
-            packer.add(Rope.leaf(pieces, from - 1));
+            packer.add(LeafTree.leaf(pieces, from - 1));
         }
         return packer;
     }
@@ -346,18 +349,20 @@ record Children(@Nullable Piece pieces, @Nullable NameIndex index) implements We
         var start = Math.max(0, from - 1);
         var stop = Math.min(pieces.leaves(), to + 1);
         if (stop > to) {
-            packer.add(Rope.leaf(pieces, to));
+            packer.add(LeafTree.leaf(pieces, to));
         }
         var leaves = packer.pieces();
-        if (stop > to && !leaves.isEmpty() && leaves.getLast() == Rope.leaf(pieces, to)) {
+        if (stop > to && !leaves.isEmpty() && leaves.getLast() == LeafTree.leaf(pieces, to)) {
             leaves.removeLast();
             stop--;
         }
-        if (start < from && !leaves.isEmpty() && leaves.getFirst() == Rope.leaf(pieces, start)) {
+        if (start < from
+                && !leaves.isEmpty()
+                && leaves.getFirst() == LeafTree.leaf(pieces, start)) {
             leaves.removeFirst();
             start++;
         }
-        return indexed(Rope.replace(pieces, start, stop, Rope.of(leaves)), names);
+        return indexed(LeafTree.replace(pieces, start, stop, LeafTree.of(leaves)), names);
     }
 
     @Override

@@ -20,30 +20,30 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// The entries of one document. A small settled document is one text with notes; any other is a
+/// The entries of one document. A small packable document is one text with notes; any other is a
 /// tree of nodes. Equal entries make equal contents and equal bytes in both forms.
 public final class Content implements Weighed {
 
     /// The owner of the root, and the dot of a change that is only tried. No event has it.
     static final Dot TOP = new Dot(new ReplicaId("0", 0), OrderKey.MOST);
 
-    private static final Node NO_NODE = Node.empty(Step.Root.STEP);
+    private static final JsonNode NO_NODE = JsonNode.empty(PathStep.Root.STEP);
 
     public static final Content EMPTY = new Content(null, Notes.NONE, NO_NODE);
 
     /// The forms in bytes.
     private static final int NOTHING = 0;
 
-    private static final int SETTLED = 1;
-    private static final int UNSETTLED = 2;
+    private static final int PACKED = 1;
+    private static final int TREE = 2;
 
     /// The root's value with the whole text; null if the document is a tree.
     private final @Nullable Assigned whole;
 
     private final Notes notes;
-    private final Node tree;
+    private final JsonNode tree;
 
-    private Content(@Nullable Assigned whole, Notes notes, Node tree) {
+    private Content(@Nullable Assigned whole, Notes notes, JsonNode tree) {
         this.whole = whole;
         this.notes = notes;
         this.tree = tree;
@@ -51,23 +51,23 @@ public final class Content implements Weighed {
 
     private static Content of(Assigned whole, Notes notes) {
         var text = whole.text();
-        if (text.length() + (long) Piece.NOTE_COST * notes.bytes().length() <= Piece.SMALL) {
+        if (text.length() + (long) Siblings.NOTE_COST * notes.bytes().length() <= Siblings.SMALL) {
             return new Content(whole, notes, NO_NODE);
         }
-        var root = Node.open(Step.Root.STEP, whole, new TextValue(text), notes.list());
+        var root = JsonNode.open(PathStep.Root.STEP, whole, new TextValue(text), notes.list());
         return new Content(null, Notes.NONE, root);
     }
 
-    private static Content of(Node root) {
+    private static Content of(JsonNode root) {
         if (root.isEmpty()) {
             return EMPTY;
         }
-        return root.isSettled() && root.cost() <= Piece.SMALL
+        return root.isPackable() && root.cost() <= Siblings.SMALL
                 ? compact(root)
                 : new Content(null, Notes.NONE, root);
     }
 
-    private static Content compact(Node root) {
+    private static Content compact(JsonNode root) {
         var value = root.value();
         return new Content(
                 value.withText(new NodeValue(root).text(), value.folded()),
@@ -75,12 +75,12 @@ public final class Content implements Weighed {
                 NO_NODE);
     }
 
-    Node node() {
+    JsonNode node() {
         if (whole == null) {
             return tree;
         }
         var children = whole.isContainer() ? Children.of(whole.text(), notes) : Children.NONE;
-        return Node.open(Step.Root.STEP, whole, new TextValue(whole.text()), children);
+        return JsonNode.open(PathStep.Root.STEP, whole, new TextValue(whole.text()), children);
     }
 
     /// Whether it has no entries, not even hidden ones.
@@ -234,35 +234,35 @@ public final class Content implements Weighed {
 
     public void write(CausalWriter out) {
         if (whole != null) {
-            out.writeByte(SETTLED);
-            NodeCodec.writeValue(whole, Step.Root.STEP, out);
+            out.writeByte(PACKED);
+            NodeCodec.writeValue(whole, PathStep.Root.STEP, out);
             notes.write(out);
-        } else if (tree.isSettled()) {
+        } else if (tree.isPackable()) {
             compact(tree).write(out);
         } else if (tree.isEmpty()) {
             out.writeByte(NOTHING);
         } else {
-            out.writeByte(UNSETTLED);
+            out.writeByte(TREE);
             out.writeBytes(NodeCodec.write(tree));
         }
     }
 
     public static Content read(CausalReader in) {
-        var form = in.readVarint(UNSETTLED, "a form of a document");
-        if (form != SETTLED) {
+        var form = in.readVarint(TREE, "a form of a document");
+        if (form != PACKED) {
             return form == NOTHING ? EMPTY : of(NodeCodec.read(in));
         }
-        var whole = NodeCodec.readValue(Step.Root.STEP, 0, false, in);
+        var whole = NodeCodec.readValue(PathStep.Root.STEP, 0, false, in);
         return of(whole, Notes.read(new TextValue(whole.text()), in));
     }
 
     /// Reads a [compact][#isCompact] content that this replica has written, without any check.
     public static Content readKept(CausalReader in) {
-        if (!in.skip(SETTLED)) {
+        if (!in.skip(PACKED)) {
             return read(in);
         }
         return new Content(
-                NodeCodec.readValue(Step.Root.STEP, 0, true, in), Notes.readKept(in), NO_NODE);
+                NodeCodec.readValue(PathStep.Root.STEP, 0, true, in), Notes.readKept(in), NO_NODE);
     }
 
     private Bytes bytes() {

@@ -24,30 +24,30 @@ public record JsonEffect(List<Change> changes) {
     private static final int EDITED = 6;
 
     public sealed interface Change {
-        List<Step> path();
+        List<PathStep> path();
     }
 
     /// Drops the seen entries at and below the path, but not the existence of an element.
     ///
     /// @param position of a member in its object; else 0
-    public record Assign(List<Step> path, JsonText value, boolean isWeak, long position)
+    public record Assign(List<PathStep> path, JsonText value, boolean isWeak, long position)
             implements Change {}
 
     /// Drops the seen entries at and below the path.
-    public record Remove(List<Step> path) implements Change {}
+    public record Remove(List<PathStep> path) implements Change {}
 
     /// Drops the seen entries below the path.
-    public record Clear(List<Step> path) implements Change {}
+    public record Clear(List<PathStep> path) implements Change {}
 
     /// Removes the elements from one key to another, both included.
     ///
     /// @param array the dot of the array that its issuer saw
-    public record RemoveRange(List<Step> path, OrderKey first, OrderKey last, Dot array)
+    public record RemoveRange(List<PathStep> path, OrderKey first, OrderKey last, Dot array)
             implements Change {}
 
-    public record Insert(List<Step> path, Gap gap, List<JsonText> values) implements Change {}
+    public record Insert(List<PathStep> path, Gap gap, List<JsonText> values) implements Change {}
 
-    public record Edited(List<Step> path, long rank, Edit edit) implements Change {}
+    public record Edited(List<PathStep> path, long rank, JsonEdit edit) implements Change {}
 
     /// Whether it can add nothing to a state.
     public boolean removes() {
@@ -58,8 +58,8 @@ public record JsonEffect(List<Change> changes) {
         return change instanceof Remove || change instanceof Clear || change instanceof RemoveRange;
     }
 
-    private static boolean isMember(List<Step> path) {
-        return !path.isEmpty() && path.getLast() instanceof Step.Member;
+    private static boolean isMember(List<PathStep> path) {
+        return !path.isEmpty() && path.getLast() instanceof PathStep.Member;
     }
 
     public void write(CausalWriter out) {
@@ -67,7 +67,7 @@ public record JsonEffect(List<Change> changes) {
         for (var change : changes) {
             out.writeVarint(change.path().size());
             for (var step : change.path()) {
-                Step.write(step, out);
+                PathStep.write(step, out);
             }
             write(change, out);
         }
@@ -102,7 +102,7 @@ public record JsonEffect(List<Change> changes) {
             case Edited(_, var rank, var edit) -> {
                 out.writeByte(EDITED);
                 out.writeVarint(rank);
-                Edit.write(edit, out);
+                JsonEdit.write(edit, out);
             }
         }
     }
@@ -111,16 +111,16 @@ public record JsonEffect(List<Change> changes) {
         var count = readSome("changes", in);
         var changes = new ArrayList<Change>(1);
         while (changes.size() < count) {
-            var path = new ArrayList<Step>(0);
+            var path = new ArrayList<PathStep>(0);
             for (var left = in.readVarint(JsonText.DEEPEST, "a path"); left > 0; left--) {
-                path.add(Step.read(in));
+                path.add(PathStep.read(in));
             }
             changes.add(read(path, in));
         }
         return new JsonEffect(changes);
     }
 
-    private static Change read(List<Step> path, CausalReader in) {
+    private static Change read(List<PathStep> path, CausalReader in) {
         var kind = (int) in.readVarint(EDITED, "a kind of change");
         return switch (kind) {
             case ASSIGN, ASSIGN_WEAKLY ->
@@ -133,11 +133,11 @@ public record JsonEffect(List<Change> changes) {
             case CLEAR -> new Clear(path);
             case REMOVE_RANGE -> readRange(path, in);
             case INSERT -> readInsert(path, in);
-            default -> new Edited(path, in.readCounter(), Edit.read(in));
+            default -> new Edited(path, in.readCounter(), JsonEdit.read(in));
         };
     }
 
-    private static Change readRange(List<Step> path, CausalReader in) {
+    private static Change readRange(List<PathStep> path, CausalReader in) {
         var start = in.position();
         var first = OrderKey.readWhole(null, in);
         var last = OrderKey.readWhole(null, in);
@@ -147,7 +147,7 @@ public record JsonEffect(List<Change> changes) {
         return new RemoveRange(path, first, last, in.readDot());
     }
 
-    private static Change readInsert(List<Step> path, CausalReader in) {
+    private static Change readInsert(List<PathStep> path, CausalReader in) {
         var gap =
                 new Gap(
                         OrderKey.read(null, in),

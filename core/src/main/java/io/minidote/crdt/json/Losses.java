@@ -21,7 +21,7 @@ final class Losses {
     /// Searches along a path, and everything below its end.
     ///
     /// @param since the time of the nearest value above that has one
-    void search(Node node, JsonPlace place, long since, List<Step> path) {
+    void search(JsonNode node, JsonPlace place, long since, List<PathStep> path) {
         if (node.shown == null || !node.isContested()) {
             return;
         }
@@ -38,27 +38,28 @@ final class Losses {
             search(spot.node(), inner, time, path.subList(1, path.size()));
         } else if (node.hidden != null) {
             var step = path.getFirst();
-            var at = Rope.last(node.hidden, leaf -> ((Node) leaf).step.compareTo(step) <= 0);
-            addDisplaced(node, (Node) Rope.leaf(node.hidden, at), place, time);
+            var at =
+                    LeafTree.last(node.hidden, leaf -> ((JsonNode) leaf).step.compareTo(step) <= 0);
+            addDisplaced(node, (JsonNode) LeafTree.leaf(node.hidden, at), place, time);
         }
     }
 
-    private void searchChildren(@Nullable Piece piece, int index, JsonPlace place, long since) {
-        if (piece instanceof Piece.Branch branch && branch.isContested()) {
+    private void searchChildren(@Nullable Siblings piece, int index, JsonPlace place, long since) {
+        if (piece instanceof Siblings.Branch branch && branch.isContested()) {
             searchChildren(branch.left(), index, place, since);
             searchChildren(branch.right(), index + branch.left().count(), place, since);
-        } else if (piece instanceof Node child) {
+        } else if (piece instanceof JsonNode child) {
             search(child, place(place, child, index), since, List.of());
         }
     }
 
-    private static JsonPlace place(JsonPlace parent, Node child, long index) {
-        return child.step instanceof Step.Member member
+    private static JsonPlace place(JsonPlace parent, JsonNode child, long index) {
+        return child.step instanceof PathStep.Member member
                 ? parent.member(member.unescaped())
                 : parent.element((int) index);
     }
 
-    private void addRivals(Node node, JsonPlace place, long since) {
+    private void addRivals(JsonNode node, JsonPlace place, long since) {
         for (var value : node.values) {
             if (value != node.shown && value.time() != Assigned.NO_TIME) {
                 var text = textWith(node, value);
@@ -70,14 +71,14 @@ final class Losses {
     }
 
     /// Adds the assignments at and below a child for which the parent's value has no room.
-    private void addDisplaced(Node parent, Node child, JsonPlace place, long since) {
+    private void addDisplaced(JsonNode parent, JsonNode child, JsonPlace place, long since) {
         if (parent.ownerOf(child.step) == null) {
             addHidden(child, place, parent.value(), since);
         }
     }
 
-    private void addHidden(Node node, JsonPlace above, Assigned by, long since) {
-        var index = node.step instanceof Step.Element element ? element.key().offset : 0;
+    private void addHidden(JsonNode node, JsonPlace above, Assigned by, long since) {
+        var index = node.step instanceof PathStep.Element element ? element.key().offset : 0;
         var place = place(above, node, index);
         for (var value : node.values) {
             if (value.time() != Assigned.NO_TIME) {
@@ -88,7 +89,7 @@ final class Losses {
     }
 
     /// The text that a node would show if it had only this value.
-    private static Bytes textWith(Node node, Assigned value) {
+    private static Bytes textWith(JsonNode node, Assigned value) {
         return new NodeValue(node.with(true, List.of(value), node.edits, Content.TOP)).text();
     }
 

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /// Merges two states. An entry that only one side has stays unless the other side has seen it.
 record Merging(Seen mine, Seen theirs) {
 
-    Node merge(Node here, Node there, @Nullable Dot owner) {
+    JsonNode merge(JsonNode here, JsonNode there, @Nullable Dot owner) {
         if (here.isEmpty() || there.isEmpty()) {
             return here.isEmpty()
                     ? new Removal(mine).all(there, owner)
@@ -18,30 +18,30 @@ record Merging(Seen mine, Seen theirs) {
         var left = here.attached();
         var right = there.attached();
         var exists =
-                left.step instanceof Step.Element(_, var dot)
+                left.step instanceof PathStep.Element(_, var dot)
                         && (left.exists
                                 ? right.exists || !theirs.has(dot)
                                 : right.exists && !mine.has(dot));
         var merged =
-                Node.empty(left.step)
+                JsonNode.empty(left.step)
                         .with(
                                 exists,
                                 merge(left.values, right.values),
                                 left.edits.merge(mine, right.edits, theirs),
                                 owner);
-        var others = new TreeMap<Step, Node>();
+        var others = new TreeMap<PathStep, JsonNode>();
         right.allChildren().forEach(child -> others.put(child.step, child));
-        var children = new ArrayList<Node>();
+        var children = new ArrayList<JsonNode>();
         for (var child : left.allChildren()) {
             var other = others.remove(child.step);
             children.add(
                     merge(
                             child,
-                            other == null ? Node.empty(child.step) : other,
+                            other == null ? JsonNode.empty(child.step) : other,
                             merged.ownerOf(child.step)));
         }
         others.forEach((step, other) ->
-                children.add(merge(Node.empty(step), other, merged.ownerOf(step))));
+                children.add(merge(JsonNode.empty(step), other, merged.ownerOf(step))));
         return children.isEmpty() ? merged : merged.withChildren(children);
     }
 

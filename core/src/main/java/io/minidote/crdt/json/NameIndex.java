@@ -33,12 +33,12 @@ final class NameIndex implements Weighed {
         this.bytes = bytes;
     }
 
-    static NameIndex of(Piece members) {
+    static NameIndex of(Siblings members) {
         var side = (int) Math.ceil(Math.sqrt((double) members.count() / LOAD));
         var writers = new ByteWriter[side * side];
         Arrays.setAll(writers, _ -> new ByteWriter(4 * LOAD));
-        for (var leaf : Rope.list(members)) {
-            if (leaf instanceof Run run) {
+        for (var leaf : LeafTree.list(members)) {
+            if (leaf instanceof TextRun run) {
                 var slice = run.slice();
                 var index = 0;
                 for (var each = slice.cursor(); each.next(); index++) {

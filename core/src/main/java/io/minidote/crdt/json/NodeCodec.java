@@ -5,19 +5,19 @@ import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
 import io.minidote.clock.Dot;
 import io.minidote.crdt.json.Assigned.Strength;
-import io.minidote.crdt.json.EditRope.Ranked;
+import io.minidote.crdt.json.EditTree.Ranked;
 import io.minidote.json.JsonText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// A document that is not settled, as bytes. They depend only on its entries, not on the way in
-/// which memory divides them: all settled children that follow each other are one text with notes.
+/// A document that is not packable, as bytes. They depend only on its entries, not on the way in
+/// which memory divides them: all packable children that follow each other are one text with notes.
 final class NodeCodec {
 
     private static final int END = 0;
-    private static final int SETTLED = 1;
+    private static final int PACKED = 1;
     private static final int NODE = 2;
 
     /// The kinds of values. Only the first two have a time.
@@ -29,15 +29,15 @@ final class NodeCodec {
 
     private NodeCodec() {}
 
-    static Bytes write(Node root) {
+    static Bytes write(JsonNode root) {
         var out = new CausalWriter();
         write(root, out);
         return out.toBytes();
     }
 
-    private static void write(Node any, CausalWriter out) {
+    private static void write(JsonNode any, CausalWriter out) {
         var node = any.attached();
-        if (node.step instanceof Step.Element) {
+        if (node.step instanceof PathStep.Element) {
             out.writeBoolean(node.exists);
         }
         out.writeVarint(node.values.size());
@@ -49,33 +49,33 @@ final class NodeCodec {
         for (var edit : edits) {
             out.writeVarint(edit.rank());
             out.writeDot(edit.dot());
-            Edit.write(edit.edit(), out);
+            JsonEdit.write(edit.edit(), out);
         }
         out.writeVarint(node.edits.known());
-        var settled = new ArrayList<Slice>();
+        var packable = new ArrayList<Slice>();
         for (var leaf : node.children.leaves()) {
-            if (leaf.isSettled()) {
-                settled.add(leaf instanceof Run run ? run.slice() : ((Node) leaf).slice());
+            if (leaf.isPackable()) {
+                packable.add(leaf instanceof TextRun run ? run.slice() : ((JsonNode) leaf).slice());
             } else {
-                writeSettled(settled, node, out);
-                writeChild((Node) leaf, out);
+                writePacked(packable, node, out);
+                writeChild((JsonNode) leaf, out);
             }
         }
-        writeSettled(settled, node, out);
+        writePacked(packable, node, out);
         node.hiddenNodes().forEach(child -> writeChild(child, out));
         out.writeByte(END);
     }
 
-    private static void writeChild(Node child, CausalWriter out) {
+    private static void writeChild(JsonNode child, CausalWriter out) {
         out.writeByte(NODE);
-        Step.write(child.step, out);
+        PathStep.write(child.step, out);
         write(child, out);
     }
 
-    private static void writeSettled(List<Slice> slices, Node parent, CausalWriter out) {
+    private static void writePacked(List<Slice> slices, JsonNode parent, CausalWriter out) {
         if (!slices.isEmpty()) {
             var all = Packer.join(slices);
-            out.writeByte(SETTLED);
+            out.writeByte(PACKED);
             out.writeVarint(all.to() - all.from() + 2L);
             out.writeByte(parent.value().text().at(0));
             out.writeRaw(all.text(), all.from(), all.to());
@@ -85,7 +85,7 @@ final class NodeCodec {
         }
     }
 
-    static void writeValue(Assigned value, Step step, CausalWriter out) {
+    static void writeValue(Assigned value, PathStep step, CausalWriter out) {
         out.writeDot(value.dot());
         if (value.time() == Assigned.NO_TIME) {
             out.writeByte(value.isPart() ? PART : STABLE);
@@ -93,7 +93,7 @@ final class NodeCodec {
             out.writeByte(value.strength() == Strength.WEAK ? WEAK : DIRECT);
             out.writeVarint(value.time());
         }
-        if (step instanceof Step.Member) {
+        if (step instanceof PathStep.Member) {
             out.writeVarint(value.position());
         }
         out.writeVarint(value.folded());
@@ -101,13 +101,14 @@ final class NodeCodec {
     }
 
     /// @param isKept whether this replica has written the bytes, so that the text needs no check
-    static Assigned readValue(Step step, int depth, boolean isKept, CausalReader in) {
+    static Assigned readValue(PathStep step, int depth, boolean isKept, CausalReader in) {
         var dot = in.readDot();
-        var kind = in.readVarint(step instanceof Step.Root ? WEAK : PART, "a kind of value");
+        var kind = in.readVarint(step instanceof PathStep.Root ? WEAK : PART, "a kind of value");
         var strength =
                 kind == WEAK ? Strength.WEAK : kind == PART ? Strength.PART : Strength.DIRECT;
         var time = kind > WEAK ? Assigned.NO_TIME : in.readVarint(Long.MAX_VALUE, "a time");
-        var position = step instanceof Step.Member ? in.readVarint(OrderKey.MOST, "a position") : 0;
+        var position =
+                step instanceof PathStep.Member ? in.readVarint(OrderKey.MOST, "a position") : 0;
         var folded = in.readVarint(OrderKey.MOST, "a rank");
         var text = isKept ? in.readBytes() : JsonEffect.readValue(depth, in).bytes();
         var value = new Assigned(dot, strength, time, position, text, folded, null);
@@ -118,30 +119,30 @@ final class NodeCodec {
     }
 
     /// Reads foreign bytes. They are valid if they are the bytes of the result.
-    static Node read(CausalReader outer) {
+    static JsonNode read(CausalReader outer) {
         var start = outer.position();
         var bytes = outer.readBytes();
         var in = new CausalReader(bytes);
-        var root = read(Step.Root.STEP, Content.TOP, 0, in);
-        if (root.isEmpty() || root.isSettled() || write(root).compareTo(bytes) != 0) {
+        var root = read(PathStep.Root.STEP, Content.TOP, 0, in);
+        if (root.isEmpty() || root.isPackable() || write(root).compareTo(bytes) != 0) {
             throw outer.malformed(start, "a document in its only form", "another form");
         }
         return root;
     }
 
-    private static Node read(Step step, @Nullable Dot owner, int depth, CausalReader in) {
+    private static JsonNode read(PathStep step, @Nullable Dot owner, int depth, CausalReader in) {
         if (depth > JsonText.DEEPEST) {
             throw in.malformed(in.position(), "a depth of at most " + JsonText.DEEPEST, "more");
         }
-        var exists = step instanceof Step.Element && in.readBoolean();
+        var exists = step instanceof PathStep.Element && in.readBoolean();
         var values = in.readAscending("values", _ -> readShallow(step, depth, in), Assigned::dot);
-        var node = Node.empty(step).with(exists, List.copyOf(values), readEdits(in), owner);
-        var children = new TreeMap<Step, Node>();
+        var node = JsonNode.empty(step).with(exists, List.copyOf(values), readEdits(in), owner);
+        var children = new TreeMap<PathStep, JsonNode>();
         for (var kind = readKind(in); kind != END; kind = readKind(in)) {
-            if (kind == SETTLED) {
-                readSettled(node, depth, in).forEach(child -> children.put(child.step, child));
+            if (kind == PACKED) {
+                readPacked(node, depth, in).forEach(child -> children.put(child.step, child));
             } else {
-                var child = Step.read(in);
+                var child = PathStep.read(in);
                 children.put(child, read(child, node.ownerOf(child), depth + 1, in));
             }
         }
@@ -152,7 +153,7 @@ final class NodeCodec {
         return in.readVarint(NODE, "a kind of children");
     }
 
-    private static Assigned readShallow(Step step, int depth, CausalReader in) {
+    private static Assigned readShallow(PathStep step, int depth, CausalReader in) {
         var value = readValue(step, depth, false, in);
         if (value.isContainer() && value.text().length() > 2) {
             throw in.malformed(in.position(), "a container without children", "a full one");
@@ -160,19 +161,19 @@ final class NodeCodec {
         return value;
     }
 
-    private static Edits readEdits(CausalReader in) {
+    private static JsonEdits readEdits(CausalReader in) {
         var edits =
                 in.readAscending(
                         "edits",
-                        _ -> new Ranked(in.readCounter(), in.readDot(), Edit.read(in)),
+                        _ -> new Ranked(in.readCounter(), in.readDot(), JsonEdit.read(in)),
                         edit -> edit);
         var first =
                 edits.stream().takeWhile(edit -> edit.rank() == edits.getFirst().rank()).count();
         var known = (int) in.readVarint(first, "the stable edits of a rank");
-        return known == 0 ? Edits.of(edits) : new Edits(Edits.of(edits).rope(), known);
+        return known == 0 ? JsonEdits.of(edits) : new JsonEdits(JsonEdits.of(edits).tree(), known);
     }
 
-    private static List<Node> readSettled(Node parent, int depth, CausalReader in) {
+    private static List<JsonNode> readPacked(JsonNode parent, int depth, CausalReader in) {
         var start = in.position();
         var text = JsonEffect.readValue(depth, in).value();
         if (parent.shown == null

@@ -9,7 +9,7 @@ import io.minidote.json.TextValue;
 import org.jspecify.annotations.Nullable;
 
 /// The value that a node shows.
-record NodeValue(Node node) implements JsonValue {
+record NodeValue(JsonNode node) implements JsonValue {
 
     private TextValue scalar() {
         return new TextValue(node.edits.applyTo(node.value().text()));
@@ -89,15 +89,15 @@ record NodeValue(Node node) implements JsonValue {
     }
 
     private static final class Leaves implements Cursor {
-        private final @Nullable Piece pieces;
+        private final @Nullable Siblings pieces;
         private int next;
 
         /// The current child is in the run if there is one, else it is the node.
         private @Nullable TextCursor run;
 
-        private Node node = Node.empty(Step.Root.STEP);
+        private JsonNode node = JsonNode.empty(PathStep.Root.STEP);
 
-        Leaves(@Nullable Piece pieces) {
+        Leaves(@Nullable Siblings pieces) {
             this.pieces = pieces;
         }
 
@@ -109,19 +109,19 @@ record NodeValue(Node node) implements JsonValue {
             if (pieces == null || next == pieces.leaves()) {
                 return false;
             }
-            var leaf = Rope.leaf(pieces, next++);
-            if (leaf instanceof Run(var text, _, _, _, var areMembers)) {
+            var leaf = LeafTree.leaf(pieces, next++);
+            if (leaf instanceof TextRun(var text, _, _, _, var areMembers)) {
                 run = new TextCursor(text, 0, text.length(), areMembers);
                 return run.next();
             }
             run = null;
-            node = (Node) leaf;
+            node = (JsonNode) leaf;
             return true;
         }
 
         @Override
         public Bytes name() {
-            return run != null ? run.name() : ((Step.Member) node.step).unescaped();
+            return run != null ? run.name() : ((PathStep.Member) node.step).unescaped();
         }
 
         @Override

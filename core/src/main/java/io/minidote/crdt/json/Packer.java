@@ -6,25 +6,25 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Collects children in their order, and joins the small settled ones to runs.
+/// Collects children in their order, and joins the small packable ones to runs.
 final class Packer {
 
     /// The cost of the runs of a new container, which leaves room for later notes.
-    private static final int FILL = Piece.SMALL * 3 / 4;
+    private static final int FILL = Siblings.SMALL * 3 / 4;
 
-    private final List<Piece> pieces = new ArrayList<>();
+    private final List<Siblings> pieces = new ArrayList<>();
 
     /// The parts of the next run.
     private final List<Slice> slices = new ArrayList<>();
 
     /// The next run, while nothing has joined it. It is not decoded until then.
-    private @Nullable Run single;
+    private @Nullable TextRun single;
 
     private long cost;
 
-    void add(Piece leaf) {
+    void add(Siblings leaf) {
         switch (leaf) {
-            case Run run -> {
+            case TextRun run -> {
                 makeRoom(run.cost());
                 if (single == null && slices.isEmpty()) {
                     single = run;
@@ -32,10 +32,12 @@ final class Packer {
                     append(run.slice());
                 }
             }
-            case Node node when node.isSettled() && node.cost() <= Piece.SMALL -> {
+            case JsonNode node when node.isPackable() && node.cost() <= Siblings.SMALL -> {
                 makeRoom(
                         node.cost()
-                                - (node.isPlainPart() ? Piece.NOTE_COST * Piece.NOTE_BYTES : 0));
+                                - (node.isPlainPart()
+                                        ? Siblings.NOTE_COST * Siblings.NOTE_BYTES
+                                        : 0));
                 append(node.slice());
             }
             default -> {
@@ -64,7 +66,7 @@ final class Packer {
             var childCost = each.end() - each.start() + 1L;
             if (noted < all.notes().size() && all.notes().get(noted).index() == index) {
                 var notes = 1L + Note.count(all.notes().get(noted++).inner());
-                childCost += notes * Piece.NOTE_COST * Piece.NOTE_BYTES;
+                childCost += notes * Siblings.NOTE_COST * Siblings.NOTE_BYTES;
             }
             if (filled + childCost > FILL) {
                 add(all.part(first, index, start, each.start() - 1));
@@ -72,7 +74,7 @@ final class Packer {
                 start = each.start();
                 filled = 0;
             }
-            if (childCost > Piece.SMALL) {
+            if (childCost > Siblings.SMALL) {
                 add(all.node(each, index, owner));
                 first = index + 1;
                 start = each.end() + 1;
@@ -84,7 +86,7 @@ final class Packer {
     }
 
     private void makeRoom(long more) {
-        if (cost + more > Piece.SMALL) {
+        if (cost + more > Siblings.SMALL) {
             flush();
         }
         cost += more;
@@ -109,7 +111,7 @@ final class Packer {
         cost = 0;
     }
 
-    List<Piece> pieces() {
+    List<Siblings> pieces() {
         flush();
         return pieces;
     }

@@ -41,12 +41,15 @@ public final class Preparation {
     /// @param node null if the place has no value
     /// @param parent null for the root, and if the place can't get a value
     private record Target(
-            JsonPlace place, List<Step> path, @Nullable Node node, @Nullable Node parent) {}
+            JsonPlace place,
+            List<PathStep> path,
+            @Nullable JsonNode node,
+            @Nullable JsonNode parent) {}
 
     private final Content content;
     private final ReplicaId self;
     private final List<Change> changes = new ArrayList<>(1);
-    private @Nullable Node root;
+    private @Nullable JsonNode root;
 
     Preparation(Content content, ReplicaId self) {
         this.content = content;
@@ -78,7 +81,7 @@ public final class Preparation {
             case JsonOperation.Toggle(var place) -> {
                 var target = find(place);
                 var node = require(target, Kind.BOOLEAN);
-                edit(target, node, new Edit.Switch(!new NodeValue(node).isTrue()));
+                edit(target, node, new JsonEdit.Switch(!new NodeValue(node).isTrue()));
             }
             case JsonOperation.Insert(var place, var index, var values) ->
                     insert(find(place), index, values);
@@ -105,7 +108,7 @@ public final class Preparation {
         groups.forEach(changes::addAll);
     }
 
-    private Node root() {
+    private JsonNode root() {
         if (root == null) {
             root = content.node();
         }
@@ -113,15 +116,15 @@ public final class Preparation {
     }
 
     private Target find(JsonPlace place) {
-        var path = new ArrayList<Step>(4);
-        Node parent = null;
+        var path = new ArrayList<PathStep>(4);
+        JsonNode parent = null;
         var node = root().shown == null ? null : root();
         for (var step : place.steps()) {
             var name = step.name().orElse(null);
             Children.Spot spot = null;
             parent = null;
             if (node != null && name != null && node.value().isObject()) {
-                path.add(Step.Member.named(name));
+                path.add(PathStep.Member.named(name));
                 spot = node.find(path.getLast());
                 parent = node;
             } else if (node != null
@@ -141,7 +144,7 @@ public final class Preparation {
         return new Refusal(Excerpt.of(place.toString()) + " " + problem);
     }
 
-    private static Node require(Target target, Kind kind) {
+    private static JsonNode require(Target target, Kind kind) {
         if (target.node == null) {
             throw refusal(target.place, "has no value: assign one first");
         }
@@ -170,7 +173,7 @@ public final class Preparation {
         return nextPosition(target.parent);
     }
 
-    private static long nextPosition(Node object) {
+    private static long nextPosition(JsonNode object) {
         var count = object.children.count();
         return count == 0 ? 0 : object.children.key(count - 1).offset + 1;
     }
@@ -179,7 +182,7 @@ public final class Preparation {
         assign(target.path, value, isWeak, position(target));
     }
 
-    private void assign(List<Step> path, JsonText value, boolean isWeak, long position) {
+    private void assign(List<PathStep> path, JsonText value, boolean isWeak, long position) {
         checkDepth(path.size(), value);
         changes.add(new JsonEffect.Assign(path, value, isWeak, Math.min(position, OrderKey.MOST)));
     }
@@ -198,8 +201,8 @@ public final class Preparation {
 
     /// An object that a patch creates is weak, so two patches that create it keep all members.
     private void merge(
-            List<Step> path,
-            @Nullable Node old,
+            List<PathStep> path,
+            @Nullable JsonNode old,
             long position,
             TextValue patch,
             boolean keepsNulls) {
@@ -213,7 +216,7 @@ public final class Preparation {
         }
         var free = object == null ? 0 : nextPosition(object);
         for (var each = patch.children(); each.next(); free++) {
-            var step = new Step.Member(each.escapedName());
+            var step = new PathStep.Member(each.escapedName());
             var spot = object == null ? null : object.find(step);
             var member = spot == null ? null : spot.node();
             var inner = new ArrayList<>(path);
@@ -259,7 +262,7 @@ public final class Preparation {
                             .formatted(value, operand));
         }
         var exact = operand instanceof Long ? operand : Double.valueOf(operand.doubleValue());
-        edit(target, node, new Edit.Calculate(arithmetic, exact));
+        edit(target, node, new JsonEdit.Calculate(arithmetic, exact));
     }
 
     private void append(Target target, JsonText string) {
@@ -268,10 +271,10 @@ public final class Preparation {
         if (string.value().kind() != Kind.STRING) {
             throw new Refusal("only a JSON string can be appended, not " + Excerpt.of(text.text()));
         }
-        edit(target, node, new Edit.Append(text.slice(1, text.length() - 1)));
+        edit(target, node, new JsonEdit.Append(text.slice(1, text.length() - 1)));
     }
 
-    private void edit(Target target, Node node, Edit edit) {
+    private void edit(Target target, JsonNode node, JsonEdit edit) {
         changes.add(new JsonEffect.Edited(target.path, node.nextRank(), edit));
     }
 
@@ -302,12 +305,12 @@ public final class Preparation {
         removeElements(target.path, array, Math.clamp(to, start, count), count);
     }
 
-    private void removeElements(List<Step> path, Node array, int from, int to) {
+    private void removeElements(List<PathStep> path, JsonNode array, int from, int to) {
         var dot = array.value().dot();
         if (to - from == 1) {
             var key = array.children.key(from);
             var inner = new ArrayList<>(path);
-            inner.add(new Step.Element(key, key.dot(dot)));
+            inner.add(new PathStep.Element(key, key.dot(dot)));
             changes.add(new JsonEffect.Remove(inner));
         } else if (from < to) {
             changes.add(

@@ -12,10 +12,10 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param saw accepts the dots that the original had seen
 /// @param time of the original, packed
-record Reissue(Node root, Predicate<Dot> saw, long time) {
+record Reissue(JsonNode root, Predicate<Dot> saw, long time) {
 
     /// The node that shows a value at a path; null if there is none.
-    static @Nullable Node shownAt(Node root, List<Step> path) {
+    static @Nullable JsonNode shownAt(JsonNode root, List<PathStep> path) {
         var node = root.shown == null ? null : root;
         for (var step : path) {
             var spot = node == null ? null : node.find(step);
@@ -40,7 +40,7 @@ record Reissue(Node root, Predicate<Dot> saw, long time) {
         return repeated;
     }
 
-    private boolean isNeeded(Node state, Change change) {
+    private boolean isNeeded(JsonNode state, Change change) {
         var path = change.path();
         var node = shownAt(state, path);
         if (node == null) {
@@ -48,7 +48,7 @@ record Reissue(Node root, Predicate<Dot> saw, long time) {
             var isNewMember =
                     parent != null
                             && parent.value().isObject()
-                            && path.getLast() instanceof Step.Member;
+                            && path.getLast() instanceof PathStep.Member;
             if (change instanceof JsonEffect.Assign && (path.isEmpty() || isNewMember)) {
                 return true;
             }
@@ -66,7 +66,7 @@ record Reissue(Node root, Predicate<Dot> saw, long time) {
     }
 
     /// Whether each entry there was seen, or belongs to an assignment that would have lost.
-    private boolean mayReplace(Node node) {
+    private boolean mayReplace(JsonNode node) {
         Predicate<Dot> isOlder =
                 dot ->
                         saw.test(dot)

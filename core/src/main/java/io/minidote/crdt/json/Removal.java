@@ -18,21 +18,21 @@ record Removal(Seen seen) {
             return first.compareTo(key) <= 0 && key.compareTo(last) <= 0;
         }
 
-        boolean has(Step step) {
-            return step instanceof Step.Element(var key, var dot)
+        boolean has(PathStep step) {
+            return step instanceof PathStep.Element(var key, var dot)
                     && has(key)
                     && (!key.isLiteral() || dot.equals(array));
         }
     }
 
     /// Drops them at and below the path.
-    Node all(Node node, @Nullable Dot owner) {
-        var isGone = node.step instanceof Step.Element element && seen.has(element.dot());
+    JsonNode all(JsonNode node, @Nullable Dot owner) {
+        var isGone = node.step instanceof PathStep.Element element && seen.has(element.dot());
         return values(node, node.exists && !isGone, owner);
     }
 
     /// The same, but leaves the existence of an element to the caller.
-    Node values(Node node, boolean exists, @Nullable Dot owner) {
+    JsonNode values(JsonNode node, boolean exists, @Nullable Dot owner) {
         var rest = children(node, null);
         var values =
                 rest.values.stream().anyMatch(value -> seen.has(value.dot()))
@@ -42,7 +42,7 @@ record Removal(Seen seen) {
     }
 
     /// Drops them only below the path.
-    Node below(Node node, @Nullable Dot owner) {
+    JsonNode below(JsonNode node, @Nullable Dot owner) {
         var values =
                 node.values.stream()
                         .map(value -> seen.has(value.dot()) ? value.withParts(null) : value)
@@ -51,13 +51,13 @@ record Removal(Seen seen) {
     }
 
     /// Drops them at and below some elements.
-    Node range(Node node, OrderKey first, OrderKey last, Dot array) {
+    JsonNode range(JsonNode node, OrderKey first, OrderKey last, Dot array) {
         var isShown = node.shown != null && node.shown.dot().equals(array);
         return children(isShown ? node : node.attached(), new Range(first, last, array));
     }
 
     /// @param range null for all children
-    private Node children(Node node, @Nullable Range range) {
+    private JsonNode children(JsonNode node, @Nullable Range range) {
         var rest = node;
         for (var child : node.hiddenNodes()) {
             if (range == null || range.has(child.step)) {
@@ -72,11 +72,11 @@ record Removal(Seen seen) {
         var from = range == null ? 0 : children.leafOf(range.first, Bytes.EMPTY);
         var to = range == null ? pieces.leaves() : children.leafOf(range.last, Bytes.EMPTY) + 1;
         var packer = children.begin(from);
-        var moved = new ArrayList<Node>();
+        var moved = new ArrayList<JsonNode>();
         var isChanged = false;
         for (var at = from; at < to; at++) {
             var isInside = range == null || at > from && at < to - 1;
-            isChanged |= sift(rest, Rope.leaf(pieces, at), range, isInside, packer, moved);
+            isChanged |= sift(rest, LeafTree.leaf(pieces, at), range, isInside, packer, moved);
         }
         if (isChanged) {
             rest = rest.with(children.end(packer, from, to, null), rest.hidden);
@@ -91,14 +91,14 @@ record Removal(Seen seen) {
     ///
     /// @return whether it has dropped anything
     private boolean sift(
-            Node parent,
-            Piece leaf,
+            JsonNode parent,
+            Siblings leaf,
             @Nullable Range range,
             boolean isInside,
             Packer packer,
-            List<Node> moved) {
+            List<JsonNode> moved) {
         var owner = parent.value().dot();
-        if (leaf instanceof Run run) {
+        if (leaf instanceof TextRun run) {
             var isMeant = isInside && (range == null || range.array.equals(owner));
             if (isMeant && seen.has(owner) && run.notes().allDots(seen.has())) {
                 return true;

@@ -9,7 +9,7 @@ import io.minidote.json.Texts;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Settled children while they are cut or joined: a part of a text, and decoded notes.
+/// Packable children while they are cut or joined: a part of a text, and decoded notes.
 record Slice(Bytes text, int from, int to, int count, List<Note> notes, boolean areMembers) {
 
     /// The children of a container.
@@ -22,7 +22,7 @@ record Slice(Bytes text, int from, int to, int count, List<Note> notes, boolean 
     }
 
     long cost() {
-        return to - from + 1L + (long) Piece.NOTE_COST * Piece.NOTE_BYTES * Note.count(notes);
+        return to - from + 1L + (long) Siblings.NOTE_COST * Siblings.NOTE_BYTES * Note.count(notes);
     }
 
     TextCursor cursor() {
@@ -64,7 +64,7 @@ record Slice(Bytes text, int from, int to, int count, List<Note> notes, boolean 
     /// The child on which a cursor stands.
     ///
     /// @param owner the dot of the container
-    Node node(TextCursor child, int index, Dot owner) {
+    JsonNode node(TextCursor child, int index, Dot owner) {
         var note = Note.of(notes, index);
         var made = note.key().dot(owner);
         var dot = note.dot();
@@ -79,23 +79,23 @@ record Slice(Bytes text, int from, int to, int count, List<Note> notes, boolean 
                         null);
         var step =
                 areMembers
-                        ? new Step.Member(child.escapedName())
-                        : new Step.Element(note.key(), made);
-        return Node.open(step, value, child.value(), note.inner());
+                        ? new PathStep.Member(child.escapedName())
+                        : new PathStep.Element(note.key(), made);
+        return JsonNode.open(step, value, child.value(), note.inner());
     }
 
-    List<Node> nodes(Dot owner) {
-        var nodes = new ArrayList<Node>(count);
+    List<JsonNode> nodes(Dot owner) {
+        var nodes = new ArrayList<JsonNode>(count);
         for (var each = cursor(); each.next(); ) {
             nodes.add(node(each, nodes.size(), owner));
         }
         return nodes;
     }
 
-    Run pack() {
+    TextRun pack() {
         var first = Note.of(notes, 0);
         var isImplied = notes.size() == 1 && notes.getFirst() == first && !first.hasFacts();
-        return new Run(
+        return new TextRun(
                 from == 0 && to == text.length() ? text : text.slice(from, to),
                 count,
                 first.key(),

@@ -17,7 +17,7 @@ final class Stabilization {
     private Stabilization() {}
 
     /// The first dot of each replica whose stability makes [#apply] change a node.
-    static DotSet awaited(Node node) {
+    static DotSet awaited(JsonNode node) {
         var pieces = node.children.pieces();
         var awaited = pieces == null ? DotSet.EMPTY : pieces.awaited();
         if (node.hidden != null) {
@@ -30,7 +30,7 @@ final class Stabilization {
                 awaited = Seen.firsts(awaited, value.dot());
             }
         }
-        if (shown == null && node.exists && node.step instanceof Step.Element element) {
+        if (shown == null && node.exists && node.step instanceof PathStep.Element element) {
             awaited = Seen.firsts(awaited, element.dot());
         }
         return Seen.firsts(
@@ -40,8 +40,8 @@ final class Stabilization {
                         : node.edits.awaited(shown.dot()));
     }
 
-    private static boolean mayLoseTime(Step step, Assigned shown, List<Assigned> values) {
-        if (shown.time() == Assigned.NO_TIME || step instanceof Step.Root) {
+    private static boolean mayLoseTime(PathStep step, Assigned shown, List<Assigned> values) {
+        if (shown.time() == Assigned.NO_TIME || step instanceof PathStep.Root) {
             return false;
         }
         for (var value : values) {
@@ -52,7 +52,7 @@ final class Stabilization {
         return true;
     }
 
-    static Node apply(Node node, @Nullable Dot owner, VectorClock stable) {
+    static JsonNode apply(JsonNode node, @Nullable Dot owner, VectorClock stable) {
         if (!node.awaited().anyMatch(stable::contains)) {
             return node;
         }
@@ -62,20 +62,20 @@ final class Stabilization {
         for (var child : due) {
             changed =
                     changed.updateChild(
-                            ((Node) child).step, (same, above) -> apply(same, above, stable));
+                            ((JsonNode) child).step, (same, above) -> apply(same, above, stable));
         }
         return applyAtPath(changed, owner, stable);
     }
 
-    private static List<Piece> due(@Nullable Piece pieces, VectorClock stable) {
-        return Rope.list(pieces, piece -> piece.awaited().anyMatch(stable::contains));
+    private static List<Siblings> due(@Nullable Siblings pieces, VectorClock stable) {
+        return LeafTree.list(pieces, piece -> piece.awaited().anyMatch(stable::contains));
     }
 
-    private static Node applyAtPath(Node node, @Nullable Dot owner, VectorClock stable) {
+    private static JsonNode applyAtPath(JsonNode node, @Nullable Dot owner, VectorClock stable) {
         var shown = node.shown;
         var values = new ArrayList<>(node.values);
         values.removeIf(value -> value != shown && stable.contains(value.dot()));
-        Edits edits;
+        JsonEdits edits;
         var kept = shown;
         if (shown == null || shown.isContainer()) {
             edits = node.edits.without(Seen.in(stable));
@@ -90,7 +90,7 @@ final class Stabilization {
         }
         var exists =
                 node.exists
-                        && node.step instanceof Step.Element element
+                        && node.step instanceof PathStep.Element element
                         && (shown != null || !stable.contains(element.dot()));
         return node.with(exists, List.copyOf(values), edits, owner);
     }

@@ -2,7 +2,7 @@ package io.minidote.doors.redis.types;
 
 import io.minidote.clock.Dot;
 import io.minidote.crdt.JsonDocument;
-import io.minidote.crdt.json.Edit;
+import io.minidote.crdt.json.JsonEdit;
 import io.minidote.crdt.json.JsonEffect;
 import io.minidote.crdt.json.JsonOperation;
 import io.minidote.doors.redis.command.KeyEvent;
@@ -40,9 +40,9 @@ public final class JsonKeys extends RedisType<JsonDocument, JsonOperation, JsonE
             case JsonEffect.Clear _ -> "json.clear";
             case JsonEffect.RemoveRange _ -> "json.arrtrim";
             case JsonEffect.Insert _ -> "json.arrinsert";
-            case JsonEffect.Edited(_, _, Edit.Append _) -> "json.strappend";
-            case JsonEffect.Edited(_, _, Edit.Switch _) -> "json.toggle";
-            case JsonEffect.Edited(_, _, Edit.Calculate(var arithmetic, _)) ->
+            case JsonEffect.Edited(_, _, JsonEdit.Append _) -> "json.strappend";
+            case JsonEffect.Edited(_, _, JsonEdit.Switch _) -> "json.toggle";
+            case JsonEffect.Edited(_, _, JsonEdit.Calculate(var arithmetic, _)) ->
                     switch (arithmetic) {
                         case ADD -> "json.numincrby";
                         case MULTIPLY -> "json.nummultby";

@@ -6,9 +6,9 @@ import io.minidote.base.Weighed;
 import io.minidote.clock.Dot;
 import io.minidote.clock.DotSet;
 import io.minidote.clock.VectorClock;
-import io.minidote.crdt.json.EditRope.Block;
-import io.minidote.crdt.json.EditRope.Ranked;
-import io.minidote.crdt.json.EditRope.Tally;
+import io.minidote.crdt.json.EditTree.Block;
+import io.minidote.crdt.json.EditTree.Ranked;
+import io.minidote.crdt.json.EditTree.Tally;
 import io.minidote.json.JsonNumbers;
 import io.minidote.json.TextValue;
 import java.util.ArrayList;
@@ -22,70 +22,70 @@ import org.jspecify.annotations.Nullable;
 /// these dots at a time, so it counts those that it has found stable.
 ///
 /// @param known the number of leading edits of the first rank that are known to be stable
-record Edits(@Nullable EditRope rope, int known) implements Weighed {
+record JsonEdits(@Nullable EditTree tree, int known) implements Weighed {
 
-    static final Edits NONE = new Edits(null, 0);
+    static final JsonEdits NONE = new JsonEdits(null, 0);
 
     /// @param value with the edits that were folded
-    record Folded(Assigned value, Edits rest) {}
+    record Folded(Assigned value, JsonEdits rest) {}
 
     /// @param edits in their order
-    static Edits of(List<Ranked> edits) {
+    static JsonEdits of(List<Ranked> edits) {
         return of(Block.of(edits));
     }
 
-    private static Edits of(@Nullable EditRope rope) {
-        return rope == null ? NONE : new Edits(rope, 0);
+    private static JsonEdits of(@Nullable EditTree tree) {
+        return tree == null ? NONE : new JsonEdits(tree, 0);
     }
 
     boolean isEmpty() {
-        return rope == null;
+        return tree == null;
     }
 
     Tally tally() {
-        return rope == null ? Tally.NONE : rope.tally;
+        return tree == null ? Tally.NONE : tree.tally;
     }
 
     long lastRank() {
-        return rope == null ? 0 : rope.lastRank();
+        return tree == null ? 0 : tree.lastRank();
     }
 
     List<Ranked> list() {
         var all = new ArrayList<Ranked>();
-        Rope.list(rope).forEach(block -> all.addAll(block.firstLeaf().list()));
+        LeafTree.list(tree).forEach(block -> all.addAll(block.firstLeaf().list()));
         return all;
     }
 
-    Edits with(Ranked edit) {
-        if (rope == null) {
+    JsonEdits with(Ranked edit) {
+        if (tree == null) {
             return of(List.of(edit));
         }
-        var at = Rope.last(rope, block -> block.firstLeaf().firstRank <= edit.rank());
-        var grown = Rope.leaf(rope, at).firstLeaf().with(edit, at == rope.leaves() - 1);
-        return new Edits(
-                Rope.replace(rope, at, at + 1, grown),
-                edit.rank() > rope.firstLeaf().firstRank ? known : 0);
+        var at = LeafTree.last(tree, block -> block.firstLeaf().firstRank <= edit.rank());
+        var grown = LeafTree.leaf(tree, at).firstLeaf().with(edit, at == tree.leaves() - 1);
+        return new JsonEdits(
+                LeafTree.replace(tree, at, at + 1, grown),
+                edit.rank() > tree.firstLeaf().firstRank ? known : 0);
     }
 
-    Edits without(Seen seen) {
-        var rest = rope == null ? null : without(rope, seen);
-        return rest == rope ? this : of(rest);
+    JsonEdits without(Seen seen) {
+        var rest = tree == null ? null : without(tree, seen);
+        return rest == tree ? this : of(rest);
     }
 
-    private static @Nullable EditRope without(EditRope rope, Seen seen) {
-        if (!rope.tally.firsts().anyMatch(seen.mayFollow())) {
-            return rope;
+    private static @Nullable EditTree without(EditTree tree, Seen seen) {
+        if (!tree.tally.firsts().anyMatch(seen.mayFollow())) {
+            return tree;
         }
-        if (rope instanceof Block block) {
+        if (tree instanceof Block block) {
             var edits = block.list();
-            return edits.removeIf(edit -> seen.has(edit.dot())) ? Block.of(edits) : rope;
+            return edits.removeIf(edit -> seen.has(edit.dot())) ? Block.of(edits) : tree;
         }
-        var left = without(rope.left(), seen);
-        var right = without(rope.right(), seen);
-        return left == rope.left() && right == rope.right() ? rope : Rope.concat(left, right);
+        var left = without(tree.left(), seen);
+        var right = without(tree.right(), seen);
+        return left == tree.left() && right == tree.right() ? tree : LeafTree.concat(left, right);
     }
 
-    Edits merge(Seen mine, Edits other, Seen theirs) {
+    JsonEdits merge(Seen mine, JsonEdits other, Seen theirs) {
         var there = new TreeSet<>(other.list());
         var both = new TreeSet<Ranked>();
         for (var edit : list()) {
@@ -99,15 +99,15 @@ record Edits(@Nullable EditRope rope, int known) implements Weighed {
 
     /// The text of a scalar after the edits.
     Bytes applyTo(Bytes scalar) {
-        if (rope == null) {
+        if (tree == null) {
             return scalar;
         }
         var value = new TextValue(scalar);
         return switch (scalar.at(0)) {
             case 'n' -> scalar;
             case '"' -> appendTo(scalar);
-            case 't', 'f' -> Bytes.of(rope.applyTo(value.isTrue()).toString());
-            default -> JsonNumbers.print((Number) rope.applyTo(value.number()));
+            case 't', 'f' -> Bytes.of(tree.applyTo(value.isTrue()).toString());
+            default -> JsonNumbers.print((Number) tree.applyTo(value.number()));
         };
     }
 
@@ -115,7 +115,7 @@ record Edits(@Nullable EditRope rope, int known) implements Weighed {
         var out = new ByteWriter(Math.toIntExact(string.length() + tally().appended()));
         out.writeRaw(string, 0, string.length() - 1);
         for (var each : list()) {
-            if (each.edit() instanceof Edit.Append(var content)) {
+            if (each.edit() instanceof JsonEdit.Append(var content)) {
                 out.writeRaw(content);
             }
         }
@@ -125,10 +125,10 @@ record Edits(@Nullable EditRope rope, int known) implements Weighed {
 
     /// The next dot that has to become stable before a fold into the value with this dot.
     DotSet awaited(Dot value) {
-        if (rope == null) {
+        if (tree == null) {
             return DotSet.EMPTY;
         }
-        var leading = rope.firstLeaf().list(known + 1);
+        var leading = tree.firstLeaf().list(known + 1);
         return leading.size() > known && leading.getLast().rank() == leading.getFirst().rank()
                 ? leading.getLast().dot()
                 : value;
@@ -136,12 +136,12 @@ record Edits(@Nullable EditRope rope, int known) implements Weighed {
 
     /// Folds the leading ranks that are stable into a scalar, if that is stable.
     Folded fold(Assigned value, VectorClock stable) {
-        if (rope == null || !awaited(value.dot()).anyMatch(stable::contains)) {
+        if (tree == null || !awaited(value.dot()).anyMatch(stable::contains)) {
             return new Folded(value, this);
         }
         var folded = new ArrayList<Ranked>();
-        for (var at = 0; at < rope.leaves(); at++) {
-            var edits = Rope.leaf(rope, at).firstLeaf().list();
+        for (var at = 0; at < tree.leaves(); at++) {
+            var edits = LeafTree.leaf(tree, at).firstLeaf().list();
             var start = 0;
             for (var i = 0; i < edits.size(); i++) {
                 var isStable = folded.isEmpty() && i < known || stable.contains(edits.get(i).dot());
@@ -151,8 +151,8 @@ record Edits(@Nullable EditRope rope, int known) implements Weighed {
                     var rest = Block.of(edits.subList(start, edits.size()));
                     return new Folded(
                             foldInto(value, folded),
-                            new Edits(
-                                    Rope.replace(rope, 0, at + 1, rest),
+                            new JsonEdits(
+                                    LeafTree.replace(tree, 0, at + 1, rest),
                                     i - start + (isStable ? 1 : 0)));
                 }
                 if (endsRank) {
@@ -172,6 +172,6 @@ record Edits(@Nullable EditRope rope, int known) implements Weighed {
 
     @Override
     public long weight() {
-        return rope == null ? 0 : Weighed.object(8) + rope.weight();
+        return tree == null ? 0 : Weighed.object(8) + tree.weight();
     }
 }

@@ -16,10 +16,10 @@ import org.jspecify.annotations.Nullable;
 
 /// Edits in their order, as blocks of bytes. Each part of the tree remembers its latest result, so
 /// a read after one more edit repeats only one block.
-abstract sealed class EditRope implements Rope<EditRope> {
+abstract sealed class EditTree implements LeafTree<EditTree> {
 
     /// @param rank one more than the highest one that its issuer had seen at the path
-    record Ranked(long rank, Dot dot, Edit edit) implements Comparable<Ranked> {
+    record Ranked(long rank, Dot dot, JsonEdit edit) implements Comparable<Ranked> {
         @Override
         public int compareTo(Ranked other) {
             return rank != other.rank ? Long.compare(rank, other.rank) : dot.compareTo(other.dot);
@@ -37,9 +37,9 @@ abstract sealed class EditRope implements Rope<EditRope> {
 
         static Tally of(Ranked ranked) {
             return switch (ranked.edit) {
-                case Edit.Calculate(var arithmetic, Long n) when arithmetic == Arithmetic.ADD ->
+                case JsonEdit.Calculate(var arithmetic, Long n) when arithmetic == Arithmetic.ADD ->
                         new Tally(n, n < 0 ? -n : n, 0, 0, ranked.dot);
-                case Edit.Append(var text) ->
+                case JsonEdit.Append(var text) ->
                         new Tally(
                                 0,
                                 -1,
@@ -70,7 +70,7 @@ abstract sealed class EditRope implements Rope<EditRope> {
     /// Threads that race store results that are all correct.
     private @Nullable Result latest;
 
-    private EditRope(Tally tally) {
+    private EditTree(Tally tally) {
         this.tally = tally;
     }
 
@@ -84,7 +84,7 @@ abstract sealed class EditRope implements Rope<EditRope> {
     public abstract Block firstLeaf();
 
     @Override
-    public EditRope before(EditRope right) {
+    public EditTree before(EditTree right) {
         return new Branch(this, right);
     }
 
@@ -104,15 +104,15 @@ abstract sealed class EditRope implements Rope<EditRope> {
         return result.output;
     }
 
-    private static final class Branch extends EditRope {
-        private final EditRope left;
-        private final EditRope right;
+    private static final class Branch extends EditTree {
+        private final EditTree left;
+        private final EditTree right;
         private final Block firstLeaf;
         private final int height;
         private final int leaves;
         private final long weight;
 
-        Branch(EditRope left, EditRope right) {
+        Branch(EditTree left, EditTree right) {
             super(left.tally.plus(right.tally));
             this.left = left;
             this.right = right;
@@ -123,12 +123,12 @@ abstract sealed class EditRope implements Rope<EditRope> {
         }
 
         @Override
-        public EditRope left() {
+        public EditTree left() {
             return left;
         }
 
         @Override
-        public EditRope right() {
+        public EditTree right() {
             return right;
         }
 
@@ -164,7 +164,7 @@ abstract sealed class EditRope implements Rope<EditRope> {
     }
 
     /// Edits of whole ranks. Rank and counter are written as differences to the edit before.
-    static final class Block extends EditRope {
+    static final class Block extends EditTree {
 
         /// A block with more edits is split.
         private static final int MOST = 128;
@@ -190,7 +190,7 @@ abstract sealed class EditRope implements Rope<EditRope> {
                 out.writeVarint(each.rank - rank);
                 out.writeReplica(each.dot.replica());
                 out.writeSigned(each.dot.counter() - counter);
-                Edit.write(each.edit, out);
+                JsonEdit.write(each.edit, out);
                 rank = each.rank;
                 counter = each.dot.counter();
                 tally = tally.plus(Tally.of(each));
@@ -206,8 +206,8 @@ abstract sealed class EditRope implements Rope<EditRope> {
 
         /// @param edits in their order
         /// @param size of the blocks, if there are several
-        static @Nullable EditRope of(List<Ranked> edits, int size) {
-            var blocks = new ArrayList<EditRope>();
+        static @Nullable EditTree of(List<Ranked> edits, int size) {
+            var blocks = new ArrayList<EditTree>();
             for (var from = 0; from < edits.size(); ) {
                 var to = edits.size() - from <= MOST ? edits.size() : from + size;
                 while (to < edits.size() && edits.get(to).rank == edits.get(to - 1).rank) {
@@ -216,15 +216,15 @@ abstract sealed class EditRope implements Rope<EditRope> {
                 blocks.add(new Block(null, edits.subList(from, to)));
                 from = to;
             }
-            return Rope.of(blocks);
+            return LeafTree.of(blocks);
         }
 
-        static @Nullable EditRope of(List<Ranked> edits) {
+        static @Nullable EditTree of(List<Ranked> edits) {
             return of(edits, MOST);
         }
 
         /// @param isLast whether no block follows, so that the first half will hardly grow
-        @Nullable EditRope with(Ranked edit, boolean isLast) {
+        @Nullable EditTree with(Ranked edit, boolean isLast) {
             if (edit.rank > lastRank) {
                 return count < MOST && bytes.length() < LONGEST
                         ? new Block(this, List.of(edit))
@@ -249,7 +249,7 @@ abstract sealed class EditRope implements Rope<EditRope> {
                 rank += in.readVarint();
                 var replica = in.readReplica();
                 counter += in.readSigned();
-                edits.add(new Ranked(rank, new Dot(replica, counter), Edit.read(in)));
+                edits.add(new Ranked(rank, new Dot(replica, counter), JsonEdit.read(in)));
             }
             return edits;
         }

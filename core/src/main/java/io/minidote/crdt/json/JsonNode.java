@@ -24,12 +24,12 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The parameter `owner` says what is above: the dot whose part may be shown here, or null if
 /// nothing may be shown.
-final class Node implements Piece {
+final class JsonNode implements Siblings {
 
     /// Changes a node, which is given with its owner.
-    interface Update extends BiFunction<Node, @Nullable Dot, Node> {}
+    interface Update extends BiFunction<JsonNode, @Nullable Dot, JsonNode> {}
 
-    final Step step;
+    final PathStep step;
 
     /// Whether this is an element whose existence has not been removed.
     final boolean exists;
@@ -38,52 +38,52 @@ final class Node implements Piece {
     final List<Assigned> values;
 
     final @Nullable Assigned shown;
-    final Edits edits;
+    final JsonEdits edits;
     final Children children;
 
     /// The nodes below it that show nothing, ordered by step.
-    final @Nullable Piece hidden;
+    final @Nullable Siblings hidden;
 
     private final DotSet awaited;
 
-    private Node(
-            Step step,
+    private JsonNode(
+            PathStep step,
             boolean exists,
             List<Assigned> values,
             @Nullable Assigned shown,
-            Edits edits,
+            JsonEdits edits,
             Children children,
-            @Nullable Piece hidden) {
+            @Nullable Siblings hidden) {
         this.step = step;
         this.exists = exists;
         this.values = values;
         this.shown = shown;
         var mayFold = shown != null && !shown.isContainer();
-        this.edits = mayFold || edits.known() == 0 ? edits : new Edits(edits.rope(), 0);
+        this.edits = mayFold || edits.known() == 0 ? edits : new JsonEdits(edits.tree(), 0);
         this.children = children;
         this.hidden = hidden;
         awaited = Stabilization.awaited(this);
     }
 
-    static Node empty(Step step) {
-        return new Node(step, false, List.of(), null, Edits.NONE, Children.NONE, null);
+    static JsonNode empty(PathStep step) {
+        return new JsonNode(step, false, List.of(), null, JsonEdits.NONE, Children.NONE, null);
     }
 
     /// The node that shows a text.
     ///
     /// @param value has everything but the text
-    static Node open(Step step, Assigned value, TextValue text, List<Note> notes) {
+    static JsonNode open(PathStep step, Assigned value, TextValue text, List<Note> notes) {
         return Texts.isContainer(text.all(), text.from())
                 ? open(step, value, text, Children.of(text, notes, value.dot()))
                 : open(step, value, text, Children.NONE);
     }
 
-    static Node open(Step step, Assigned value, TextValue text, Children children) {
+    static JsonNode open(PathStep step, Assigned value, TextValue text, Children children) {
         var first = text.all().at(text.from());
         var own = first == '{' ? Assigned.OBJECT : first == '[' ? Assigned.ARRAY : text.text();
         var shown = value.withText(own, value.folded());
-        var exists = step instanceof Step.Element;
-        return new Node(step, exists, List.of(shown), shown, Edits.NONE, children, null);
+        var exists = step instanceof PathStep.Element;
+        return new JsonNode(step, exists, List.of(shown), shown, JsonEdits.NONE, children, null);
     }
 
     boolean isEmpty() {
@@ -96,11 +96,11 @@ final class Node implements Piece {
     }
 
     /// The owner for a child.
-    @Nullable Dot ownerOf(Step child) {
+    @Nullable Dot ownerOf(PathStep child) {
         if (shown == null) {
             return null;
         }
-        if (child instanceof Step.Element(var key, var dot)) {
+        if (child instanceof PathStep.Element(var key, var dot)) {
             return shown.isArray() && (!key.isLiteral() || dot.equals(shown.dot())) ? dot : null;
         }
         return shown.isObject() ? shown.dot() : null;
@@ -116,35 +116,35 @@ final class Node implements Piece {
     }
 
     /// The child that it shows at a step.
-    Children.@Nullable Spot find(Step child) {
+    Children.@Nullable Spot find(PathStep child) {
         return shown == null ? null : children.find(child, shown.dot());
     }
 
-    List<Node> hiddenNodes() {
-        return Rope.list(hidden).stream().map(Node.class::cast).toList();
+    List<JsonNode> hiddenNodes() {
+        return LeafTree.list(hidden).stream().map(JsonNode.class::cast).toList();
     }
 
     /// All children as nodes. Call [#attached] first.
-    List<Node> allChildren() {
-        var all = shown == null ? new ArrayList<Node>() : children.nodes(shown.dot());
+    List<JsonNode> allChildren() {
+        var all = shown == null ? new ArrayList<JsonNode>() : children.nodes(shown.dot());
         all.addAll(hiddenNodes());
         return all;
     }
 
     // --- changes of its own entries
 
-    Node under(@Nullable Dot owner) {
+    JsonNode under(@Nullable Dot owner) {
         return with(exists, values, edits, owner);
     }
 
-    Node with(Edits edits) {
-        return new Node(step, exists, values, shown, edits, children, hidden);
+    JsonNode with(JsonEdits edits) {
+        return new JsonNode(step, exists, values, shown, edits, children, hidden);
     }
 
     /// The node with other entries at its path. If another value wins, other children may be shown.
-    Node with(boolean exists, List<Assigned> values, Edits edits, @Nullable Dot owner) {
+    JsonNode with(boolean exists, List<Assigned> values, JsonEdits edits, @Nullable Dot owner) {
         Assigned winner = null;
-        if (owner != null && (exists || !(step instanceof Step.Element))) {
+        if (owner != null && (exists || !(step instanceof PathStep.Element))) {
             for (var value : values) {
                 if ((!value.isPart() || value.dot().equals(owner))
                         && (winner == null || value.beats(winner))) {
@@ -163,14 +163,14 @@ final class Node implements Piece {
                         ? winner == shown
                         : winner.dot().equals(shown.dot()) && winner.parts() == null;
         return keepsChildren
-                ? new Node(step, exists, values, winner, edits, children, hidden)
+                ? new JsonNode(step, exists, values, winner, edits, children, hidden)
                 : regroup(exists, values, winner, edits);
     }
 
     /// Gives the value that was shown its own parts, and shows the winner's with all other
     /// children.
-    private Node regroup(
-            boolean exists, List<Assigned> values, @Nullable Assigned winner, Edits edits) {
+    private JsonNode regroup(
+            boolean exists, List<Assigned> values, @Nullable Assigned winner, JsonEdits edits) {
         var loose = new ArrayList<>(hiddenNodes());
         var changed = new ArrayList<>(values);
         if (shown != null && !children.isEmpty()) {
@@ -184,7 +184,7 @@ final class Node implements Piece {
         var parts = winner == null || winner.parts() == null ? Children.NONE : winner.parts();
         var bare = winner == null ? null : winner.withParts(null);
         changed.replaceAll(value -> value == winner ? bare : value);
-        var node = new Node(step, exists, List.copyOf(changed), bare, edits, parts, null);
+        var node = new JsonNode(step, exists, List.copyOf(changed), bare, edits, parts, null);
         for (var child : loose) {
             node =
                     node.updateChild(
@@ -196,13 +196,13 @@ final class Node implements Piece {
     }
 
     /// The children that have only parts of the shown value. It adds the others to a list.
-    private Children ownParts(Dot owner, List<Node> others) {
+    private Children ownParts(Dot owner, List<JsonNode> others) {
         if (hasOnlyParts(children)) {
             return children;
         }
         var packer = new Packer();
         for (var leaf : children.leaves()) {
-            if (leaf instanceof Run run && run.hasOnlyParts()) {
+            if (leaf instanceof TextRun run && run.hasOnlyParts()) {
                 packer.add(run);
                 continue;
             }
@@ -220,13 +220,13 @@ final class Node implements Piece {
     private static boolean hasOnlyParts(Children children) {
         return children.leaves().stream()
                 .allMatch(leaf ->
-                        leaf instanceof Run run
+                        leaf instanceof TextRun run
                                 ? run.hasOnlyParts()
-                                : ((Node) leaf).hasOnlyParts());
+                                : ((JsonNode) leaf).hasOnlyParts());
     }
 
     private boolean hasOnlyParts() {
-        return isSettled() && isPlainPart() && hasOnlyParts(children);
+        return isPackable() && isPlainPart() && hasOnlyParts(children);
     }
 
     /// Whether it shows a part that was not inserted.
@@ -235,11 +235,11 @@ final class Node implements Piece {
     }
 
     /// Adds the value of a node that has only that value and its parts.
-    private Node plus(Node other, @Nullable Dot owner) {
+    private JsonNode plus(JsonNode other, @Nullable Dot owner) {
         return plus(other, exists || other.exists, owner);
     }
 
-    Node plus(Node other, boolean exists, @Nullable Dot owner) {
+    JsonNode plus(JsonNode other, boolean exists, @Nullable Dot owner) {
         var value = other.value().withParts(other.children);
         var all = new ArrayList<Assigned>(values.size() + 1);
         values.stream().filter(old -> !old.dot().equals(value.dot())).forEach(all::add);
@@ -251,7 +251,7 @@ final class Node implements Piece {
     // --- changes below it
 
     /// Changes the node at a path, of which this node has the first `depth` steps.
-    Node update(List<Step> path, int depth, @Nullable Dot owner, Update update) {
+    JsonNode update(List<PathStep> path, int depth, @Nullable Dot owner, Update update) {
         if (depth == path.size()) {
             return update.apply(this, owner);
         }
@@ -261,10 +261,10 @@ final class Node implements Piece {
     }
 
     /// Changes a child, shown or hidden. A missing one is empty.
-    Node updateChild(Step child, Update update) {
+    JsonNode updateChild(PathStep child, Update update) {
         var spot = find(child);
-        var at = hidden == null ? 0 : Rope.last(hidden, leaf -> order(leaf, child) <= 0);
-        var near = spot != null || hidden == null ? null : (Node) Rope.leaf(hidden, at);
+        var at = hidden == null ? 0 : LeafTree.last(hidden, leaf -> order(leaf, child) <= 0);
+        var near = spot != null || hidden == null ? null : (JsonNode) LeafTree.leaf(hidden, at);
         var wasHidden = near != null && near.step.equals(child);
         var before = spot != null ? spot.node() : near != null && wasHidden ? near : empty(child);
         var after = update.apply(before, ownerOf(child));
@@ -275,10 +275,10 @@ final class Node implements Piece {
         var others = hidden;
         var invisible = visible == null && !after.isEmpty() ? after : null;
         if (wasHidden) {
-            others = Rope.replace(hidden, at, at + 1, invisible);
+            others = LeafTree.replace(hidden, at, at + 1, invisible);
         } else if (invisible != null) {
-            at += hidden != null && order(Rope.leaf(hidden, at), child) < 0 ? 1 : 0;
-            others = Rope.replace(hidden, at, at, invisible);
+            at += hidden != null && order(LeafTree.leaf(hidden, at), child) < 0 ? 1 : 0;
+            others = LeafTree.replace(hidden, at, at, invisible);
         }
         return with(
                 spot != null
@@ -287,18 +287,18 @@ final class Node implements Piece {
                 others);
     }
 
-    private static int order(Piece leaf, Step step) {
-        return ((Node) leaf).step.compareTo(step);
+    private static int order(Siblings leaf, PathStep step) {
+        return ((JsonNode) leaf).step.compareTo(step);
     }
 
-    Node with(Children children, @Nullable Piece hidden) {
-        return new Node(step, exists, values, shown, edits, children, hidden);
+    JsonNode with(Children children, @Nullable Siblings hidden) {
+        return new JsonNode(step, exists, values, shown, edits, children, hidden);
     }
 
     /// Replaces all children. Each must have been made under its [#ownerOf].
-    Node withChildren(Collection<Node> all) {
-        var visible = new ArrayList<Node>();
-        var others = new ArrayList<Node>();
+    JsonNode withChildren(Collection<JsonNode> all) {
+        var visible = new ArrayList<JsonNode>();
+        var others = new ArrayList<JsonNode>();
         all.stream()
                 .filter(child -> !child.isEmpty())
                 .forEach(child -> (child.shown == null ? others : visible).add(child));
@@ -306,11 +306,11 @@ final class Node implements Piece {
         others.sort(Comparator.comparing(child -> child.step));
         var packer = new Packer();
         visible.forEach(packer::add);
-        return with(Children.of(packer.pieces()), Rope.<Piece>of(others));
+        return with(Children.of(packer.pieces()), LeafTree.<Siblings>of(others));
     }
 
     /// Moves the [Assigned#parts] at one step to the child there.
-    private Node attach(Step child) {
+    private JsonNode attach(PathStep child) {
         var node = this;
         for (var i = 0; i < values.size(); i++) {
             var value = values.get(i);
@@ -325,12 +325,12 @@ final class Node implements Piece {
     }
 
     /// The same for all steps.
-    Node attached() {
+    JsonNode attached() {
         var node = this;
         for (var i = 0; i < values.size(); i++) {
             var value = values.get(i);
             if (value.parts() != null) {
-                var all = new TreeMap<Step, Node>();
+                var all = new TreeMap<PathStep, JsonNode>();
                 node.allChildren().forEach(child -> all.put(child.step, child));
                 for (var part : value.parts().nodes(value.dot())) {
                     var old = all.getOrDefault(part.step, empty(part.step));
@@ -342,15 +342,15 @@ final class Node implements Piece {
         return node;
     }
 
-    private Node withValue(int index, Assigned hiddenValue) {
+    private JsonNode withValue(int index, Assigned hiddenValue) {
         var changed = new ArrayList<>(values);
         changed.set(index, hiddenValue);
-        return new Node(step, exists, List.copyOf(changed), shown, edits, children, hidden);
+        return new JsonNode(step, exists, List.copyOf(changed), shown, edits, children, hidden);
     }
 
     // --- as text
 
-    /// The note of a settled node.
+    /// The note of a packable node.
     Note note() {
         var value = value();
         return new Note(
@@ -361,13 +361,13 @@ final class Node implements Piece {
                 children.notes());
     }
 
-    /// A settled node as the only child of a slice.
+    /// A packable node as the only child of a slice.
     Slice slice() {
         var out = new ByteWriter(Math.toIntExact(length()));
         writeChildren(out);
         var notes = new ArrayList<Note>(1);
         Note.add(notes, note());
-        return new Slice(out.toBytes(), 0, out.length(), 1, notes, step instanceof Step.Member);
+        return new Slice(out.toBytes(), 0, out.length(), 1, notes, step instanceof PathStep.Member);
     }
 
     void writeValue(ByteWriter out) {
@@ -385,7 +385,7 @@ final class Node implements Piece {
 
     @Override
     public void writeChildren(ByteWriter out) {
-        Texts.writeStart(false, step instanceof Step.Member(var name) ? name : null, out);
+        Texts.writeStart(false, step instanceof PathStep.Member(var name) ? name : null, out);
         writeValue(out);
     }
 
@@ -399,7 +399,7 @@ final class Node implements Piece {
 
     @Override
     public long length() {
-        return valueLength() + (step instanceof Step.Member(var name) ? name.length() + 4 : 1);
+        return valueLength() + (step instanceof PathStep.Member(var name) ? name.length() + 4 : 1);
     }
 
     @Override
@@ -409,20 +409,20 @@ final class Node implements Piece {
 
     @Override
     public long noteBytes() {
-        var steps = step instanceof Step.Element element ? element.key().depth + 1L : 1;
+        var steps = step instanceof PathStep.Element element ? element.key().depth + 1L : 1;
         return NOTE_BYTES * steps + (children.pieces() == null ? 0 : children.pieces().noteBytes());
     }
 
     @Override
     public OrderKey firstKey() {
-        return step instanceof Step.Element element
+        return step instanceof PathStep.Element element
                 ? element.key()
                 : OrderKey.literal(value().position());
     }
 
     @Override
     public Bytes firstName() {
-        return step instanceof Step.Member(var name) ? name : Bytes.EMPTY;
+        return step instanceof PathStep.Member(var name) ? name : Bytes.EMPTY;
     }
 
     @Override
@@ -431,13 +431,13 @@ final class Node implements Piece {
     }
 
     @Override
-    public boolean isSettled() {
+    public boolean isPackable() {
         return shown != null
                 && values.size() == 1
-                && (shown.time() == Assigned.NO_TIME || step instanceof Step.Root)
+                && (shown.time() == Assigned.NO_TIME || step instanceof PathStep.Root)
                 && edits.isEmpty()
                 && hidden == null
-                && (children.pieces() == null || children.pieces().isSettled());
+                && (children.pieces() == null || children.pieces().isPackable());
     }
 
     @Override

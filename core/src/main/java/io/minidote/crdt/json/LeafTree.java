@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /// An immutable sequence as a balanced binary tree: a leaf, or a branch that sums up its leaves.
 /// The empty sequence is null.
-interface Rope<R extends Rope<R>> {
+interface LeafTree<R extends LeafTree<R>> {
 
     /// A new branch with this on the left.
     R before(R right);
@@ -30,21 +30,21 @@ interface Rope<R extends Rope<R>> {
         throw new IllegalStateException("a leaf has no halves");
     }
 
-    static <R extends Rope<R>> @Nullable R of(List<? extends R> leaves) {
+    static <R extends LeafTree<R>> @Nullable R of(List<? extends R> leaves) {
         if (leaves.size() < 2) {
             return leaves.isEmpty() ? null : leaves.getFirst();
         }
         var half = leaves.size() / 2;
         return concat(
-                Rope.<R>of(leaves.subList(0, half)),
-                Rope.<R>of(leaves.subList(half, leaves.size())));
+                LeafTree.<R>of(leaves.subList(0, half)),
+                LeafTree.<R>of(leaves.subList(half, leaves.size())));
     }
 
-    static <R extends Rope<R>> @Nullable R concat(@Nullable R left, @Nullable R right) {
+    static <R extends LeafTree<R>> @Nullable R concat(@Nullable R left, @Nullable R right) {
         return left == null ? right : right == null ? left : join(left, right);
     }
 
-    private static <R extends Rope<R>> R join(R left, R right) {
+    private static <R extends LeafTree<R>> R join(R left, R right) {
         if (left.height() > right.height() + 1) {
             return balance(left.left(), join(left.right(), right));
         }
@@ -55,7 +55,7 @@ interface Rope<R extends Rope<R>> {
     }
 
     /// Joins trees whose heights differ by at most two.
-    private static <R extends Rope<R>> R balance(R left, R right) {
+    private static <R extends LeafTree<R>> R balance(R left, R right) {
         if (left.height() > right.height() + 1) {
             var inner = left.right();
             return left.left().height() >= inner.height()
@@ -72,27 +72,27 @@ interface Rope<R extends Rope<R>> {
     }
 
     /// Replaces the leaves from index `from` up to `to`.
-    static <R extends Rope<R>> @Nullable R replace(
-            @Nullable R rope, int from, int to, @Nullable R by) {
-        if (rope == null || from == 0 && to == rope.leaves()) {
+    static <R extends LeafTree<R>> @Nullable R replace(
+            @Nullable R tree, int from, int to, @Nullable R by) {
+        if (tree == null || from == 0 && to == tree.leaves()) {
             return by;
         }
-        if (rope.height() == 0) {
-            return from == 0 ? concat(by, rope) : concat(rope, by);
+        if (tree.height() == 0) {
+            return from == 0 ? concat(by, tree) : concat(tree, by);
         }
-        var half = rope.left().leaves();
+        var half = tree.left().leaves();
         if (to <= half) {
-            return concat(replace(rope.left(), from, to, by), rope.right());
+            return concat(replace(tree.left(), from, to, by), tree.right());
         }
         if (from >= half) {
-            return concat(rope.left(), replace(rope.right(), from - half, to - half, by));
+            return concat(tree.left(), replace(tree.right(), from - half, to - half, by));
         }
         return concat(
-                replace(rope.left(), from, half, by), replace(rope.right(), 0, to - half, null));
+                replace(tree.left(), from, half, by), replace(tree.right(), 0, to - half, null));
     }
 
-    static <R extends Rope<R>> R leaf(R rope, int index) {
-        var part = rope;
+    static <R extends LeafTree<R>> R leaf(R tree, int index) {
+        var part = tree;
         var rest = index;
         while (part.height() > 0) {
             var half = part.left().leaves();
@@ -103,8 +103,8 @@ interface Rope<R extends Rope<R>> {
     }
 
     /// The index of the last leaf that passes a test, or 0. The leaves that pass must come first.
-    static <R extends Rope<R>> int last(R rope, Predicate<R> passes) {
-        var part = rope;
+    static <R extends LeafTree<R>> int last(R tree, Predicate<R> passes) {
+        var part = tree;
         var index = 0;
         while (part.height() > 0) {
             var goesRight = passes.test(part.right().firstLeaf());
@@ -114,28 +114,29 @@ interface Rope<R extends Rope<R>> {
         return index;
     }
 
-    static <R extends Rope<R>> List<R> list(@Nullable R rope) {
-        return list(rope, _ -> true);
+    static <R extends LeafTree<R>> List<R> list(@Nullable R tree) {
+        return list(tree, _ -> true);
     }
 
     /// The leaves that pass a test. A branch that fails it is not entered.
-    static <R extends Rope<R>> List<R> list(@Nullable R rope, Predicate<R> passes) {
+    static <R extends LeafTree<R>> List<R> list(@Nullable R tree, Predicate<R> passes) {
         var leaves = new ArrayList<R>();
-        if (rope != null) {
-            collect(rope, passes, leaves);
+        if (tree != null) {
+            collect(tree, passes, leaves);
         }
         return leaves;
     }
 
-    private static <R extends Rope<R>> void collect(R rope, Predicate<R> passes, List<R> leaves) {
-        if (!passes.test(rope)) {
+    private static <R extends LeafTree<R>> void collect(
+            R tree, Predicate<R> passes, List<R> leaves) {
+        if (!passes.test(tree)) {
             return;
         }
-        if (rope.height() == 0) {
-            leaves.add(rope);
+        if (tree.height() == 0) {
+            leaves.add(tree);
         } else {
-            collect(rope.left(), passes, leaves);
-            collect(rope.right(), passes, leaves);
+            collect(tree.left(), passes, leaves);
+            collect(tree.right(), passes, leaves);
         }
     }
 }

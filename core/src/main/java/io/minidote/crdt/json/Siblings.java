@@ -5,8 +5,10 @@ import io.minidote.base.Bytes;
 import io.minidote.base.Weighed;
 import io.minidote.clock.DotSet;
 
-/// Children of one container that follow each other: one [Node], a [Run], or a branch of these.
-sealed interface Piece extends Rope<Piece>, Weighed permits Node, Run, Piece.Branch {
+/// Children of one container that follow each other: one [JsonNode], a [TextRun], or a branch of
+/// these.
+sealed interface Siblings extends LeafTree<Siblings>, Weighed
+        permits JsonNode, TextRun, Siblings.Branch {
 
     /// The greatest [#cost] of a run, and of a document that is kept as one text.
     int SMALL = 4_096;
@@ -30,7 +32,7 @@ sealed interface Piece extends Rope<Piece>, Weighed permits Node, Run, Piece.Bra
 
     /// Whether text and notes can say everything: each path has one value, which is shown and has
     /// neither edits nor a time.
-    boolean isSettled();
+    boolean isPackable();
 
     /// Whether something here is hidden.
     boolean isContested();
@@ -50,12 +52,12 @@ sealed interface Piece extends Rope<Piece>, Weighed permits Node, Run, Piece.Bra
     }
 
     @Override
-    default Piece firstLeaf() {
+    default Siblings firstLeaf() {
         return this;
     }
 
     @Override
-    default Piece before(Piece right) {
+    default Siblings before(Siblings right) {
         return new Branch(
                 this,
                 right,
@@ -67,14 +69,14 @@ sealed interface Piece extends Rope<Piece>, Weighed permits Node, Run, Piece.Bra
                 noteBytes() + right.noteBytes(),
                 Branch.WEIGHT + weight() + right.weight(),
                 Seen.firsts(awaited(), right.awaited()),
-                isSettled() && right.isSettled(),
+                isPackable() && right.isPackable(),
                 isContested() || right.isContested());
     }
 
     record Branch(
-            Piece left,
-            Piece right,
-            Piece firstLeaf,
+            Siblings left,
+            Siblings right,
+            Siblings firstLeaf,
             byte levels,
             int leaves,
             int count,
@@ -82,9 +84,9 @@ sealed interface Piece extends Rope<Piece>, Weighed permits Node, Run, Piece.Bra
             long noteBytes,
             long weight,
             DotSet awaited,
-            boolean isSettled,
+            boolean isPackable,
             boolean isContested)
-            implements Piece {
+            implements Siblings {
 
         private static final long WEIGHT = Weighed.object(51);
 

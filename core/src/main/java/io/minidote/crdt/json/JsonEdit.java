@@ -9,14 +9,14 @@ import java.util.List;
 
 /// A change of a scalar that applies to whichever value wins. It leaves a value of another kind as
 /// it is, and so does a calculation that would overflow.
-public sealed interface Edit {
+public sealed interface JsonEdit {
 
-    record Calculate(Arithmetic arithmetic, Number operand) implements Edit {}
+    record Calculate(Arithmetic arithmetic, Number operand) implements JsonEdit {}
 
     /// @param content with its escapes, without quotes
-    record Append(Bytes content) implements Edit {}
+    record Append(Bytes content) implements JsonEdit {}
 
-    record Switch(boolean to) implements Edit {}
+    record Switch(boolean to) implements JsonEdit {}
 
     /// The kinds in bytes. Each arithmetic has one for integers, and the next for doubles.
     int FALSE = 0;
@@ -37,12 +37,12 @@ public sealed interface Edit {
         return this instanceof Switch(var to) && value instanceof Boolean ? (Object) to : value;
     }
 
-    static void write(Edit edit, CausalWriter out) {
+    static void write(JsonEdit edit, CausalWriter out) {
         switch (edit) {
             case Switch(var to) -> out.writeByte(to ? TRUE : FALSE);
             case Append(var content) -> {
                 out.writeByte(APPEND);
-                Step.writeString(content, out);
+                PathStep.writeString(content, out);
             }
             case Calculate(var arithmetic, var operand) ->
                     write(CALCULATE + 2 * ARITHMETICS.indexOf(arithmetic), operand, out);
@@ -59,10 +59,10 @@ public sealed interface Edit {
         }
     }
 
-    static Edit read(CausalReader in) {
+    static JsonEdit read(CausalReader in) {
         var kind = (int) in.readVarint(CALCULATE + 2L * ARITHMETICS.size() - 1, "a kind of edit");
         if (kind < CALCULATE) {
-            return kind == APPEND ? new Append(Step.readString(in)) : new Switch(kind == TRUE);
+            return kind == APPEND ? new Append(PathStep.readString(in)) : new Switch(kind == TRUE);
         }
         var arithmetic = ARITHMETICS.get((kind - CALCULATE) / 2);
         if ((kind - CALCULATE) % 2 == 0) {

@@ -10,15 +10,15 @@ import io.minidote.json.JsonText;
 import io.minidote.json.JsonValue;
 
 /// The name of a child that is the same at all replicas. A _path_ is a list of these.
-public sealed interface Step extends Comparable<Step>, Weighed {
+public sealed interface PathStep extends Comparable<PathStep>, Weighed {
 
     /// Stands for the document itself. No path has it.
-    record Root() implements Step {
+    record Root() implements PathStep {
         static final Root STEP = new Root();
     }
 
     /// @param name with its escapes, without quotes
-    record Member(Bytes name) implements Step {
+    record Member(Bytes name) implements PathStep {
         static Member named(Bytes name) {
             return new Member(JsonStrings.escape(name));
         }
@@ -34,7 +34,7 @@ public sealed interface Step extends Comparable<Step>, Weighed {
     }
 
     /// @param dot of the insert or assignment that made the element
-    record Element(OrderKey key, Dot dot) implements Step {
+    record Element(OrderKey key, Dot dot) implements PathStep {
         @Override
         public String toString() {
             return key.isLiteral() ? key + " of " + dot : key.toString();
@@ -42,7 +42,7 @@ public sealed interface Step extends Comparable<Step>, Weighed {
     }
 
     @Override
-    default int compareTo(Step other) {
+    default int compareTo(PathStep other) {
         if (this instanceof Member(var mine) && other instanceof Member(var theirs)) {
             return mine.compareTo(theirs);
         }
@@ -62,7 +62,7 @@ public sealed interface Step extends Comparable<Step>, Weighed {
         };
     }
 
-    static void write(Step step, CausalWriter out) {
+    static void write(PathStep step, CausalWriter out) {
         out.writeBoolean(step instanceof Element);
         if (step instanceof Member(var name)) {
             writeString(name, out);
@@ -74,7 +74,7 @@ public sealed interface Step extends Comparable<Step>, Weighed {
         }
     }
 
-    static Step read(CausalReader in) {
+    static PathStep read(CausalReader in) {
         if (!in.readBoolean()) {
             return new Member(readString(in));
         }

@@ -7,11 +7,11 @@ import io.minidote.clock.DotSet;
 import io.minidote.json.Texts;
 import java.util.List;
 
-/// Settled children as their compact text, without the brackets of their container.
+/// Packable children as their compact text, without the brackets of their container.
 ///
 /// @param notes empty also if the only note would be a literal `firstKey`
-record Run(Bytes text, int count, OrderKey firstKey, Notes notes, boolean areMembers)
-        implements Piece {
+record TextRun(Bytes text, int count, OrderKey firstKey, Notes notes, boolean areMembers)
+        implements Siblings {
 
     Slice slice() {
         var list =
@@ -47,7 +47,7 @@ record Run(Bytes text, int count, OrderKey firstKey, Notes notes, boolean areMem
     }
 
     @Override
-    public boolean isSettled() {
+    public boolean isPackable() {
         return true;
     }
 
