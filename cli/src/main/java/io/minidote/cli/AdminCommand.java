@@ -1,14 +1,8 @@
 package io.minidote.cli;
 
-import io.minidote.client.ExitCode;
-import io.minidote.client.Target;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /// `minidote admin`: sends any request of `MINIDOTE.ADMIN`.
 @Command(
@@ -38,25 +32,13 @@ import picocli.CommandLine.Spec;
             "  minidote admin digest --at 6382",
             "  minidote admin cut n2 --at 6381"
         })
-final class AdminCommand implements Callable<Integer> {
-
-    @Spec private CommandSpec spec;
-    @Mixin private Target target;
+final class AdminCommand extends NodeCommand {
 
     @Parameters(paramLabel = "WORD", arity = "1..*", description = "The request and its options.")
     private List<String> words = List.of();
 
-    AdminCommand() {
-        this(new Target());
-    }
-
-    AdminCommand(Target target) {
-        this.target = target;
-    }
-
     @Override
     public Integer call() {
-        spec.commandLine().getOut().println(target.administer(words));
-        return ExitCode.OK.number();
+        return tell(words);
     }
 }

@@ -1,15 +1,9 @@
 package io.minidote.cli;
 
-import io.minidote.client.ExitCode;
-import io.minidote.client.Target;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /// `minidote expel`: bans a member that is faulty or no longer trusted.
 @Command(
@@ -25,10 +19,7 @@ import picocli.CommandLine.Spec;
             "  minidote expel n3",
             "  minidote expel n3 --at 6382"
         })
-final class ExpelCommand implements Callable<Integer> {
-
-    @Spec private CommandSpec spec;
-    @Mixin private Target target = new Target();
+final class ExpelCommand extends NodeCommand {
 
     @Parameters(paramLabel = "NAME", description = "The name of a present or former member.")
     private String name = "";
@@ -41,7 +32,6 @@ final class ExpelCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         var words = force ? List.of("expel", name, "--force") : List.of("expel", name);
-        spec.commandLine().getOut().println(target.administer(words));
-        return ExitCode.OK.number();
+        return tell(words);
     }
 }

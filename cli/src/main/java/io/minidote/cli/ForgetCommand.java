@@ -1,16 +1,10 @@
 package io.minidote.cli;
 
-import io.minidote.client.ExitCode;
-import io.minidote.client.Target;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /// `minidote forget`: removes a member that will not return.
 @Command(
@@ -29,10 +23,7 @@ import picocli.CommandLine.Spec;
             "  minidote forget n3 --force        the other silent members are lost, too",
             "  minidote forget n3 --disk-destroyed"
         })
-final class ForgetCommand implements Callable<Integer> {
-
-    @Spec private CommandSpec spec;
-    @Mixin private Target target = new Target();
+final class ForgetCommand extends NodeCommand {
 
     @Parameters(
             paramLabel = "NAME|ID",
@@ -63,7 +54,6 @@ final class ForgetCommand implements Callable<Integer> {
         if (diskDestroyed) {
             words.add("--disk-destroyed");
         }
-        spec.commandLine().getOut().println(target.administer(words));
-        return ExitCode.OK.number();
+        return tell(words);
     }
 }

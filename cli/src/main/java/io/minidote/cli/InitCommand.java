@@ -68,7 +68,7 @@ final class InitCommand implements Callable<Integer> {
                             Optional.ofNullable(caKey));
             return ExitCode.OK.number();
         } catch (InitRefused refused) {
-            throw new CommandFailed(ExitCode.USAGE, String.valueOf(refused.getMessage()), refused);
+            throw CommandFailed.usage(refused);
         }
     }
 }

@@ -5,22 +5,17 @@ import io.minidote.client.DurationConverter;
 import io.minidote.client.ExitCode;
 import io.minidote.client.RespConnection;
 import io.minidote.client.Shards;
-import io.minidote.client.Target;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /// `minidote strong`: chooses the strong keys, and restarts their group.
 @Command(
@@ -41,11 +36,7 @@ import picocli.CommandLine.Spec;
             "  minidote strong remove '2/bull:mail:*'",
             "  minidote strong list --json"
         })
-final class StrongCommand implements Callable<Integer> {
-    @Spec private CommandSpec spec;
-
-    @Mixin private Target target = new Target();
-
+final class StrongCommand extends NodeCommand {
     @Parameters(index = "0", paramLabel = "ACTION", description = "add, remove, list or restart.")
     private String action = "";
 
@@ -114,11 +105,10 @@ final class StrongCommand implements Callable<Integer> {
         if (force) {
             words.add("--force");
         }
-        if (pattern.isPresent()) {
-            changeAllShards(words);
-        } else {
-            spec.commandLine().getOut().println(target.administer(words));
+        if (pattern.isEmpty()) {
+            return tell(words);
         }
+        changeAllShards(words);
         return ExitCode.OK.number();
     }
 

@@ -1,15 +1,10 @@
 package io.minidote.cli;
 
 import io.minidote.client.ExitCode;
-import io.minidote.client.Target;
 import io.minidote.node.report.ComparisonReport;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /// `minidote verify`: compares the data of the members now.
 @Command(
@@ -25,20 +20,14 @@ import picocli.CommandLine.Spec;
             "  minidote verify",
             "  minidote verify --at 6382 --json"
         })
-final class VerifyCommand implements Callable<Integer> {
-    @Spec private CommandSpec spec;
-
-    @Mixin private Target target = new Target();
-
+final class VerifyCommand extends NodeCommand {
     @Option(names = "--json", description = "Prints one JSON object.")
     private boolean json;
 
     @Override
     public Integer call() throws InterruptedException {
         var told =
-                LongRequest.run(
-                        spec.commandLine(),
-                        target,
+                await(
                         json ? List.of("verify", "--json") : List.of("verify"),
                         () ->
                                 target.info("minidote")

@@ -88,7 +88,7 @@ class AdminCommandTest {
     private Said admin(String... words) {
         var out = new StringWriter();
         var line =
-                new CommandLine(new AdminCommand(new Target(PATIENCE)))
+                new CommandLine(impatient())
                         .setOut(new PrintWriter(out, true))
                         .setExecutionExceptionHandler((failed, _, _) -> ExitCode.FAILED.number());
         return new Said(line.execute(words), out.toString(), "");
@@ -108,5 +108,11 @@ class AdminCommandTest {
                 .isEqualTo("MINIDOTE.ADMIN heal n2 --timeout 1min\n");
         assertThat(Said.by("admin", "status", "--json", at()).out())
                 .isEqualTo("MINIDOTE.ADMIN status --json\n");
+    }
+
+    private static AdminCommand impatient() {
+        var command = new AdminCommand();
+        command.target = new Target(PATIENCE);
+        return command;
     }
 }

@@ -232,7 +232,9 @@ class InstallingPageTest {
                         Optional.of(folder.resolve("shop/ca.pem")),
                         Optional.empty(),
                         Optional.empty());
-        return RespConnection.open(NodePlace.HOST, port(node), Peer.PATIENCE, tls, true).inBytes();
+        return RespConnection.open(
+                        NodePlace.HOST, port(node), Peer.PATIENCE, Optional.of(tls), true)
+                .inBytes();
     }
 
     private String logIn(String node, String password) throws IOException {

@@ -86,7 +86,7 @@ class SecretFilesTest {
                                 NodePlace.HOST,
                                 server.redis().getPort(),
                                 ShardsInTest.PATIENCE,
-                                secrets.tls("a"),
+                                Optional.of(secrets.tls("a")),
                                 true)) {
             assertThat(client.call("AUTH", PASSWORD)).isEqualTo(new Reply.Text("OK"));
             var at = "" + server.redis().getPort();

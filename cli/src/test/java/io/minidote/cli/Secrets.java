@@ -79,7 +79,8 @@ record Secrets(Path folder) {
 
     static RespConnection logIn(int port, SSLContext tls) throws IOException {
         var connection =
-                RespConnection.open(NodePlace.HOST, port, ShardsInTest.PATIENCE, tls, true);
+                RespConnection.open(
+                        NodePlace.HOST, port, ShardsInTest.PATIENCE, Optional.of(tls), true);
         connection.call("AUTH", PASSWORD);
         return connection;
     }

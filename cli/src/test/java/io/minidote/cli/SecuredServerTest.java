@@ -63,7 +63,8 @@ class SecuredServerTest {
     private RespConnection open(Server server, Optional<Path> own, Optional<Path> key)
             throws IOException {
         var context = Tls.toNodes("--tls-", Optional.of(tls.resolve("ca.pem")), own, key);
-        return RespConnection.open("127.0.0.1", server.redis().getPort(), PATIENCE, context, false);
+        return RespConnection.open(
+                "127.0.0.1", server.redis().getPort(), PATIENCE, Optional.of(context), false);
     }
 
     @Test

@@ -149,7 +149,7 @@ class ShardSetUpTest {
                                 NodePlace.HOST,
                                 shards.port(0, 0),
                                 ShardsInTest.PATIENCE,
-                                tls,
+                                Optional.of(tls),
                                 false)) {
             shards.stop(1, 0);
             shards.start(
@@ -166,7 +166,11 @@ class ShardSetUpTest {
                             ""));
             try (var subscriber =
                     RespConnection.open(
-                            NodePlace.HOST, shards.port(1, 0), ShardsInTest.PATIENCE, tls, false)) {
+                            NodePlace.HOST,
+                            shards.port(1, 0),
+                            ShardsInTest.PATIENCE,
+                            Optional.of(tls),
+                            false)) {
                 publisher.call("AUTH", "pässword");
                 publisher.call(
                         "ACL", "SETUSER", "shards", "on", ">secret", "+info", "+minidote.relay");

@@ -30,4 +30,9 @@ public final class CommandFailed extends RuntimeException {
                 "lost the connection to the node (%s): %s".formatted(lost.getMessage(), result),
                 lost);
     }
+
+    /// The error for a wrong option, setting or file, whose message is meant for the user.
+    public static CommandFailed usage(Exception wrong) {
+        return new CommandFailed(ExitCode.USAGE, String.valueOf(wrong.getMessage()), wrong);
+    }
 }

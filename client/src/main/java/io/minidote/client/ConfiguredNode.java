@@ -1,7 +1,5 @@
 package io.minidote.client;
 
-import io.minidote.link.UnusableTls;
-import io.minidote.link.tls.Tls;
 import io.minidote.node.Configuration;
 import io.minidote.node.Setting;
 import io.minidote.node.WrongConfiguration;
@@ -73,8 +71,7 @@ public record ConfiguredNode(Configuration configuration) {
         try {
             return load(Optional.of(file), environment);
         } catch (IOException | WrongConfiguration unreadable) {
-            throw new CommandFailed(
-                    ExitCode.USAGE, String.valueOf(unreadable.getMessage()), unreadable);
+            throw CommandFailed.usage(unreadable);
         }
     }
 
@@ -152,36 +149,19 @@ public record ConfiguredNode(Configuration configuration) {
 
     /// Trusts only the certificate of this node. Presents it too if clients need one.
     Optional<SSLContext> tls() {
-        var certificate = configuration.get(Setting.REDIS_TLS_CERTIFICATE);
-        if (certificate.isEmpty()) {
-            return Optional.empty();
-        }
         var isAsked = configuration.get(Setting.REDIS_TLS_CA).isPresent();
-        try {
-            return Optional.of(
-                    Tls.toNodes(
-                            "redis.tls.",
-                            certificate,
-                            certificate.filter(_ -> isAsked),
-                            configuration.get(Setting.REDIS_TLS_KEY).filter(_ -> isAsked)));
-        } catch (UnusableTls wrong) {
-            throw new CommandFailed(ExitCode.USAGE, String.valueOf(wrong.getMessage()), wrong);
-        }
+        var key = configuration.get(Setting.REDIS_TLS_KEY).filter(_ -> isAsked).orElse(null);
+        return configuration
+                .get(Setting.REDIS_TLS_CERTIFICATE)
+                .map(own -> NodeAccess.tls("redis.tls.", own, isAsked ? own : null, key));
     }
 
-    Optional<String> password() {
-        var file = configuration.get(Setting.REDIS_PASSWORD_FILE);
-        try {
-            return file.isPresent()
-                    ? Optional.of(PasswordFile.read(file.get()))
-                    : Optional.of(configuration.get(Setting.REDIS_PASSWORD))
-                            .filter(each -> !each.isEmpty());
-        } catch (IOException unreadable) {
-            throw new CommandFailed(
-                    ExitCode.USAGE,
-                    "redis.password-file is '%s': %s"
-                            .formatted(file.get(), unreadable.getMessage()),
-                    unreadable);
-        }
+    /// @throws CommandFailed if its file is unusable
+    public Optional<String> password() {
+        return configuration
+                .get(Setting.REDIS_PASSWORD_FILE)
+                .map(file -> PasswordFile.demand("redis.password-file", file))
+                .or(() -> Optional.of(configuration.get(Setting.REDIS_PASSWORD)))
+                .filter(each -> !each.isEmpty());
     }
 }

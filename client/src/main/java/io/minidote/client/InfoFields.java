@@ -77,4 +77,9 @@ public record InfoFields(Map<String, String> fields) {
     public long keys() {
         return databases().values().stream().mapToLong(Long::longValue).sum();
     }
+
+    /// A number of bytes that the server must have reported.
+    public double mebibytes(String name) {
+        return Double.parseDouble(text(name)) / (1 << 20);
+    }
 }

@@ -2,7 +2,6 @@ package io.minidote.client;
 
 import io.minidote.link.UnusableTls;
 import io.minidote.link.tls.Tls;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
@@ -92,14 +91,7 @@ public final class NodeAccess {
         if (file.isEmpty() || passwordFile == null && environment.containsKey(PASSWORD)) {
             return Optional.ofNullable(environment.get(PASSWORD)).filter(each -> !each.isEmpty());
         }
-        try {
-            return Optional.of(PasswordFile.read(file.get()));
-        } catch (IOException unreadable) {
-            throw new CommandFailed(
-                    ExitCode.USAGE,
-                    "the password file is '%s': %s".formatted(file.get(), unreadable.getMessage()),
-                    unreadable);
-        }
+        return Optional.of(PasswordFile.demand("the password file", file.get()));
     }
 
     /// Asks for the password at the terminal; empty if there is none.
@@ -123,15 +115,21 @@ public final class NodeAccess {
         if (!asked && !tls && ca == null && certificate == null) {
             return Optional.empty();
         }
+        return Optional.of(tls("--tls-", ca, certificate, key));
+    }
+
+    /// @param prefix of the options or settings that name the files
+    /// @throws CommandFailed if a file is unusable
+    public static SSLContext tls(
+            String prefix, @Nullable Path ca, @Nullable Path certificate, @Nullable Path key) {
         try {
-            return Optional.of(
-                    Tls.toNodes(
-                            "--tls-",
-                            Optional.ofNullable(ca),
-                            Optional.ofNullable(certificate),
-                            Optional.ofNullable(key)));
+            return Tls.toNodes(
+                    prefix,
+                    Optional.ofNullable(ca),
+                    Optional.ofNullable(certificate),
+                    Optional.ofNullable(key));
         } catch (UnusableTls wrong) {
-            throw new CommandFailed(ExitCode.USAGE, String.valueOf(wrong.getMessage()), wrong);
+            throw CommandFailed.usage(wrong);
         }
     }
 }

@@ -38,4 +38,17 @@ public final class PasswordFile {
             return line;
         }
     }
+
+    /// @param name of the option or setting that names the file
+    /// @throws CommandFailed if the file is unusable
+    public static String demand(String name, Path file) {
+        try {
+            return read(file);
+        } catch (IOException unreadable) {
+            throw new CommandFailed(
+                    ExitCode.USAGE,
+                    "%s is '%s': %s".formatted(name, file, unreadable.getMessage()),
+                    unreadable);
+        }
+    }
 }

@@ -14,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 
@@ -41,30 +42,25 @@ public final class RespConnection implements AutoCloseable {
 
     /// @param patience how long connecting, and then any single reply, may take
     public static RespConnection open(String host, int port, Duration patience) throws IOException {
-        var socket = new Socket();
-        try {
-            socket.setTcpNoDelay(true);
-            socket.setSoTimeout(Math.toIntExact(patience.toMillis()));
-            socket.connect(new InetSocketAddress(host, port), Math.toIntExact(patience.toMillis()));
-            return new RespConnection(socket);
-        } catch (IOException | RuntimeException failed) {
-            socket.close();
-            throw failed;
-        }
+        return open(host, port, patience, Optional.empty(), false);
     }
 
-    /// The same by TLS.
+    /// The same, by TLS if there is a context.
     ///
     /// @param checksName whether the certificate must be of this host
     public static RespConnection open(
-            String host, int port, Duration patience, SSLContext tls, boolean checksName)
+            String host, int port, Duration patience, Optional<SSLContext> tls, boolean checksName)
             throws IOException {
         var socket = new Socket();
         try {
             socket.setTcpNoDelay(true);
             socket.setSoTimeout(Math.toIntExact(patience.toMillis()));
             socket.connect(new InetSocketAddress(host, port), Math.toIntExact(patience.toMillis()));
-            var secured = (SSLSocket) tls.getSocketFactory().createSocket(socket, host, port, true);
+            if (tls.isEmpty()) {
+                return new RespConnection(socket);
+            }
+            var secured =
+                    (SSLSocket) tls.get().getSocketFactory().createSocket(socket, host, port, true);
             if (checksName) {
                 var parameters = secured.getSSLParameters();
                 parameters.setEndpointIdentificationAlgorithm("HTTPS");

@@ -26,8 +26,7 @@ public record ShardLogin(Configuration configuration) {
                 var _ = login.tls(login.authority());
                 var _ = login.password();
             } catch (IOException unusable) {
-                throw new CommandFailed(
-                        ExitCode.USAGE, String.valueOf(unusable.getMessage()), unusable);
+                throw CommandFailed.usage(unusable);
             }
         }
         return login;
@@ -36,15 +35,13 @@ public record ShardLogin(Configuration configuration) {
     public RespConnection connect(String host, int port) throws IOException {
         var authority = authority();
         var tls = tls(authority);
-        if (tls.isEmpty()) {
-            return RespConnection.open(host, port, PATIENCE);
-        }
         // The node's own chain may contain a public authority, which also signs for strangers.
         var checksName =
-                authority.isEmpty()
+                tls.isPresent()
+                        && authority.isEmpty()
                         && Tls.isChain(
                                 configuration.get(Setting.REDIS_TLS_CERTIFICATE).orElseThrow());
-        return RespConnection.open(host, port, PATIENCE, tls.get(), checksName);
+        return RespConnection.open(host, port, PATIENCE, tls, checksName);
     }
 
     /// Falls back to the user `default`, because a new shard has no other. A failure shows in the

@@ -339,15 +339,10 @@ public final class Target {
                         .connect(address.host(), address.port());
             }
             var own = address.configured().get().tls();
-            if (own.isPresent()) {
-                return RespConnection.open(
-                        address.host(), address.port(), PATIENCE, own.get(), false);
-            }
+            return RespConnection.open(address.host(), address.port(), PATIENCE, own, false);
         }
-        return tls.isPresent()
-                ? RespConnection.open(
-                        address.host(), address.port(), PATIENCE, tls.get(), access.checksNames())
-                : RespConnection.open(address.host(), address.port(), PATIENCE);
+        return RespConnection.open(
+                address.host(), address.port(), PATIENCE, tls, access.checksNames());
     }
 
     private Map<String, String> environment() {

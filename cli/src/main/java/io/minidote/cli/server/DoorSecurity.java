@@ -2,6 +2,7 @@ package io.minidote.cli.server;
 
 import io.minidote.base.Bytes;
 import io.minidote.client.CommandFailed;
+import io.minidote.client.ConfiguredNode;
 import io.minidote.client.ExitCode;
 import io.minidote.client.PasswordFile;
 import io.minidote.doors.redis.RedisDoor;
@@ -36,9 +37,9 @@ public final class DoorSecurity implements AutoCloseable {
     /// The latest fault of the password file, so that it is logged once.
     private String trouble = "";
 
-    private DoorSecurity(Configuration configuration) throws IOException {
+    private DoorSecurity(Configuration configuration) throws UnusableTls {
         this.configuration = configuration;
-        password = password(configuration);
+        password = new ConfiguredNode(configuration).password().map(Bytes::of);
         tls =
                 configuration
                         .get(Setting.REDIS_TLS_CERTIFICATE)
@@ -63,15 +64,7 @@ public final class DoorSecurity implements AutoCloseable {
         try {
             return new DoorSecurity(configuration);
         } catch (UnusableTls wrong) {
-            throw new CommandFailed(ExitCode.USAGE, String.valueOf(wrong.getMessage()), wrong);
-        } catch (IOException unreadable) {
-            throw new CommandFailed(
-                    ExitCode.USAGE,
-                    "redis.password-file is '%s': %s"
-                            .formatted(
-                                    configuration.text(Setting.REDIS_PASSWORD_FILE),
-                                    unreadable.getMessage()),
-                    unreadable);
+            throw CommandFailed.usage(wrong);
         }
     }
 
@@ -89,18 +82,6 @@ public final class DoorSecurity implements AutoCloseable {
                 }
             }
         }
-    }
-
-    private static Optional<Bytes> password(Configuration configuration) throws IOException {
-        var file = configuration.get(Setting.REDIS_PASSWORD_FILE);
-        return file.isPresent()
-                ? Optional.of(read(file.get()))
-                : Optional.of(Bytes.of(configuration.get(Setting.REDIS_PASSWORD)))
-                        .filter(each -> each.length() > 0);
-    }
-
-    private static Bytes read(Path file) throws IOException {
-        return Bytes.of(PasswordFile.read(file));
     }
 
     Optional<Bytes> password() {
@@ -127,16 +108,18 @@ public final class DoorSecurity implements AutoCloseable {
         try {
             while (!closed.await(RENEW_SECONDS, TimeUnit.SECONDS)) {
                 tls.ifPresent(Tls::renew);
-                renewPassword(door);
+                configuration
+                        .get(Setting.REDIS_PASSWORD_FILE)
+                        .ifPresent(file -> renewPassword(door, file));
             }
         } catch (InterruptedException closing) {
             LOG.debug("the files are not read any more");
         }
     }
 
-    private void renewPassword(RedisDoor door) {
+    private void renewPassword(RedisDoor door, Path file) {
         try {
-            var now = password(configuration);
+            var now = Optional.of(Bytes.of(PasswordFile.read(file)));
             trouble = "";
             if (!now.equals(password)) {
                 password = now;

@@ -80,7 +80,7 @@ public record Serve(Optional<Path> file, Map<String, String> flags, boolean stop
         try {
             return Configuration.load(folder, file, environment, new TreeMap<>(flags));
         } catch (WrongConfiguration wrong) {
-            throw new CommandFailed(ExitCode.USAGE, String.valueOf(wrong.getMessage()), wrong);
+            throw CommandFailed.usage(wrong);
         }
     }
 

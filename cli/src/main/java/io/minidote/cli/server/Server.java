@@ -155,7 +155,7 @@ public final class Server implements AutoCloseable {
         try {
             var _ = Transport.best();
         } catch (IllegalArgumentException wrong) {
-            throw new CommandFailed(ExitCode.USAGE, String.valueOf(wrong.getMessage()), wrong);
+            throw CommandFailed.usage(wrong);
         }
     }
 

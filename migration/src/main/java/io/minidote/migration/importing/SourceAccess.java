@@ -2,16 +2,13 @@ package io.minidote.migration.importing;
 
 import io.minidote.client.CommandFailed;
 import io.minidote.client.ExitCode;
+import io.minidote.client.NodeAccess;
 import io.minidote.client.PasswordFile;
-import io.minidote.link.UnusableTls;
-import io.minidote.link.tls.Tls;
-import java.io.IOException;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -78,7 +75,7 @@ final class SourceAccess {
         var password = decoded(parts.group("secret"));
         if (passwordFile != null) {
             user = parts.group("user") == null ? password : user;
-            password = password(passwordFile);
+            password = PasswordFile.demand("--source-password-file", passwordFile);
         }
         var isSecured = !parts.group("tls").isEmpty() || ca != null || certificate != null;
         return new SourceServer(
@@ -86,19 +83,10 @@ final class SourceAccess {
                 port,
                 user,
                 password,
-                isSecured ? Optional.of(tls()) : Optional.empty(),
+                isSecured
+                        ? Optional.of(NodeAccess.tls("--source-tls-", ca, certificate, key))
+                        : Optional.empty(),
                 !anyName);
-    }
-
-    private static String password(Path file) {
-        try {
-            return PasswordFile.read(file);
-        } catch (IOException unreadable) {
-            throw new CommandFailed(
-                    ExitCode.USAGE,
-                    "--source-password-file is '%s': %s".formatted(file, unreadable.getMessage()),
-                    unreadable);
-        }
     }
 
     private static String decoded(@Nullable String part) {
@@ -107,17 +95,5 @@ final class SourceAccess {
                 : URLDecoder.decode(
                         part.replaceAll("%(?!\\p{XDigit}{2})", "%25").replace("+", "%2B"),
                         StandardCharsets.UTF_8);
-    }
-
-    private SSLContext tls() {
-        try {
-            return Tls.toNodes(
-                    "--source-tls-",
-                    Optional.ofNullable(ca),
-                    Optional.ofNullable(certificate),
-                    Optional.ofNullable(key));
-        } catch (UnusableTls wrong) {
-            throw new CommandFailed(ExitCode.USAGE, String.valueOf(wrong.getMessage()), wrong);
-        }
     }
 }

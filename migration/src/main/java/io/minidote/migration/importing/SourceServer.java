@@ -35,10 +35,7 @@ record SourceServer(
     }
 
     RespConnection connect() throws IOException {
-        var connection =
-                tls.isPresent()
-                        ? RespConnection.open(host, port, PATIENCE, tls.get(), checksName)
-                        : RespConnection.open(host, port, PATIENCE);
+        var connection = RespConnection.open(host, port, PATIENCE, tls, checksName);
         try {
             // The error is not shown, because it may quote a part of the password.
             if (!(user.isEmpty() && password.isEmpty())

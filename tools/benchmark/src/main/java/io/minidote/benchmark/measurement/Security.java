@@ -104,7 +104,8 @@ public record Security() implements Measurement {
 
     private static boolean isServing(NodePlace place, SSLContext tls) {
         try (var client =
-                RespConnection.open(NodePlace.HOST, place.redisPort(), PATIENCE, tls, false)) {
+                RespConnection.open(
+                        NodePlace.HOST, place.redisPort(), PATIENCE, Optional.of(tls), false)) {
             return client.call("PING") instanceof Reply.Text;
         } catch (IOException _) {
             return false; // it has not opened its port yet

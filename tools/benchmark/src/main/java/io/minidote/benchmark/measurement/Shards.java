@@ -6,11 +6,11 @@ import io.minidote.benchmark.report.Quantity;
 import io.minidote.benchmark.report.Row;
 import io.minidote.benchmark.report.Target;
 import io.minidote.benchmark.system.ClosedLoop;
-import io.minidote.benchmark.system.Info;
 import io.minidote.benchmark.system.Named;
 import io.minidote.benchmark.system.ProcessorTime;
 import io.minidote.benchmark.workload.Steps;
 import io.minidote.benchmark.workload.Workload;
+import io.minidote.client.InfoFields;
 import io.minidote.client.RespConnection;
 import io.minidote.local.FreePorts;
 import io.minidote.local.LocalCluster;
@@ -181,6 +181,6 @@ public record Shards() implements Measurement {
 
     private static double mebibytes(RespConnection node, String section, String field)
             throws IOException {
-        return Double.parseDouble(Info.of(node, section, field)) / (1 << 20);
+        return InfoFields.ask(node, section).mebibytes(field);
     }
 }

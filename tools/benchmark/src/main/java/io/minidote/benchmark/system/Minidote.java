@@ -1,5 +1,6 @@
 package io.minidote.benchmark.system;
 
+import io.minidote.client.InfoFields;
 import io.minidote.local.FreePorts;
 import io.minidote.local.LocalCluster;
 import io.minidote.local.NodePlace;
@@ -84,8 +85,8 @@ public record Minidote(String name, List<String> settings) implements Contender 
             var until = Instant.now().plus(LONGEST_SNAPSHOT);
             for (var i = 0; i < cluster.size(); i++) {
                 try (var connection = connect(i)) {
-                    while (Info.of(connection, "persistence", "rdb_bgsave_in_progress")
-                            .equals("1")) {
+                    while (InfoFields.ask(connection, "persistence")
+                            .is("rdb_bgsave_in_progress", "1")) {
                         if (Instant.now().isAfter(until)) {
                             throw new IOException(name + " does not finish its snapshot");
                         }
@@ -99,7 +100,7 @@ public record Minidote(String name, List<String> settings) implements Contender 
         @Override
         public double liveMebibytes() throws IOException {
             try (var connection = connect(0)) {
-                return Info.usedMebibytes(connection);
+                return InfoFields.ask(connection, "memory").mebibytes("used_memory");
             }
         }
 

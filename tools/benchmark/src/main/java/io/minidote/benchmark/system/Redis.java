@@ -1,5 +1,6 @@
 package io.minidote.benchmark.system;
 
+import io.minidote.client.InfoFields;
 import io.minidote.client.Reply;
 import io.minidote.client.RespConnection;
 import io.minidote.local.FreePorts;
@@ -204,7 +205,7 @@ public record Redis(String name, String program, Fsync fsync, boolean rewrites)
         @Override
         public double liveMebibytes() throws IOException {
             try (var connection = connect(0)) {
-                return Info.usedMebibytes(connection);
+                return InfoFields.ask(connection, "memory").mebibytes("used_memory");
             }
         }
 
@@ -220,9 +221,9 @@ public record Redis(String name, String program, Fsync fsync, boolean rewrites)
         @Override
         public void awaitQuiet() throws IOException, InterruptedException {
             try (var connection = connect(0)) {
-                while (!Info.of(connection, "persistence", "aof_rewrite_in_progress").equals("0")
-                        || !Info.of(connection, "persistence", "aof_rewrite_scheduled")
-                                .equals("0")) {
+                while (!InfoFields.ask(connection, "persistence").is("aof_rewrite_in_progress", "0")
+                        || !InfoFields.ask(connection, "persistence")
+                                .is("aof_rewrite_scheduled", "0")) {
                     Thread.sleep(LOOK_AGAIN);
                 }
             }
