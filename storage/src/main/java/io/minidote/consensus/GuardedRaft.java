@@ -43,8 +43,11 @@ final class GuardedRaft implements Transport {
     /// MicroRaft adds a random time to each election timeout. That is less than a round trip
     /// between sites, so two candidates could tie again and again. Here each voter waits longer
     /// than the one before it.
+    ///
+    /// A round trip can be longer than the whole timeout. So each failed election extends it.
     private final class ElectionNoise extends Random {
         private static final int STEP_MILLIS = 200;
+        private static final int MOST_FAILURES = 4;
 
         ElectionNoise(long seed) {
             super(seed);
@@ -53,7 +56,8 @@ final class GuardedRaft implements Transport {
         @Override
         public int nextInt(int bound) {
             var place = Math.max(0, seats().voters().indexOf(store.seat()));
-            return place * STEP_MILLIS * Tasks.SPEED + super.nextInt(bound);
+            var failures = Math.clamp(term() - ledTerm - 1L, 0, MOST_FAILURES);
+            return (place + 2 * failures) * STEP_MILLIS * Tasks.SPEED + super.nextInt(bound);
         }
     }
 
@@ -72,6 +76,9 @@ final class GuardedRaft implements Transport {
     private final Map<RaftEndpoint, RaftMessage> postponed = new LinkedHashMap<>();
 
     private long pauseEnds;
+
+    /// The latest term with a known leader, or the term at the start.
+    private int ledTerm;
 
     private final LargeMessages largeMessages = new LargeMessages();
     private @Nullable Proposal proposal;
@@ -119,6 +126,7 @@ final class GuardedRaft implements Transport {
                         .setStateMachine(entries)
                         .setRaftNodeReportListener(_ -> hasChanged = true)
                         .build();
+        ledTerm = term();
         var _ = raft.start();
         tasks.runReady();
     }
@@ -160,6 +168,9 @@ final class GuardedRaft implements Transport {
     }
 
     void runTimers() {
+        if (leader().isPresent()) {
+            ledTerm = term();
+        }
         if (entries.bytesSinceSnapshot() > options.fileBytes() && leader().isPresent()) {
             var _ = raft.takeSnapshot();
         }

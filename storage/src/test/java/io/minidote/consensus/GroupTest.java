@@ -98,6 +98,18 @@ class GroupTest {
     }
 
     @Test
+    void distantVotersElectALeader() throws IOException {
+        for (var roundTrip : List.of(600, 900, 1300)) {
+            var distant = new Groups(roundTrip);
+            distant.join("abc").settledVoters();
+            distant.delay = roundTrip / 2;
+            distant.leader().isCut = true;
+            distant.run(15_000);
+            assertThat(distant.run(5_000)).as("entries at %d ms", roundTrip).isPositive();
+        }
+    }
+
+    @Test
     void leaderThatShouldNotLeadHandsOverAndKeepsItsVote() throws IOException {
         groups.join("abc").settledVoters();
         groups.node("a").group.mayLead(false);

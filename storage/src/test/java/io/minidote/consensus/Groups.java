@@ -40,6 +40,7 @@ final class Groups {
     final Set<String> cuts = new TreeSet<>();
 
     int lossPercent;
+    int delay = 50;
     int jitter = 1;
     boolean proposes = true;
     long trace;
@@ -91,7 +92,7 @@ final class Groups {
                     && !cuts.contains(id.name() + to.name())
                     && random.nextInt(100) >= lossPercent) {
                 messages.add(
-                        new Message(now + 50 + random.nextInt(jitter), this, to.name(), bytes));
+                        new Message(now + delay + random.nextInt(jitter), this, to.name(), bytes));
             }
         }
 
@@ -106,7 +107,7 @@ final class Groups {
             busyUntil.put(to, left);
             slowBytes += bytes.length();
             if (!isCut && random.nextInt(100) >= lossPercent) {
-                messages.add(new Message(left + 50, this, to.name(), bytes));
+                messages.add(new Message(left + delay, this, to.name(), bytes));
             }
         }
 
