@@ -159,6 +159,11 @@ public final class AntiEntropy {
         puller.cancel(replica);
     }
 
+    /// Names the replica that sends the transactions of the group of strong keys.
+    public void led(ReplicaId group, Optional<ReplicaId> leader) {
+        puller.led(group, leader);
+    }
+
     /// The reported clock of the peer with this name.
     public VectorClock known(String name) {
         return peers.values().stream()

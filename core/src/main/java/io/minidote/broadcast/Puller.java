@@ -1,5 +1,6 @@
 package io.minidote.broadcast;
 
+import io.minidote.base.Durations;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import java.time.Instant;
@@ -35,6 +36,10 @@ final class Puller {
         }
     }
 
+    /// Maximum time for which large messages of a leader postpone a request, as a multiple of
+    /// [Transit#patience]. They may have other content.
+    private static final int MOST_WAITS = 30;
+
     private final ReplicaId self;
     private final Map<ReplicaId, PeerExchange> peers;
     private final Transit transit;
@@ -52,6 +57,9 @@ final class Puller {
 
     /// Number of lacks so far. Each begins with another peer.
     private int begun;
+
+    /// The group of strong keys, and its leader. That sends the group's new transactions by itself.
+    private Map<ReplicaId, ReplicaId> leaders = Map.of();
 
     private boolean isOn;
     private Instant now = Instant.MIN;
@@ -75,6 +83,10 @@ final class Puller {
 
     void reported(VectorClock clock) {
         known = known.map(together -> together.join(clock));
+    }
+
+    void led(ReplicaId group, Optional<ReplicaId> leader) {
+        leaders = leader.map(it -> Map.of(group, it)).orElse(Map.of());
     }
 
     void removed() {
@@ -197,14 +209,29 @@ final class Puller {
     /// Whether the origin is connected, and its data are arriving. Transactions that wait here fill
     /// its window: it continues when they are delivered.
     private boolean comesByItself(ReplicaId origin, Lack lack) {
-        var peer = peers.get(origin);
+        var peer = peers.get(leaders.getOrDefault(origin, origin));
         if (peer == null || !peer.connected) {
             return false;
+        }
+        if (!peer.id.equals(origin)) {
+            return comesFromLeader(peer, lack);
         }
         if (waits.test(origin)) {
             lack.since = now;
         }
         return isRecent(origin, lack.since) || transit.isArriving(origin.name());
+    }
+
+    /// A leader does not repeat the transactions that a member has missed during an outage.
+    private boolean comesFromLeader(PeerExchange leader, Lack lack) {
+        var name = leader.id.name();
+        return !isRecent(leader.id, leader.connectedAt)
+                && (isRecent(leader.id, lack.since)
+                        || transit.isArrivingInPieces(name)
+                                && now.isBefore(
+                                        lack.since.plus(
+                                                Durations.times(
+                                                        transit.patience(name), MOST_WAITS))));
     }
 
     private boolean isPushed(ReplicaId origin) {

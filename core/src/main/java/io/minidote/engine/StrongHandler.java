@@ -106,7 +106,11 @@ final class StrongHandler implements Writer.StrongPath {
             case Input.Relay(var group, var to, var message) ->
                     of(group).ifPresent(it -> it.relay(to, message));
             case Input.GroupChanged(var status) ->
-                    of(status.group()).ifPresent(it -> it.changed(status));
+                    of(status.group())
+                            .ifPresent(it -> {
+                                it.changed(status);
+                                context.antiEntropy().led(status.group(), status.leader());
+                            });
             case Input.ChangeRule(var id, var rule, var adds) ->
                     context.reply(id, rules.change(rule, adds));
             case Input.RemoveRule(var id, var rule) when context.state.strong().has(rule) ->

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
@@ -324,6 +325,20 @@ class AntiEntropyTest {
         }
         assertThat(out).isEmpty();
         tick(81_000, clock(0, 4));
+        assertThat(out).containsExactly("peer: pull other 5");
+    }
+
+    @Test
+    void transactionsOfTheGroupArePulledOnlyIfItsLeaderDoesNotSendThem() {
+        tick(0, clock(0, 0));
+        antiEntropy.heard(PEER);
+        antiEntropy.led(OTHER, Optional.of(PEER));
+        tick(5_000, clock(0, 0));
+        acknowledge(PEER, clock(0, 9));
+        tick(5_010, clock(0, 4));
+        tick(5_900, clock(0, 4));
+        assertThat(out).isEmpty();
+        tick(6_100, clock(0, 4));
         assertThat(out).containsExactly("peer: pull other 5");
     }
 

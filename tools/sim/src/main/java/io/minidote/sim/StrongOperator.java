@@ -94,7 +94,7 @@ final class StrongOperator {
             isDone = true;
             return;
         }
-        if (!node.published().membership().members().equals(members)) {
+        if (hasBacklog() || !node.published().membership().members().equals(members)) {
             return;
         }
         if (answered.containsAll(members) || node.published().level() < StrongKeys.LEVEL) {
@@ -109,7 +109,7 @@ final class StrongOperator {
                                         : new Input.RemoveRule(id, Decision.RULE),
                         Asker.NOBODY);
             }
-        } else if (!hasBacklog() && ++rounds % PATIENCE == 0) {
+        } else if (++rounds % PATIENCE == 0) {
             node.published()
                     .strong()
                     .group()
@@ -127,6 +127,7 @@ final class StrongOperator {
     }
 
     /// A strong call waits for the updates that it depends on, and those may queue on a slow link.
+    /// Further calls would only lengthen that queue.
     private boolean hasBacklog() {
         return run.hasSlowLinks
                 && nodes.stream().map(node -> node.published().clock()).distinct().count() > 1;

@@ -4,6 +4,8 @@ import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.Frame;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.Dot;
+import io.minidote.clock.ReplicaId;
+import io.minidote.state.StrongFact;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -59,6 +61,9 @@ final class NothingSentTwice extends Checker {
                     requested(new Copy(new Stream(to, envelope.from().name(), origin), from));
                 }
                 for (var copy : copies(to, envelope)) {
+                    if (isOfGroup(copy)) {
+                        continue;
+                    }
                     var places = placesOf(copy);
                     check(
                             places.add(copy.place()),
@@ -97,6 +102,13 @@ final class NothingSentTwice extends Checker {
         if (!places.contains(missing.place())) {
             places.tailSet(missing.place(), false).clear();
         }
+    }
+
+    /// A leader's push and its answer to a request are independent of each other. Only the bound on
+    /// bytes holds for them.
+    private static boolean isOfGroup(Copy copy) {
+        return copy.stream().of() instanceof ReplicaId origin
+                && origin.name().equals(StrongFact.GROUP_NAME);
     }
 
     private NavigableSet<Long> placesOf(Copy copy) {
