@@ -10,6 +10,7 @@ import io.netty.util.concurrent.Future;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 
 /// Limits the time in which a request must arrive, the time for which a connection may be idle, and
 /// the memory of incomplete requests. Runs on the event loop.
@@ -18,7 +19,9 @@ final class Arrival extends ChannelInboundHandlerAdapter {
     private final HttpConnection connection;
     private final Channel channel;
     private final HttpDoorOptions.Limits limits;
-    private final InputBudget input;
+
+    /// The bytes of unanswered requests of all clients.
+    private final AtomicLong input;
 
     private Optional<Future<?>> timer = Optional.empty();
     private boolean arriving;
@@ -29,7 +32,7 @@ final class Arrival extends ChannelInboundHandlerAdapter {
             HttpConnection connection,
             Channel channel,
             HttpDoorOptions.Limits limits,
-            InputBudget input) {
+            AtomicLong input) {
         this.connection = connection;
         this.channel = channel;
         this.limits = limits;
@@ -61,13 +64,13 @@ final class Arrival extends ChannelInboundHandlerAdapter {
         }
         var more = buffer.readableBytes();
         bytes += more;
-        if (input.take(more)) {
+        if (input.addAndGet(more) <= limits.input()) {
             context.fireChannelRead(message);
         } else {
             ReferenceCountUtil.release(message);
             // Frees the partial body at once, so that the other requests can still arrive.
             context.pipeline().remove(HttpObjectAggregator.class);
-            input.giveBack(bytes);
+            input.addAndGet(-bytes);
             bytes = 0;
             connection.refuse(
                     new Problem(
@@ -80,7 +83,7 @@ final class Arrival extends ChannelInboundHandlerAdapter {
     @Override
     public void channelInactive(ChannelHandlerContext context) {
         timer.ifPresent(each -> each.cancel(false));
-        input.giveBack(bytes);
+        input.addAndGet(-bytes);
         bytes = 0;
         context.fireChannelInactive();
     }
@@ -92,7 +95,7 @@ final class Arrival extends ChannelInboundHandlerAdapter {
 
     /// The request is answered, and the next one may arrive.
     void answered() {
-        input.giveBack(bytes);
+        input.addAndGet(-bytes);
         bytes = 0;
         arriving = false;
         idle();

@@ -13,6 +13,7 @@ import java.net.InetSocketAddress;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,7 +30,7 @@ public final class HttpDoor implements AutoCloseable {
     private final HttpDoorOptions options;
     private final HttpStatistics statistics = new HttpStatistics();
     private final TlsGate.Failures failures = new TlsGate.Failures();
-    private final InputBudget input;
+    private final AtomicLong input = new AtomicLong();
     private final OutputBudget output;
     private final RequestMemory memory;
     private final Dispatcher dispatcher;
@@ -39,7 +40,7 @@ public final class HttpDoor implements AutoCloseable {
 
     private HttpDoor(HttpDoorOptions options, HttpBackend backend) throws IOException {
         this.options = options;
-        input = new InputBudget(options.limits().input());
+
         var limit = options.limits().output();
         // A quarter becomes free at a time, so that clients are disconnected rarely.
         output = new OutputBudget(limit, limit / 4 * 3, System::nanoTime, this::disconnected);
@@ -115,7 +116,7 @@ public final class HttpDoor implements AutoCloseable {
         return failures;
     }
 
-    InputBudget input() {
+    AtomicLong input() {
         return input;
     }
 

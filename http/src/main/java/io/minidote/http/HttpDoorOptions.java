@@ -94,32 +94,28 @@ public record HttpDoorOptions(
     }
 
     public HttpDoorOptions withConsoles(List<String> some) {
-        return with(origins, some, limits, tls, sessionTimeout);
+        return with(some, limits, tls);
     }
 
     public HttpDoorOptions withLimits(Limits other) {
-        return with(origins, consoles, other, tls, sessionTimeout);
+        return with(consoles, other, tls);
     }
 
     public HttpDoorOptions withTls(Optional<DoorTls> other) {
-        return with(origins, consoles, limits, other, sessionTimeout);
+        return with(consoles, limits, other);
     }
 
     private HttpDoorOptions with(
-            List<String> newOrigins,
-            List<String> newConsoles,
-            Limits newLimits,
-            Optional<DoorTls> newTls,
-            Duration newTimeout) {
+            List<String> newConsoles, Limits newLimits, Optional<DoorTls> newTls) {
         return new HttpDoorOptions(
                 host,
                 port,
                 names,
-                newOrigins,
+                origins,
                 newConsoles,
                 newLimits,
                 newTls,
-                newTimeout,
+                sessionTimeout,
                 shutdownTimeout,
                 version);
     }

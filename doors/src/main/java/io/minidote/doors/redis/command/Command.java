@@ -350,20 +350,17 @@ public record Command(
 
     /// The reply of COMMAND INFO.
     public Answer info(List<Command> subcommands) {
-        return new Answer.Many(
-                List.of(
-                        Answer.bulk(name),
-                        Answer.number(arity()),
-                        Answer.statuses(flags()),
-                        Answer.number(keys.first()),
-                        Answer.number(keys.last()),
-                        Answer.number(keys.step()),
-                        Answer.statuses(
-                                categories().stream().map(category -> "@" + category).toList()),
-                        Answer.NOTHING,
-                        Answer.NOTHING,
-                        new Answer.Many(
-                                subcommands.stream().map(each -> each.info(List.of())).toList())));
+        return Answer.many(
+                Answer.bulk(name),
+                Answer.number(arity()),
+                Answer.statuses(flags()),
+                Answer.number(keys.first()),
+                Answer.number(keys.last()),
+                Answer.number(keys.step()),
+                Answer.statuses(categories().stream().map(category -> "@" + category).toList()),
+                Answer.NOTHING,
+                Answer.NOTHING,
+                new Answer.Many(subcommands.stream().map(each -> each.info(List.of())).toList()));
     }
 
     /// The reply of COMMAND DOCS.

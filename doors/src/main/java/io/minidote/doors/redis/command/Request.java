@@ -87,21 +87,6 @@ public final class Request {
         return reader;
     }
 
-    /// How many here would hear a message in a channel now.
-    public int audience(Bytes channel) {
-        return door.audience(channel);
-    }
-
-    /// For how many seconds a key has not been used here, about.
-    public long idle(Bytes key) {
-        return door.idle(bucket, key);
-    }
-
-    /// How often a key is used here, about, by Redis's measure.
-    public int frequency(Bytes key) {
-        return door.frequency(bucket, key);
-    }
-
     /// The door that it came in by.
     public RequestContext door() {
         return door;

@@ -106,12 +106,11 @@ public final class BackupReads {
                         .smallest(EARLIER_TRANSACTION)
                         .map(Map.Entry::getValue)
                         .orElse(EARLIER_TRANSACTION);
-        return new Answer.Many(
-                List.of(
-                        Answer.number(argument),
-                        Answer.number(Math.min(request, transaction) - HEADER_BYTES),
-                        Answer.number(view.isUpgraded() ? 1 : 0),
-                        Answer.number(client.login().mayEverything(view) ? 1 : 0)));
+        return Answer.many(
+                Answer.number(argument),
+                Answer.number(Math.min(request, transaction) - HEADER_BYTES),
+                Answer.number(view.isUpgraded() ? 1 : 0),
+                Answer.number(client.login().mayEverything(view) ? 1 : 0));
     }
 
     /// @param view the exported moment
@@ -177,10 +176,9 @@ public final class BackupReads {
 
         Answer begin() {
             var keys = buckets.stream().mapToLong(each -> view.bucket(each).count()).sum();
-            return new Answer.Many(
-                    List.of(
-                            Answer.bulk(ClockText.print(view.membership().abridged(view.clock()))),
-                            Answer.number(keys)));
+            return Answer.many(
+                    Answer.bulk(ClockText.print(view.membership().abridged(view.clock()))),
+                    Answer.number(keys));
         }
 
         Answer next() {

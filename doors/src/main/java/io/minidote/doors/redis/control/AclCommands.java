@@ -1,5 +1,6 @@
 package io.minidote.doors.redis.control;
 
+import io.minidote.base.Bytes;
 import io.minidote.doors.redis.access.Login;
 import io.minidote.doors.redis.access.RequestAccess;
 import io.minidote.doors.redis.client.DoorContext;
@@ -25,6 +26,7 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Function;
 
 /// ACL: the users and their rights.
 public final class AclCommands {
@@ -72,28 +74,13 @@ public final class AclCommands {
                             Manner.MANAGES_USERS,
                             Keys.NONE,
                             "Lists users with their rules.",
-                            (context, request) ->
-                                    new Answer.Many(
-                                            DoorContext.of(request)
-                                                    .users()
-                                                    .all(context)
-                                                    .values()
-                                                    .stream()
-                                                    .<Answer>map(
-                                                            user -> new Answer.Bulk(user.line()))
-                                                    .toList())),
+                            listing(User::line)),
                     SERVER.read(
                             "acl|users",
                             Manner.MANAGES_USERS,
                             Keys.NONE,
                             "Lists the names of users.",
-                            (context, request) ->
-                                    new Answer.Many(
-                                            Answer.bytes(
-                                                    DoorContext.of(request)
-                                                            .users()
-                                                            .all(context)
-                                                            .keySet()))),
+                            listing(User::name)),
                     SERVER.talk(
                             "acl|whoami",
                             Manner.TELLS,
@@ -269,5 +256,12 @@ public final class AclCommands {
                             return Answer.pairs(told);
                         })
                         .toList());
+    }
+
+    private static Command.Reading listing(Function<User, Bytes> shown) {
+        return (context, request) -> {
+            var users = DoorContext.of(request).users().all(context).values();
+            return new Answer.Many(Answer.bytes(users.stream().map(shown).toList()));
+        };
     }
 }

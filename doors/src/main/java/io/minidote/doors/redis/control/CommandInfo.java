@@ -174,16 +174,8 @@ public final class CommandInfo {
         }
         var all = new ArrayList<Answer>();
         for (var key : Answer.bytes(keys.get())) {
-            all.add(
-                    withFlags
-                            ? new Answer.Many(
-                                    List.of(
-                                            key,
-                                            Answer.statuses(
-                                                    command.keys()
-                                                            .accessTo(words, all.size())
-                                                            .flags())))
-                            : key);
+            var flags = command.keys().accessTo(words, all.size()).flags();
+            all.add(withFlags ? Answer.many(key, Answer.statuses(flags)) : key);
         }
         return new Answer.Many(all);
     }

@@ -27,7 +27,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
+import java.util.StringJoiner;
 import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -193,14 +193,13 @@ public final class DiagnosticCommands {
         return new Answer.Many(
                 connection.door().commandStats().slow().entries(most).stream()
                         .<Answer>map(entry ->
-                                new Answer.Many(
-                                        List.of(
-                                                Answer.number(entry.number()),
-                                                Answer.number(entry.at()),
-                                                Answer.number(entry.micros()),
-                                                Answer.bulks(entry.words()),
-                                                Answer.bulk(entry.client()),
-                                                Answer.bulk(entry.name()))))
+                                Answer.many(
+                                        Answer.number(entry.number()),
+                                        Answer.number(entry.at()),
+                                        Answer.number(entry.micros()),
+                                        Answer.bulks(entry.words()),
+                                        Answer.bulk(entry.client()),
+                                        Answer.bulk(entry.name())))
                         .toList());
     }
 
@@ -208,12 +207,11 @@ public final class DiagnosticCommands {
         return new Answer.Many(
                 latency.latest().stream()
                         .<Answer>map(event ->
-                                new Answer.Many(
-                                        List.of(
-                                                Answer.bulk(event.name()),
-                                                Answer.number(event.latest().at()),
-                                                Answer.number(event.latest().millis()),
-                                                Answer.number(event.longest()))))
+                                Answer.many(
+                                        Answer.bulk(event.name()),
+                                        Answer.number(event.latest().at()),
+                                        Answer.number(event.latest().millis()),
+                                        Answer.number(event.longest())))
                         .toList());
     }
 
@@ -222,10 +220,8 @@ public final class DiagnosticCommands {
         return new Answer.Many(
                 spikes.stream()
                         .<Answer>map(spike ->
-                                new Answer.Many(
-                                        List.of(
-                                                Answer.number(spike.at()),
-                                                Answer.number(spike.millis()))))
+                                Answer.many(
+                                        Answer.number(spike.at()), Answer.number(spike.millis())))
                         .toList());
     }
 
@@ -287,21 +283,17 @@ public final class DiagnosticCommands {
 
     private static Answer object(ReadContext context, Request request) {
         var key = request.word(2);
-        var types = context.types(request.bucket(), key);
-        return types.isEmpty()
+        var text = new StringJoiner(" ");
+        for (var type : context.types(request.bucket(), key)) {
+            text.add(
+                    "type:"
+                            + type.name()
+                            + " weight:"
+                            + weight(context, request.bucket(), key, type));
+        }
+        return text.length() == 0
                 ? Answer.error("no such key")
-                : new Answer.Status(
-                        types.stream()
-                                .map(type ->
-                                        "type:%s weight:%d"
-                                                .formatted(
-                                                        type.name(),
-                                                        weight(
-                                                                context,
-                                                                request.bucket(),
-                                                                key,
-                                                                type)))
-                                .collect(Collectors.joining(" ")));
+                : new Answer.Status(text.toString());
     }
 
     private static Answer memory(DoorContext door) {

@@ -159,7 +159,7 @@ public final class PubSubCommands {
             return Answer.error("replicas tell each other of evicted keys in this channel");
         }
         writing.announce(new Announcement(channel, request.word(2)));
-        return Answer.number(request.audience(channel));
+        return Answer.number(request.door().audience(channel));
     }
 
     private static Answer channels(Request request, Collection<Bytes> all) {

@@ -104,18 +104,7 @@ public final class ServerCommands {
                             "role",
                             "Returns master, because each replica accepts writes, and the number of "
                                     + "its updates.",
-                            (connection, _) ->
-                                    new Answer.Many(
-                                            List.of(
-                                                    Answer.bulk("master"),
-                                                    Answer.number(
-                                                            connection
-                                                                    .door()
-                                                                    .replica()
-                                                                    .view()
-                                                                    .clock()
-                                                                    .total()),
-                                                    Answer.NOTHING)),
+                            ServerCommands::role,
                             Fact.categories("admin")),
                     SERVER.talk(
                             "monitor",
@@ -130,14 +119,7 @@ public final class ServerCommands {
                             "lolwut [VERSION version]",
                             Manner.READS_AT_ONCE,
                             "Returns the version.",
-                            (connection, _) ->
-                                    new Answer.Text(
-                                            "Minidote %s\n"
-                                                    .formatted(
-                                                            connection
-                                                                    .door()
-                                                                    .options()
-                                                                    .version()))),
+                            ServerCommands::version),
                     GENERIC.flow(
                             "wait numreplicas milliseconds",
                             Manner.AWAITS,
@@ -246,5 +228,14 @@ public final class ServerCommands {
     private static ConnectionStep saving(String reply) {
         var begun = new Answer.Status(reply);
         return ConnectionStep.waiting((waits, request) -> waits.save(request, begun)).withData();
+    }
+
+    private static Answer role(Connection connection, Request request) {
+        var offset = connection.door().replica().view().clock().total();
+        return Answer.many(Answer.bulk("master"), Answer.number(offset), Answer.NOTHING);
+    }
+
+    private static Answer version(Connection connection, Request request) {
+        return new Answer.Text("Minidote " + connection.door().options().version() + "\n");
     }
 }

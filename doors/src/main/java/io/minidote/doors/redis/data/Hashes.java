@@ -92,17 +92,7 @@ public final class Hashes {
                             "Removes fields.",
                             "removes what this replica has seen of them; concurrent updates of a"
                                     + " field survive, unless `redis.delete-wins` names the key",
-                            (writing, request) ->
-                                    delete(
-                                            writing,
-                                            request,
-                                            fields ->
-                                                    request.deleting()
-                                                            .removal(
-                                                                    writing,
-                                                                    request.bucket(),
-                                                                    request.word(1),
-                                                                    fields))),
+                            Hashes::remove),
                     HASH.read(
                             "hexists key field",
                             Manner.READS_AT_ONCE,
@@ -439,5 +429,13 @@ public final class Hashes {
 
     private static List<Answer> pair(Bytes name, StringValue string) {
         return List.of(new Answer.Bulk(name), value(string));
+    }
+
+    private static Answer remove(Writing writing, Request request) {
+        var key = request.word(1);
+        return delete(
+                writing,
+                request,
+                fields -> request.deleting().removal(writing, request.bucket(), key, fields));
     }
 }

@@ -61,40 +61,14 @@ public final class Lists {
 
     public static final List<Command> COMMANDS =
             List.of(
-                    LIST.write(
-                            "lpush key element …",
-                            Manner.ADDS_AT_ONCE,
-                            Keys.ONE.as(KeyAccess.EXTENDED),
+                    pushing(
+                            "lpush",
                             "Inserts elements at the front, one after the other.",
-                            PUSHES,
-                            (writing, request) -> push(writing, request, End.LEFT, false),
-                            Trait.ONLY_ADDS,
-                            Pops.pushed("lpush")),
-                    LIST.write(
-                            "rpush key element …",
-                            Manner.ADDS_AT_ONCE,
-                            Keys.ONE.as(KeyAccess.EXTENDED),
-                            "Appends elements.",
-                            PUSHES,
-                            (writing, request) -> push(writing, request, End.RIGHT, false),
-                            Trait.ONLY_ADDS,
-                            Pops.pushed("rpush")),
-                    LIST.write(
-                            "lpushx key element …",
-                            Manner.ADDS_AT_ONCE,
-                            Keys.ONE.as(KeyAccess.EXTENDED),
-                            "LPUSH if the list exists.",
-                            PUSHES,
-                            (writing, request) -> push(writing, request, End.LEFT, true),
-                            Pops.pushed("lpush")),
-                    LIST.write(
-                            "rpushx key element …",
-                            Manner.ADDS_AT_ONCE,
-                            Keys.ONE.as(KeyAccess.EXTENDED),
-                            "RPUSH if the list exists.",
-                            PUSHES,
-                            (writing, request) -> push(writing, request, End.RIGHT, true),
-                            Pops.pushed("rpush")),
+                            End.LEFT,
+                            false),
+                    pushing("rpush", "Appends elements.", End.RIGHT, false),
+                    pushing("lpushx", "LPUSH if the list exists.", End.LEFT, true),
+                    pushing("rpushx", "RPUSH if the list exists.", End.RIGHT, true),
                     LIST.write(
                             "lpop key [count]",
                             Manner.TAKES_AT_ONCE,
@@ -196,6 +170,18 @@ public final class Lists {
                             KeyEvent.named("ltrim")));
 
     private Lists() {}
+
+    private static Command pushing(String name, String summary, End end, boolean needsList) {
+        var event = Pops.pushed(end == End.LEFT ? "lpush" : "rpush");
+        return LIST.write(
+                name + " key element …",
+                Manner.ADDS_AT_ONCE,
+                Keys.ONE.as(KeyAccess.EXTENDED),
+                summary,
+                PUSHES,
+                (writing, request) -> push(writing, request, end, needsList),
+                needsList ? new Fact[] {event} : new Fact[] {event, Trait.ONLY_ADDS});
+    }
 
     private static Answer push(Writing writing, Request request, End end, boolean onlyOld) {
         return KIND.change(

@@ -46,7 +46,11 @@ public final class ObjectCommands {
                             "Estimates how often this replica uses a key, under an LFU policy.",
                             (_, request) ->
                                     request.door().countsUse()
-                                            ? Answer.number(request.frequency(request.word(2)))
+                                            ? Answer.number(
+                                                    request.door()
+                                                            .frequency(
+                                                                    request.bucket(),
+                                                                    request.word(2)))
                                             : NO_FREQUENCY),
                     row(
                             "idletime",
@@ -54,7 +58,11 @@ public final class ObjectCommands {
                             (_, request) ->
                                     request.door().countsUse()
                                             ? NO_IDLE_TIME
-                                            : Answer.number(request.idle(request.word(2)))),
+                                            : Answer.number(
+                                                    request.door()
+                                                            .idle(
+                                                                    request.bucket(),
+                                                                    request.word(2)))),
                     row("refcount", "Returns 1: keys share no values.", (_, _) -> Answer.ONE));
 
     private ObjectCommands() {}

@@ -58,12 +58,11 @@ public final class RateLimits {
         }
         var outcome = intent.on(writing);
         return outcome instanceof Intent.Outcome.Done(Allowance allowance)
-                ? new Answer.Many(
-                        List.of(
-                                allowance.allowed() ? Answer.ONE : Answer.ZERO,
-                                Answer.number(allowance.remaining()),
-                                Answer.number(allowance.retryAfter().toMillis()),
-                                Answer.number(allowance.resetAfter().toMillis())))
+                ? Answer.many(
+                        allowance.allowed() ? Answer.ONE : Answer.ZERO,
+                        Answer.number(allowance.remaining()),
+                        Answer.number(allowance.retryAfter().toMillis()),
+                        Answer.number(allowance.resetAfter().toMillis()))
                 : Answer.error(((Intent.Outcome.Refused) outcome).why());
     }
 }

@@ -126,8 +126,7 @@ public final class Scans {
         }
 
         Answer answer(long next) {
-            return new Answer.Many(
-                    List.of(new Answer.Bulk(Bytes.of(next)), new Answer.Many(found)));
+            return Answer.many(new Answer.Bulk(Bytes.of(next)), new Answer.Many(found));
         }
     }
 
@@ -228,27 +227,19 @@ public final class Scans {
         if (place.isEmpty()) {
             return Errors.INVALID_CURSOR;
         }
-        return kind.look(
-                context,
+        var found = kind.find(context, request.bucket(), request.word(1));
+        if (found.isEmpty() || !found.get().exists()) {
+            return found.isEmpty() ? Errors.WRONG_TYPE : NOTHING;
+        }
+        var small = size.applyAsInt(found.get()) <= SMALL;
+        return ScanOptions.read(
                 request,
-                collection ->
-                        collection.exists()
-                                ? ScanOptions.read(
-                                        request,
-                                        3,
-                                        kind,
-                                        options -> {
-                                            var small = size.applyAsInt(collection) <= SMALL;
-                                            var page = new Page(options);
-                                            return page.answer(
-                                                    walk.walk(
-                                                            collection,
-                                                            place.getAsLong(),
-                                                            small
-                                                                    ? Integer.MAX_VALUE
-                                                                    : options.count(),
-                                                            page));
-                                        })
-                                : NOTHING);
+                3,
+                kind,
+                options -> {
+                    var page = new Page(options);
+                    var count = small ? Integer.MAX_VALUE : options.count();
+                    return page.answer(walk.walk(found.get(), place.getAsLong(), count, page));
+                });
     }
 }

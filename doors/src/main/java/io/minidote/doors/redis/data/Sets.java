@@ -14,6 +14,7 @@ import io.minidote.doors.redis.command.KeyEvent;
 import io.minidote.doors.redis.command.Keys;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
+import io.minidote.doors.redis.data.SetAlgebra.Rule;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.types.RedisType;
 import io.minidote.doors.redis.types.SetKeys;
@@ -97,29 +98,20 @@ public final class Sets {
                             "Returns random members; with a negative count they may repeat.",
                             Sets::choose,
                             ReadWork.SELECTION),
-                    SET.read(
-                            "sinter key …",
-                            Manner.READS,
-                            Keys.ALL,
+                    combining(
+                            "sinter",
                             "Returns the members that all sets share.",
-                            (context, request) ->
-                                    SetAlgebra.answer(SetAlgebra.Rule.INTER, context, request),
+                            Rule.INTER,
                             ReadWork.INTERSECTION),
-                    SET.read(
-                            "sunion key …",
-                            Manner.READS,
-                            Keys.ALL,
+                    combining(
+                            "sunion",
                             "Returns the members of all sets.",
-                            (context, request) ->
-                                    SetAlgebra.answer(SetAlgebra.Rule.UNION, context, request),
+                            Rule.UNION,
                             ReadWork.ALL_KEYS),
-                    SET.read(
-                            "sdiff key …",
-                            Manner.READS,
-                            Keys.ALL,
+                    combining(
+                            "sdiff",
                             "Returns the members of the first set that are in no other.",
-                            (context, request) ->
-                                    SetAlgebra.answer(SetAlgebra.Rule.DIFF, context, request),
+                            Rule.DIFF,
                             ReadWork.DIFFERENCE),
                     SET.read(
                             "sintercard numkeys key … [LIMIT count]",
@@ -128,36 +120,37 @@ public final class Sets {
                             "Returns the number of members that all sets share.",
                             SetAlgebra::count,
                             ReadWork.INTERSECTION),
-                    SET.write(
-                            "sinterstore destination key …",
-                            Manner.ADDS,
-                            Keys.ALL.as(KeyAccess.REPLACED, KeyAccess.READ),
+                    storing(
+                            "sinterstore",
                             "Stores the members that all sets share, replacing any value.",
-                            STORES,
-                            (writing, request) ->
-                                    SetAlgebra.store(SetAlgebra.Rule.INTER, writing, request),
-                            KeyEvent.storing("sinterstore")),
-                    SET.write(
-                            "sunionstore destination key …",
-                            Manner.ADDS,
-                            Keys.ALL.as(KeyAccess.REPLACED, KeyAccess.READ),
+                            Rule.INTER),
+                    storing(
+                            "sunionstore",
                             "Stores the members of all sets, replacing any value.",
-                            STORES,
-                            (writing, request) ->
-                                    SetAlgebra.store(SetAlgebra.Rule.UNION, writing, request),
-                            KeyEvent.storing("sunionstore")),
-                    SET.write(
-                            "sdiffstore destination key …",
-                            Manner.ADDS,
-                            Keys.ALL.as(KeyAccess.REPLACED, KeyAccess.READ),
+                            Rule.UNION),
+                    storing(
+                            "sdiffstore",
                             "Stores the members of the first set that are in no other, replacing any "
                                     + "value.",
-                            STORES,
-                            (writing, request) ->
-                                    SetAlgebra.store(SetAlgebra.Rule.DIFF, writing, request),
-                            KeyEvent.storing("sdiffstore")));
+                            Rule.DIFF));
 
     private Sets() {}
+
+    private static Command combining(String name, String summary, Rule rule, Fact work) {
+        Command.Reading combine = (context, request) -> SetAlgebra.answer(rule, context, request);
+        return SET.read(name + " key …", Manner.READS, Keys.ALL, summary, combine, work);
+    }
+
+    private static Command storing(String name, String summary, Rule rule) {
+        return SET.write(
+                name + " destination key …",
+                Manner.ADDS,
+                Keys.ALL.as(KeyAccess.REPLACED, KeyAccess.READ),
+                summary,
+                STORES,
+                (writing, request) -> SetAlgebra.store(rule, writing, request),
+                KeyEvent.storing(name));
+    }
 
     private static Answer add(Writing writing, Request request) {
         return change(writing, request, AddWinsSet.Operation.Add::new);

@@ -187,6 +187,10 @@ public sealed interface Answer {
         return new Many(texts.stream().map(Answer::bulk).toList());
     }
 
+    static Answer many(Answer... elements) {
+        return new Many(List.of(elements));
+    }
+
     static List<Answer> bytes(Collection<Bytes> all) {
         FreeHeap.require(all.size() * Weighed.object(8));
         var answers = new Answer[all.size()];

@@ -276,11 +276,9 @@ public final class StreamClaims {
         }
         return claiming.end(writing, request, now) instanceof Answer.Failure failure
                 ? failure
-                : new Answer.Many(
-                        List.of(
-                                Streams.id(next),
-                                new Answer.Many(claiming.answers),
-                                new Answer.Many(
-                                        claiming.gone.stream().<Answer>map(Streams::id).toList())));
+                : Answer.many(
+                        Streams.id(next),
+                        new Answer.Many(claiming.answers),
+                        new Answer.Many(claiming.gone.stream().<Answer>map(Streams::id).toList()));
     }
 }

@@ -202,22 +202,18 @@ public final class StreamGroups {
     private static Answer move(Writing writing, Request request) {
         var options = new OptionReader(request, 5);
         var _ = makes(options, request, false);
-        return options.failure()
-                .orElseGet(() ->
-                        ofGroup(
-                                writing,
-                                request,
-                                (stream, _) ->
-                                        end(request.word(4))
-                                                .or(() -> place(stream, request.word(4)))
-                                                .map(after ->
-                                                        update(
-                                                                writing,
-                                                                request,
-                                                                new StreamOperation.MoveGroup(
-                                                                        request.word(3), after),
-                                                                Answer.OK))
-                                                .orElse(OptionReader.INVALID_ID)));
+        if (options.failure().isPresent()) {
+            return options.failure().get();
+        }
+        return ofGroup(
+                writing,
+                request,
+                (stream, _) ->
+                        end(request.word(4))
+                                .or(() -> place(stream, request.word(4)))
+                                .map(after -> new StreamOperation.MoveGroup(request.word(3), after))
+                                .map(move -> update(writing, request, move, Answer.OK))
+                                .orElse(OptionReader.INVALID_ID));
     }
 
     private static Answer destroy(Writing writing, Request request) {
@@ -283,16 +279,11 @@ public final class StreamGroups {
                             ids.add(id);
                         }
                     }
-                    return options.failure()
-                            .orElseGet(() ->
-                                    ids.isEmpty()
-                                            ? Answer.ZERO
-                                            : RedisType.update(
-                                                    writing,
-                                                    key,
-                                                    new StreamOperation.Acknowledge(
-                                                            request.word(2), List.copyOf(ids)),
-                                                    () -> Answer.number(ids.size())));
+                    if (options.failure().isPresent() || ids.isEmpty()) {
+                        return options.failure().orElse(Answer.ZERO);
+                    }
+                    var all = new StreamOperation.Acknowledge(request.word(2), List.copyOf(ids));
+                    return RedisType.update(writing, key, all, () -> Answer.number(ids.size()));
                 });
     }
 
@@ -354,16 +345,12 @@ public final class StreamGroups {
         owners.keySet().removeIf(name -> !StreamReleases.isShown(group, name));
         owners.forEach((name, count) ->
                 consumers.add(
-                        new Answer.Many(
-                                List.of(
-                                        new Answer.Bulk(name),
-                                        Answer.bulk(Integer.toString(count))))));
-        return new Answer.Many(
-                List.of(
-                        Answer.number(all.size()),
-                        Streams.id(all.at(0).id()),
-                        Streams.id(all.at(all.size() - 1).id()),
-                        new Answer.Many(consumers)));
+                        Answer.many(new Answer.Bulk(name), Answer.bulk(Integer.toString(count)))));
+        return Answer.many(
+                Answer.number(all.size()),
+                Streams.id(all.at(0).id()),
+                Streams.id(all.at(all.size() - 1).id()),
+                new Answer.Many(consumers));
     }
 
     private static Answer list(StreamGroup group, Wanted wanted, long now) {
@@ -381,13 +368,11 @@ public final class StreamGroups {
             if (idle >= wanted.idle()
                     && (wanted.consumer().isEmpty() || !StreamReleases.isReleased(delivery))) {
                 answers.add(
-                        new Answer.Many(
-                                List.of(
-                                        Streams.id(pending.id()),
-                                        new Answer.Bulk(delivery.consumer()),
-                                        Answer.number(
-                                                StreamReleases.isReleased(delivery) ? -1 : idle),
-                                        Answer.number(delivery.count()))));
+                        Answer.many(
+                                Streams.id(pending.id()),
+                                new Answer.Bulk(delivery.consumer()),
+                                Answer.number(StreamReleases.isReleased(delivery) ? -1 : idle),
+                                Answer.number(delivery.count())));
             }
         }
         return new Answer.Many(answers);

@@ -242,20 +242,14 @@ public final class StreamInfos {
         return look(
                 context,
                 request,
-                stream ->
-                        stream.group(request.word(3))
-                                .map(group ->
-                                        each(
-                                                StreamReleases.consumerNames(group),
-                                                name ->
-                                                        consumer(
-                                                                request,
-                                                                group,
-                                                                name,
-                                                                context.now())))
-                                .orElseGet(() ->
-                                        StreamGroups.noSuchGroup(
-                                                request.word(2), request.word(3))));
+                stream -> {
+                    var group = stream.group(request.word(3)).orElse(null);
+                    return group == null
+                            ? StreamGroups.noSuchGroup(request.word(2), request.word(3))
+                            : each(
+                                    StreamReleases.consumerNames(group),
+                                    name -> consumer(request, group, name, context.now()));
+                });
     }
 
     private static Answer consumer(Request request, StreamGroup group, Bytes name, long now) {

@@ -185,11 +185,10 @@ public final class StreamReleases {
 
     /// An entry in the reply to XREADGROUP with CLAIM.
     static Answer entry(StreamEntry entry, long idle, long deliveries) {
-        return new Answer.Many(
-                List.of(
-                        Streams.id(entry.id()),
-                        new Answer.Many(Answer.bytes(entry.words())),
-                        Answer.number(idle),
-                        Answer.number(deliveries)));
+        return Answer.many(
+                Streams.id(entry.id()),
+                new Answer.Many(Answer.bytes(entry.words())),
+                Answer.number(idle),
+                Answer.number(deliveries));
     }
 }

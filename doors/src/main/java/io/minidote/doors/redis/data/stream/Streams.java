@@ -117,8 +117,7 @@ public final class Streams {
     }
 
     static Answer entry(StreamEntry entry) {
-        return new Answer.Many(
-                List.of(id(entry.id()), new Answer.Many(Answer.bytes(entry.words()))));
+        return Answer.many(id(entry.id()), new Answer.Many(Answer.bytes(entry.words())));
     }
 
     static Answer entries(List<StreamEntry> entries) {

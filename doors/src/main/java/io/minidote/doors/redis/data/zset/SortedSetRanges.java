@@ -155,28 +155,22 @@ final class SortedSetRanges {
 
     /// ZREMRANGEBYRANK, ZREMRANGEBYSCORE, ZREMRANGEBYLEX.
     static Answer remove(By by, Writing writing, Request request) {
-        return by.bounds(request.word(2), request.word(3), false)
-                .map(bounds ->
-                        SortedSets.KIND.change(
-                                writing,
-                                request,
-                                (key, set) ->
-                                        bounds.within(set)
-                                                .map(range ->
-                                                        RedisType.update(
-                                                                writing,
-                                                                key,
-                                                                removal(
-                                                                        set,
-                                                                        (int) range.from(),
-                                                                        (int) range.to()),
-                                                                () ->
-                                                                        Answer.number(
-                                                                                range.to()
-                                                                                        - range
-                                                                                                .from())))
-                                                .orElse(Answer.ZERO)))
-                .orElse(by.malformed());
+        var bounds = by.bounds(request.word(2), request.word(3), false);
+        if (bounds.isEmpty()) {
+            return by.malformed();
+        }
+        return SortedSets.KIND.change(
+                writing,
+                request,
+                (key, set) -> {
+                    var range = bounds.get().within(set).orElse(null);
+                    if (range == null) {
+                        return Answer.ZERO;
+                    }
+                    var removal = removal(set, (int) range.from(), (int) range.to());
+                    var count = Answer.number(range.to() - range.from());
+                    return RedisType.update(writing, key, removal, () -> count);
+                });
     }
 
     /// Names the members with these ranks, or the others if those are far fewer.

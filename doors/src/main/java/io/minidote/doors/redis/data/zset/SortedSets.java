@@ -48,6 +48,9 @@ public final class SortedSets {
     private static final String STORES =
             "replaces what this replica has seen; concurrent adds survive";
 
+    private static final String WEIGHTS =
+            " [WEIGHTS weight [weight …]] [AGGREGATE SUM|MIN|MAX|COUNT]";
+
     public static final List<Command> COMMANDS =
             List.of(
                     SORTED_SET.write(
@@ -130,46 +133,31 @@ public final class SortedSets {
                                     + "scores are equal.",
                             SortedSetRanges::show,
                             Fact.Work.SHORT),
-                    SORTED_SET.read(
+                    range(
                             "zrevrange key start end [WITHSCORES]",
-                            Manner.READS,
-                            Keys.ONE,
                             "The older name of ZRANGE with REV.",
-                            (context, request) ->
-                                    SortedSetRanges.show(By.RANK, true, context, request),
-                            Fact.Work.SHORT),
-                    SORTED_SET.read(
+                            By.RANK,
+                            true),
+                    range(
                             "zrangebyscore key min max [WITHSCORES] [LIMIT offset count]",
-                            Manner.READS,
-                            Keys.ONE,
                             "The older name of ZRANGE with BYSCORE.",
-                            (context, request) ->
-                                    SortedSetRanges.show(By.SCORE, false, context, request),
-                            Fact.Work.SHORT),
-                    SORTED_SET.read(
+                            By.SCORE,
+                            false),
+                    range(
                             "zrevrangebyscore key max min [WITHSCORES] [LIMIT offset count]",
-                            Manner.READS,
-                            Keys.ONE,
                             "The older name of ZRANGE with BYSCORE and REV.",
-                            (context, request) ->
-                                    SortedSetRanges.show(By.SCORE, true, context, request),
-                            Fact.Work.SHORT),
-                    SORTED_SET.read(
+                            By.SCORE,
+                            true),
+                    range(
                             "zrangebylex key from to [LIMIT offset count]",
-                            Manner.READS,
-                            Keys.ONE,
                             "The older name of ZRANGE with BYLEX.",
-                            (context, request) ->
-                                    SortedSetRanges.show(By.MEMBER, false, context, request),
-                            Fact.Work.SHORT),
-                    SORTED_SET.read(
+                            By.MEMBER,
+                            false),
+                    range(
                             "zrevrangebylex key from to [LIMIT offset count]",
-                            Manner.READS,
-                            Keys.ONE,
                             "The older name of ZRANGE with BYLEX and REV.",
-                            (context, request) ->
-                                    SortedSetRanges.show(By.MEMBER, true, context, request),
-                            Fact.Work.SHORT),
+                            By.MEMBER,
+                            true),
                     SORTED_SET.write(
                             "zrangestore destination key from to [BYSCORE|BYLEX] [REV]"
                                     + " [LIMIT offset count]",
@@ -179,32 +167,21 @@ public final class SortedSets {
                             STORES,
                             SortedSetRanges::store,
                             KeyEvent.storing("zrangestore")),
-                    SORTED_SET.write(
-                            "zremrangebyrank key start end",
-                            Manner.TAKES,
-                            Keys.ONE.as(KeyAccess.SHORTENED),
+                    removing(
+                            "zremrangebyrank",
+                            "key start end",
                             "Removes the members of a range of ranks.",
-                            TAKES,
-                            (writing, request) -> SortedSetRanges.remove(By.RANK, writing, request),
-                            KeyEvent.named("zremrangebyrank")),
-                    SORTED_SET.write(
-                            "zremrangebyscore key min max",
-                            Manner.TAKES,
-                            Keys.ONE.as(KeyAccess.SHORTENED),
+                            By.RANK),
+                    removing(
+                            "zremrangebyscore",
+                            "key min max",
                             "Removes the members with scores in a range.",
-                            TAKES,
-                            (writing, request) ->
-                                    SortedSetRanges.remove(By.SCORE, writing, request),
-                            KeyEvent.named("zremrangebyscore")),
-                    SORTED_SET.write(
-                            "zremrangebylex key from to",
-                            Manner.TAKES,
-                            Keys.ONE.as(KeyAccess.SHORTENED),
+                            By.SCORE),
+                    removing(
+                            "zremrangebylex",
+                            "key from to",
                             "Removes the members between two others, if all scores are equal.",
-                            TAKES,
-                            (writing, request) ->
-                                    SortedSetRanges.remove(By.MEMBER, writing, request),
-                            KeyEvent.named("zremrangebylex")),
+                            By.MEMBER),
                     SORTED_SET.write(
                             "zpopmin key [count]",
                             Manner.TAKES_AT_ONCE,
@@ -237,8 +214,7 @@ public final class SortedSets {
                             SortedSetPops::choose,
                             ReadWork.SELECTION),
                     SORTED_SET.read(
-                            "zinter numkeys key … [WEIGHTS weight [weight …]]"
-                                    + " [AGGREGATE SUM|MIN|MAX|COUNT] [WITHSCORES]",
+                            "zinter numkeys key …" + WEIGHTS + " [WITHSCORES]",
                             Manner.READS,
                             Keys.counted(1),
                             "Returns the members that all sets share, sorted sets or plain ones.",
@@ -246,8 +222,7 @@ public final class SortedSets {
                                     SortedSetAlgebra.show(Rule.INTER, context, request),
                             ReadWork.INTERSECTION),
                     SORTED_SET.read(
-                            "zunion numkeys key … [WEIGHTS weight [weight …]]"
-                                    + " [AGGREGATE SUM|MIN|MAX|COUNT] [WITHSCORES]",
+                            "zunion numkeys key …" + WEIGHTS + " [WITHSCORES]",
                             Manner.READS,
                             Keys.counted(1),
                             "Returns the members of all sets, sorted sets or plain ones.",
@@ -269,37 +244,51 @@ public final class SortedSets {
                             "Returns the number of members that all sets share.",
                             SortedSetAlgebra::count,
                             ReadWork.INTERSECTION),
-                    SORTED_SET.write(
-                            "zinterstore destination numkeys key … [WEIGHTS weight [weight …]]"
-                                    + " [AGGREGATE SUM|MIN|MAX|COUNT]",
-                            Manner.ADDS,
-                            Keys.ONE.andCounted(2, 1).as(KeyAccess.REPLACED, KeyAccess.READ),
+                    storing(
+                            "zinterstore",
+                            WEIGHTS,
                             "Stores the result of ZINTER, replacing any value.",
-                            STORES,
-                            (writing, request) ->
-                                    SortedSetAlgebra.store(Rule.INTER, writing, request),
-                            KeyEvent.storing("zinterstore")),
-                    SORTED_SET.write(
-                            "zunionstore destination numkeys key … [WEIGHTS weight [weight …]]"
-                                    + " [AGGREGATE SUM|MIN|MAX|COUNT]",
-                            Manner.ADDS,
-                            Keys.ONE.andCounted(2, 1).as(KeyAccess.REPLACED, KeyAccess.READ),
+                            Rule.INTER),
+                    storing(
+                            "zunionstore",
+                            WEIGHTS,
                             "Stores the result of ZUNION, replacing any value.",
-                            STORES,
-                            (writing, request) ->
-                                    SortedSetAlgebra.store(Rule.UNION, writing, request),
-                            KeyEvent.storing("zunionstore")),
-                    SORTED_SET.write(
-                            "zdiffstore destination numkeys key …",
-                            Manner.ADDS,
-                            Keys.ONE.andCounted(2, 1).as(KeyAccess.REPLACED, KeyAccess.READ),
+                            Rule.UNION),
+                    storing(
+                            "zdiffstore",
+                            "",
                             "Stores the result of ZDIFF, replacing any value.",
-                            STORES,
-                            (writing, request) ->
-                                    SortedSetAlgebra.store(Rule.DIFF, writing, request),
-                            KeyEvent.storing("zdiffstore")));
+                            Rule.DIFF));
 
     private SortedSets() {}
+
+    private static Command range(String usage, String summary, By by, boolean backwards) {
+        Command.Reading show =
+                (context, request) -> SortedSetRanges.show(by, backwards, context, request);
+        return SORTED_SET.read(usage, Manner.READS, Keys.ONE, summary, show, Fact.Work.SHORT);
+    }
+
+    private static Command removing(String name, String arguments, String summary, By by) {
+        return SORTED_SET.write(
+                name + " " + arguments,
+                Manner.TAKES,
+                Keys.ONE.as(KeyAccess.SHORTENED),
+                summary,
+                TAKES,
+                (writing, request) -> SortedSetRanges.remove(by, writing, request),
+                KeyEvent.named(name));
+    }
+
+    private static Command storing(String name, String options, String summary, Rule rule) {
+        return SORTED_SET.write(
+                name + " destination numkeys key …" + options,
+                Manner.ADDS,
+                Keys.ONE.andCounted(2, 1).as(KeyAccess.REPLACED, KeyAccess.READ),
+                summary,
+                STORES,
+                (writing, request) -> SortedSetAlgebra.store(rule, writing, request),
+                KeyEvent.storing(name));
+    }
 
     private static Answer shown(ScoredSet set, Bytes member) {
         var score = set.score(member);
