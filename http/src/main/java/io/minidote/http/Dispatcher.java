@@ -27,13 +27,13 @@ final class Dispatcher {
     private static final Set<String> MONITORING =
             Set.of("/v1/pulse", "/v1/status", "/v1/lost", "/metrics");
 
-    private final Router router;
+    private final RouteTable router;
     private final Guard guard;
     private final Gate gate;
     private final HttpStatistics statistics;
 
     Dispatcher(List<Route> routes, Guard guard, Gate gate, HttpStatistics statistics) {
-        router = new Router(routes);
+        router = new RouteTable(routes);
         this.gate = gate;
         this.guard = guard;
         this.statistics = statistics;
@@ -76,7 +76,7 @@ final class Dispatcher {
         return new Answered(answer, origin);
     }
 
-    private HttpAnswer answer(Router.Found found) {
+    private HttpAnswer answer(RouteTable.Found found) {
         found.route().demandKnown(found.call());
         var needsUser = found.route().right() != Right.NONE;
         var call = needsUser ? found.call().as(gate.login(found.call())) : found.call();

@@ -16,8 +16,8 @@ public final class User {
     private final Bytes name;
     private final UserFlags flags;
     private final List<PasswordHash> passwords;
-    private final Selector root;
-    private final List<Selector> selectors;
+    private final AclSelector root;
+    private final List<AclSelector> selectors;
 
     /// Kept, since it is asked for with each request.
     private final boolean mayEverything;
@@ -26,8 +26,8 @@ public final class User {
             Bytes name,
             UserFlags flags,
             List<PasswordHash> passwords,
-            Selector root,
-            List<Selector> selectors) {
+            AclSelector root,
+            List<AclSelector> selectors) {
         this.name = name;
         this.flags = flags;
         this.passwords = List.copyOf(passwords);
@@ -38,12 +38,12 @@ public final class User {
 
     /// A user that ACL SETUSER has just made: it may do nothing.
     static User fresh(Bytes name, KnownCommands known) {
-        return new User(name, UserFlags.FRESH, List.of(), Selector.none(known), List.of());
+        return new User(name, UserFlags.FRESH, List.of(), AclSelector.none(known), List.of());
     }
 
     /// The user `default` before any change.
     static User standard(Bytes name, KnownCommands known) {
-        return new User(name, UserFlags.STANDARD, List.of(), Selector.all(known), List.of());
+        return new User(name, UserFlags.STANDARD, List.of(), AclSelector.all(known), List.of());
     }
 
     public Bytes name() {
@@ -125,8 +125,8 @@ public final class User {
     }
 
     /// A selector that allows nothing.
-    private Selector nothing() {
-        return new Selector(root.commands().none(), List.of(), List.of());
+    private AclSelector nothing() {
+        return new AclSelector(root.commands().none(), List.of(), List.of());
     }
 
     private User withFlags(UserFlags changed) {
@@ -137,7 +137,7 @@ public final class User {
         return new User(name, flags.withoutPassword(needsNone), changed, root, selectors);
     }
 
-    private User withRoot(Selector changed) {
+    private User withRoot(AclSelector changed) {
         return new User(name, flags, passwords, changed, selectors);
     }
 
@@ -232,7 +232,7 @@ public final class User {
     /// A selector as ACL GETUSER shows it.
     public record Shown(String commands, Bytes keys, Bytes channels) {
 
-        private static Shown of(Selector selector) {
+        private static Shown of(AclSelector selector) {
             return new Shown(
                     selector.commands().toString(),
                     RuleText.bytes(selector.keysText()),

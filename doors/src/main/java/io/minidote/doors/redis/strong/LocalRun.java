@@ -8,12 +8,12 @@ import java.util.List;
 /// Steps of one group that run at their own replica, until one of them turns out to be strong.
 final class LocalRun implements Batch {
 
-    private final List<Step> steps;
+    private final List<PipelineStep> steps;
     private final Batch whole;
     private volatile int completed;
     private volatile boolean wantsGroup;
 
-    LocalRun(List<Step> steps) {
+    LocalRun(List<PipelineStep> steps) {
         this.steps = steps;
         whole = steps.getFirst().group.batch;
         completed = steps.size();

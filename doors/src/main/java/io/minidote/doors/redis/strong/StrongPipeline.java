@@ -27,7 +27,7 @@ public final class StrongPipeline {
     private final Asker asker;
 
     /// The updates that are not sent.
-    private final ArrayDeque<Step> steps = new ArrayDeque<>();
+    private final ArrayDeque<PipelineStep> steps = new ArrayDeque<>();
 
     /// The number of unanswered requests to the replica.
     private int sent;
@@ -70,10 +70,10 @@ public final class StrongPipeline {
         if (isLocal && isIdle() && calls.stream().noneMatch(call -> call.meetsLife(view))) {
             return false;
         }
-        var group = new Step.Group(batch, answer);
+        var group = new PipelineStep.Group(batch, answer);
         for (var i = 0; i < placements.length; i++) {
             steps.add(
-                    new Step(
+                    new PipelineStep(
                             group,
                             i,
                             calls.isEmpty() ? null : calls.get(i),
@@ -121,7 +121,7 @@ public final class StrongPipeline {
         if (sent == 0 && steps.element().placement != Placement.LEADER) {
             return false;
         }
-        var run = new ArrayList<Step>();
+        var run = new ArrayList<PipelineStep>();
         var commands = new ArrayList<Bytes>();
         var hasLocal = false;
         for (var left = forwardable(); left > 0; left--) {
@@ -161,7 +161,7 @@ public final class StrongPipeline {
         return count;
     }
 
-    private boolean isPrepared(Step step) {
+    private boolean isPrepared(PipelineStep step) {
         if (!step.isPrepared && !step.call().awaitsWriter()) {
             var context = asker.scripts();
             step.isPrepared = true;
@@ -173,7 +173,7 @@ public final class StrongPipeline {
     }
 
     /// Waits for the writer, which gives the step's scripts to all replicas.
-    private void prepare(Step step) {
+    private void prepare(PipelineStep step) {
         step.isPrepared = true;
         var requests = step.call().forwarded().requests();
         Intent share =
@@ -185,7 +185,7 @@ public final class StrongPipeline {
     }
 
     /// Local steps run here after all if the group has refused them and all steps behind them.
-    private void forwarded(List<Step> run, Response response) {
+    private void forwarded(List<PipelineStep> run, Response response) {
         var results = new ArrayList<>();
         for (var step : run) {
             results.add(LeaderReply.read(response, results.size(), step.sender));
@@ -194,7 +194,7 @@ public final class StrongPipeline {
         while (refusedFrom > 0 && results.get(refusedFrom - 1) instanceof Response.NoQuorum) {
             refusedFrom--;
         }
-        var again = new ArrayList<Step>();
+        var again = new ArrayList<PipelineStep>();
         for (var i = 0; i < run.size(); i++) {
             var step = run.get(i);
             var result = results.get(i);
@@ -216,7 +216,7 @@ public final class StrongPipeline {
     // --- at this replica
 
     private void runLocally() {
-        var run = new ArrayList<Step>();
+        var run = new ArrayList<PipelineStep>();
         var group = steps.element().group;
         while (!steps.isEmpty()
                 && steps.element().group == group
@@ -234,7 +234,7 @@ public final class StrongPipeline {
 
     /// Outside a batch, the replica can hand a step to the group, and run it itself if the group is
     /// silent. A forwarded command would have an unknown result then.
-    private void runAlone(Step step) {
+    private void runAlone(PipelineStep step) {
         asker.replica()
                 .update(
                         asker.seen(),
@@ -243,7 +243,7 @@ public final class StrongPipeline {
                         sending(true, response -> ranAlone(step, response)));
     }
 
-    private void ranAlone(Step step, Response response) {
+    private void ranAlone(PipelineStep step, Response response) {
         if (response instanceof Response.Updated(var clock, var result)) {
             step.end(new Response.UpdatedEach(clock, List.of(result)), result);
             return;
@@ -254,7 +254,7 @@ public final class StrongPipeline {
         step.end(response, response);
     }
 
-    private void ranLocally(List<Step> run, LocalRun batch, Response response) {
+    private void ranLocally(List<PipelineStep> run, LocalRun batch, Response response) {
         var completed = batch.completed();
         for (var i = 0; i < completed; i++) {
             run.get(i)

@@ -9,22 +9,22 @@ import java.util.stream.Stream;
 
 /// Commands that are allowed on some keys and channels. A user has one selector at its root, and
 /// may have more in parentheses; a request needs one that allows all of it.
-record Selector(CommandRules commands, List<KeyPattern> keys, List<RulePattern> channels) {
+record AclSelector(CommandRules commands, List<KeyPattern> keys, List<RulePattern> channels) {
 
     private static final KeyPattern ANY_KEY = new KeyPattern(new RulePattern("*"), true, true);
     private static final RulePattern ANY_CHANNEL = new RulePattern("*");
 
-    Selector {
+    AclSelector {
         keys = List.copyOf(keys);
         channels = List.copyOf(channels);
     }
 
-    static Selector none(KnownCommands known) {
-        return new Selector(CommandRules.none(known), List.of(), List.of());
+    static AclSelector none(KnownCommands known) {
+        return new AclSelector(CommandRules.none(known), List.of(), List.of());
     }
 
-    static Selector all(KnownCommands known) {
-        return new Selector(CommandRules.all(known), List.of(ANY_KEY), List.of(ANY_CHANNEL));
+    static AclSelector all(KnownCommands known) {
+        return new AclSelector(CommandRules.all(known), List.of(ANY_KEY), List.of(ANY_CHANNEL));
     }
 
     boolean isAll() {
@@ -85,7 +85,7 @@ record Selector(CommandRules commands, List<KeyPattern> keys, List<RulePattern> 
     // --- rules
 
     /// The same with one more rule of ACL SETUSER.
-    Selector with(String rule) throws WrongRule {
+    AclSelector with(String rule) throws WrongRule {
         switch (rule.toLowerCase(Locale.ROOT)) {
             case "" -> {
                 return this;
@@ -94,13 +94,13 @@ record Selector(CommandRules commands, List<KeyPattern> keys, List<RulePattern> 
                 return withKeys("~*");
             }
             case "resetkeys" -> {
-                return new Selector(commands, List.of(), channels);
+                return new AclSelector(commands, List.of(), channels);
             }
             case "allchannels" -> {
                 return withChannel(ANY_CHANNEL);
             }
             case "resetchannels" -> {
-                return new Selector(commands, keys, List.of());
+                return new AclSelector(commands, keys, List.of());
             }
             case "allcommands" -> {
                 return with(CommandRules.ALL);
@@ -114,7 +114,7 @@ record Selector(CommandRules commands, List<KeyPattern> keys, List<RulePattern> 
             throw new WrongRule(WrongRule.SYNTAX);
         }
         return switch (rule.charAt(0)) {
-            case '+', '-' -> new Selector(commands.with(rule), keys, channels);
+            case '+', '-' -> new AclSelector(commands.with(rule), keys, channels);
             case '~', '%' -> withKeys(rule);
             case '&' -> withChannel(new RulePattern(rule.substring(1)));
             default -> throw new WrongRule(WrongRule.SYNTAX);
@@ -122,13 +122,13 @@ record Selector(CommandRules commands, List<KeyPattern> keys, List<RulePattern> 
     }
 
     /// The same with a rule that was stored, maybe by a release with other commands.
-    Selector withStored(String rule) throws WrongRule {
+    AclSelector withStored(String rule) throws WrongRule {
         return rule.startsWith("+") || rule.startsWith("-")
-                ? new Selector(commands.withStored(rule), keys, channels)
+                ? new AclSelector(commands.withStored(rule), keys, channels)
                 : with(rule);
     }
 
-    private Selector withKeys(String rule) throws WrongRule {
+    private AclSelector withKeys(String rule) throws WrongRule {
         var tilde = rule.indexOf('~');
         var letters = rule.substring(0, Math.max(0, tilde)).toUpperCase(Locale.ROOT);
         if (tilde < 0 || !letters.matches("|%R|%W|%RW|%WR")) {
@@ -140,7 +140,7 @@ record Selector(CommandRules commands, List<KeyPattern> keys, List<RulePattern> 
                         letters.isEmpty() || letters.contains("R"),
                         letters.isEmpty() || letters.contains("W"));
         if (added.isAny()) {
-            return new Selector(commands, List.of(added), channels);
+            return new AclSelector(commands, List.of(added), channels);
         }
         if (hasAllKeys()) {
             throw new WrongRule(useless("allkeys", "resetkeys", "patterns"));
@@ -154,12 +154,12 @@ record Selector(CommandRules commands, List<KeyPattern> keys, List<RulePattern> 
         if (!found) {
             more.add(added);
         }
-        return new Selector(commands, more, channels);
+        return new AclSelector(commands, more, channels);
     }
 
-    private Selector withChannel(RulePattern added) throws WrongRule {
+    private AclSelector withChannel(RulePattern added) throws WrongRule {
         if (added.isAny()) {
-            return new Selector(commands, keys, List.of(ANY_CHANNEL));
+            return new AclSelector(commands, keys, List.of(ANY_CHANNEL));
         }
         if (hasAllChannels()) {
             throw new WrongRule(useless("allchannels", "resetchannels", "channels"));
@@ -168,7 +168,7 @@ record Selector(CommandRules commands, List<KeyPattern> keys, List<RulePattern> 
         if (!has(channels, added)) {
             more.add(added);
         }
-        return new Selector(commands, keys, more);
+        return new AclSelector(commands, keys, more);
     }
 
     private static boolean has(List<RulePattern> patterns, RulePattern one) {
@@ -182,8 +182,8 @@ record Selector(CommandRules commands, List<KeyPattern> keys, List<RulePattern> 
     }
 
     /// What both allow, as far as patterns can say it: a pattern that only one has is left out.
-    Selector meet(Selector other) {
-        return new Selector(
+    AclSelector meet(AclSelector other) {
+        return new AclSelector(
                 commands.meet(other.commands),
                 hasAllKeys() ? other.keys : other.hasAllKeys() ? keys : keysOfBoth(other),
                 hasAllChannels()
@@ -195,7 +195,7 @@ record Selector(CommandRules commands, List<KeyPattern> keys, List<RulePattern> 
                                         .toList());
     }
 
-    private List<KeyPattern> keysOfBoth(Selector other) {
+    private List<KeyPattern> keysOfBoth(AclSelector other) {
         return keys.stream()
                 .flatMap(key -> other.keys.stream().filter(key::isAbout).map(key::and))
                 .filter(key -> key.reads() || key.writes())

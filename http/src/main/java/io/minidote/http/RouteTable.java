@@ -9,14 +9,14 @@ import java.util.List;
 import java.util.TreeSet;
 
 /// Finds the route of a request.
-final class Router {
+final class RouteTable {
 
     /// @param call with the variables of the route's path
     record Found(Route route, Call call) {}
 
     private final List<Route> routes;
 
-    Router(List<Route> routes) {
+    RouteTable(List<Route> routes) {
         this.routes = List.copyOf(routes);
     }
 

@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// One update in a [StrongPipeline].
-final class Step {
+final class PipelineStep {
 
     /// Updates that are answered together.
     static final class Group {
@@ -40,7 +40,7 @@ final class Step {
     boolean isPrepared;
 
     /// @param call null if it is always local
-    Step(
+    PipelineStep(
             Group group,
             int index,
             @Nullable Forwardable call,
