@@ -25,8 +25,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /// Carries out the requests of operators, such as `status`, `forget n3` or `digest`, and puts the
 /// answers into words.
@@ -66,8 +68,14 @@ public final class Administration {
 
     /// Carries out a request. Does not block: the one answer may come later and on another thread.
     public void run(List<String> words, Consumer<Answer> answer) {
-        var word = words.isEmpty() ? "" : words.getFirst();
-        var more = words.isEmpty() ? words : words.subList(1, words.size());
+        try {
+            run(words.isEmpty() ? "" : words.getFirst(), words.stream().skip(1).toList(), answer);
+        } catch (Refusal refusal) {
+            answer.accept(new Answer.Refused(refusal.why()));
+        }
+    }
+
+    private void run(String word, List<String> more, Consumer<Answer> answer) {
         switch (word) {
             case "status" ->
                     report(
@@ -103,19 +111,15 @@ public final class Administration {
             case "leave" -> leave(more, answer);
             case "forget" -> forget(more, answer);
             case "strong" ->
-                    Thread.ofVirtual()
-                            .name("minidote-strong")
-                            .start(() -> answer.accept(new StrongAdministration(node).run(more)));
+                    later("strong", answer, () -> new StrongAdministration(node).run(more));
             case "expel" -> expel(more, answer);
             case "poison" -> answer.accept(poison(more));
             case "cut" -> answer.accept(cut(more));
             case "heal" -> heal(more, answer);
             case "found" -> answer.accept(found(more));
             default ->
-                    answer.accept(
-                            refused(
-                                    "there is no administration word '%s'; there are: %s",
-                                    word, WORDS));
+                    throw refusal(
+                            "there is no administration word '%s'; there are: %s", word, WORDS);
         }
     }
 
@@ -126,8 +130,7 @@ public final class Administration {
             Function<StatusReport, String> json,
             Consumer<Answer> answer) {
         if (!more.isEmpty() && !more.equals(List.of("--json"))) {
-            answer.accept(refused("%s takes nothing or --json, not '%s'", word, said(more)));
-            return;
+            throw refusal("%s takes nothing or --json, not '%s'", word, said(more));
         }
         node.ask(
                 response -> {
@@ -144,9 +147,7 @@ public final class Administration {
 
     private void digest(List<String> words, Consumer<Answer> answer) {
         if (words.size() > 1) {
-            answer.accept(
-                    refused("digest takes nothing or one stable clock, not '%s'", said(words)));
-            return;
+            throw refusal("digest takes nothing or one stable clock, not '%s'", said(words));
         }
         var view = node.view();
         var stable = view.stable();
@@ -154,16 +155,12 @@ public final class Administration {
             switch (ClockText.parse(words.getFirst())) {
                 case Decoded.Value<VectorClock>(var given) ->
                         stable = stable.join(view.membership().completed(given));
-                case Decoded.Malformed<VectorClock> nonsense -> {
-                    answer.accept(refused("digest: %s", nonsense));
-                    return;
-                }
+                case Decoded.Malformed<VectorClock> nonsense ->
+                        throw refusal("digest: %s", nonsense);
             }
         }
         var upTo = stable;
-        Thread.ofVirtual()
-                .name("minidote-digest")
-                .start(() -> answer.accept(new Answer.Told(print(view, upTo))));
+        later("digest", answer, () -> new Answer.Told(print(view, upTo)));
     }
 
     /// The clock, the stable clock, and of each bucket its name and digest. Replicas that print the
@@ -180,34 +177,25 @@ public final class Administration {
 
     private Answer save(List<String> words) {
         if (!words.isEmpty()) {
-            return refused("save takes nothing more, not '%s'", said(words));
+            throw refusal("save takes nothing more, not '%s'", said(words));
         }
         node.loop().tell(new Input.Capture());
         return new Answer.Told("a snapshot is being written");
     }
 
     private void rebuild(List<String> words, Consumer<Answer> answer) {
-        var timeout = timeout(words, LEAVING);
-        if (timeout.isEmpty()) {
-            answer.accept(
-                    refused(
-                            "rebuild takes nothing or --timeout and a duration, such as 30 s, not '%s'",
-                            said(words)));
-            return;
-        }
+        var timeout = leavingTimeout("rebuild", words);
         var before = node.storage().replica();
-        var deadline = Instant.now().plus(timeout.get());
+        var deadline = Instant.now().plus(timeout);
         node.ask(
                 response -> {
                     if (response instanceof Response.Left()) {
-                        Thread.ofVirtual()
-                                .name("minidote-rebuild")
-                                .start(() -> answer.accept(awaitSuccessor(before, deadline)));
+                        later("rebuild", answer, () -> awaitSuccessor(before, deadline));
                     } else {
                         answer.accept(failed("rebuild", response));
                     }
                 },
-                id -> new Input.Rebuild(id, node.started().deadline(timeout.get())));
+                id -> new Input.Rebuild(id, node.started().deadline(timeout)));
     }
 
     private Answer awaitSuccessor(ReplicaId before, Instant deadline) {
@@ -225,16 +213,9 @@ public final class Administration {
     }
 
     private void leave(List<String> words, Consumer<Answer> answer) {
-        var timeout = timeout(words, LEAVING);
-        if (timeout.isEmpty()) {
-            answer.accept(
-                    refused(
-                            "leave takes nothing or --timeout and a duration, such as 30 s, not '%s'",
-                            said(words)));
-            return;
-        }
+        var timeout = leavingTimeout("leave", words);
         node.leave(
-                Instant.now().plus(timeout.get()),
+                Instant.now().plus(timeout),
                 response -> {
                     if (response instanceof Response.Left()) {
                         answer.accept(
@@ -248,15 +229,18 @@ public final class Administration {
                 });
     }
 
+    private static Duration leavingTimeout(String verb, List<String> words) {
+        var why = "%s takes nothing or --timeout and a duration, such as 30 s, not '%s'";
+        return timeout(words, LEAVING).orElseThrow(() -> refusal(why, verb, said(words)));
+    }
+
     private void forget(List<String> words, Consumer<Answer> answer) {
         var members = words.stream().filter(word -> !word.startsWith("--")).toList();
         var how = words.stream().filter(word -> word.startsWith("--")).toList();
         if (members.size() != 1 || !List.of(FORCE, DISK_DESTROYED).containsAll(how)) {
-            answer.accept(
-                    refused(
-                            "forget takes the name or the id of one member, %s and %s, not '%s'",
-                            FORCE, DISK_DESTROYED, said(words)));
-            return;
+            throw refusal(
+                    "forget takes the name or the id of one member, %s and %s, not '%s'",
+                    FORCE, DISK_DESTROYED, said(words));
         }
         node.forget(
                 members.getFirst(),
@@ -272,11 +256,8 @@ public final class Administration {
     private void expel(List<String> words, Consumer<Answer> answer) {
         var names = words.stream().filter(word -> !word.equals(FORCE)).toList();
         if (names.size() != 1) {
-            answer.accept(
-                    refused(
-                            "expel takes the name of one member and %s, not '%s'",
-                            FORCE, said(words)));
-            return;
+            throw refusal(
+                    "expel takes the name of one member and %s, not '%s'", FORCE, said(words));
         }
         var caveat = Reports.caveat(node).map(text -> "\nwarning: " + text).orElse("");
         node.ask(
@@ -292,10 +273,10 @@ public final class Administration {
 
     private Answer poison(List<String> words) {
         if (!node.configuration().get(Setting.TEST_FAULTS)) {
-            return refused("poison is for tests: this node runs without test.faults = true");
+            throw refusal("poison is for tests: this node runs without test.faults = true");
         }
         if (words.size() != 1) {
-            return refused("poison takes one key, not '%s'", said(words));
+            throw refusal("poison takes one key, not '%s'", said(words));
         }
         node.loop().tell(new Input.Poison(Bytes.of(words.getFirst())));
         return new Answer.Told(
@@ -312,44 +293,32 @@ public final class Administration {
     }
 
     private Answer cut(List<String> words) {
-        return onLink(
-                "cut",
-                words,
-                (link, peer) -> {
-                    link.cut(peer);
-                    return new Answer.Told("cut off " + peer);
-                });
+        onLink("cut", words, CuttableLink::cut);
+        return new Answer.Told("cut off " + words.getFirst());
     }
 
     /// Answers when the links work and both sides have caught up, or at the timeout.
     private void heal(List<String> words, Consumer<Answer> answer) {
         var timeout = timeout(words.subList(Math.min(1, words.size()), words.size()), HEALING);
         if (timeout.isEmpty()) {
-            answer.accept(
-                    refused(
-                            "heal takes the name of one peer or all, and --timeout and a duration,"
-                                    + " such as 30 s, not '%s'",
-                            said(words)));
-            return;
+            throw refusal(
+                    "heal takes the name of one peer or all, and --timeout and a duration,"
+                            + " such as 30 s, not '%s'",
+                    said(words));
         }
         var healed = new TreeSet<String>();
-        var done =
-                onLink(
-                        "heal",
-                        words.subList(0, Math.min(1, words.size())),
-                        (link, peer) -> {
-                            healed.addAll(peer.equals("all") ? link.cuts() : List.of(peer));
-                            healed.forEach(link::heal);
-                            return new Answer.Told("healed " + peer);
-                        });
-        if (done instanceof Answer.Told(var text)) {
-            var healing = new Healing(node, healed, timeout.get());
-            Thread.ofVirtual()
-                    .name("minidote-heal")
-                    .start(() -> answer.accept(new Answer.Told(text + healing.await())));
-        } else {
-            answer.accept(done);
-        }
+        onLink(
+                "heal",
+                words.stream().limit(1).toList(),
+                (link, peer) -> {
+                    healed.addAll(peer.equals("all") ? link.cuts() : List.of(peer));
+                    healed.forEach(link::heal);
+                });
+        var healing = new Healing(node, healed, timeout.get());
+        later(
+                "heal",
+                answer,
+                () -> new Answer.Told("healed " + words.getFirst() + healing.await()));
     }
 
     /// The duration after `--timeout`; `usual` if there are no words, and empty if they are wrong.
@@ -366,30 +335,26 @@ public final class Administration {
         }
     }
 
-    private interface OnLink {
-        Answer with(CuttableLink link, String peer);
-    }
-
-    private Answer onLink(String verb, List<String> words, OnLink act) {
+    private void onLink(String verb, List<String> words, BiConsumer<CuttableLink, String> act) {
         if (!node.configuration().get(Setting.TEST_FAULTS)) {
-            return refused("%s is for tests: this node runs without test.faults = true", verb);
+            throw refusal("%s is for tests: this node runs without test.faults = true", verb);
         }
         if (words.size() != 1) {
-            return refused("%s takes the name of one peer, not '%s'", verb, said(words));
+            throw refusal("%s takes the name of one peer, not '%s'", verb, said(words));
         }
         if (node.started().cuttable().isEmpty()) {
-            return refused("%s %s: this node has no peers", verb, words.getFirst());
+            throw refusal("%s %s: this node has no peers", verb, words.getFirst());
         }
         try {
-            return act.with(node.started().cuttable().get(), words.getFirst());
+            act.accept(node.started().cuttable().get(), words.getFirst());
         } catch (IllegalArgumentException noPeer) {
-            return refused("%s %s", verb, String.valueOf(noPeer.getMessage()));
+            throw refusal("%s %s", verb, String.valueOf(noPeer.getMessage()));
         }
     }
 
     private Answer found(List<String> words) {
         if (!words.isEmpty()) {
-            return refused("found takes nothing more, not '%s'", said(words));
+            throw refusal("found takes nothing more, not '%s'", said(words));
         }
         node.found();
         return new Answer.Told("told to go on with what is here");
@@ -421,6 +386,15 @@ public final class Administration {
         }
         settings.put("maxmemory", Long.toString(node.configuration().memory().max()));
         return settings;
+    }
+
+    /// Answers from a thread of its own, which may block.
+    private static void later(String verb, Consumer<Answer> answer, Supplier<Answer> work) {
+        Thread.ofVirtual().name("minidote-" + verb).start(() -> answer.accept(work.get()));
+    }
+
+    private static Refusal refusal(String why, Object... values) {
+        return new Refusal(why.formatted(values));
     }
 
     private static String said(List<String> words) {

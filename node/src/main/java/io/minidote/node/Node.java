@@ -303,8 +303,9 @@ public final class Node implements ReplicaAccess, AutoCloseable {
 
     @Override
     public void evaluateWith(Function<Bytes, Intent> intents) {
-        listeners.evaluateWith(
-                new Input.Evaluate(command -> guarded(GuardedIntent.decode(intents, command))));
+        var evaluate =
+                new Input.Evaluate(command -> guarded(GuardedIntent.decode(intents, command)));
+        listeners.register(loop -> loop.evaluateWith(evaluate));
     }
 
     private Intent guarded(Intent intent) {
@@ -313,7 +314,7 @@ public final class Node implements ReplicaAccess, AutoCloseable {
 
     @Override
     public void listen(Consumer<Announcement> listener) {
-        listeners.listen(listener);
+        listeners.register(loop -> loop.gateway().listen(listener));
     }
 
     @Override

@@ -34,13 +34,6 @@ final class StrongAdministration {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final Duration PAUSE = Duration.ofMillis(50);
 
-    /// Ends a request with a message for the operator.
-    private static final class Refusal extends Exception {
-        Refusal(String why) {
-            super(why);
-        }
-    }
-
     private final Node node;
 
     StrongAdministration(Node node) {
@@ -60,11 +53,11 @@ final class StrongAdministration {
                         default -> throw usage(words);
                     });
         } catch (Refusal refusal) {
-            return new Answer.Refused(String.valueOf(refusal.getMessage()));
+            return new Answer.Refused(refusal.why());
         }
     }
 
-    private String add(String text, Map<String, String> options) throws Refusal {
+    private String add(String text, Map<String, String> options) {
         var rule = rule(text, options);
         var doubt = PatternText.doubt(rule.pattern().text());
         if (doubt.isPresent() && !options.containsKey(LITERAL) && rule.problem().isEmpty()) {
@@ -115,7 +108,7 @@ final class StrongAdministration {
         return node.view().objects().size(bucket) > 0 || node.view().strong().coversAny(bucket);
     }
 
-    private String remove(String text, Map<String, String> options) throws Refusal {
+    private String remove(String text, Map<String, String> options) {
         var status = status();
         var rule = listed(text, options, status);
         if (options.containsKey(FORCE)) {
@@ -130,8 +123,7 @@ final class StrongAdministration {
     }
 
     /// The existing rule that a text means. Every form that `list` and `status` print is accepted.
-    private StrongRule listed(String text, Map<String, String> options, Status status)
-            throws Refusal {
+    private StrongRule listed(String text, Map<String, String> options, Status status) {
         var printed =
                 options.containsKey(DATABASE)
                         ? Optional.of(
@@ -147,7 +139,7 @@ final class StrongAdministration {
         return rule;
     }
 
-    private void removeByGroup(StrongRule rule) throws Refusal {
+    private void removeByGroup(StrongRule rule) {
         switch (ask(id -> new Input.RemoveRule(id, rule))) {
             case Response.Updated _ -> {}
             case Response.NoQuorum(var why) ->
@@ -171,12 +163,12 @@ final class StrongAdministration {
         return Reports.strong(node, status).group();
     }
 
-    private String list(boolean json) throws Refusal {
+    private String list(boolean json) {
         var report = Reports.strong(node, status());
         return json ? ReportJson.write(report.values()) : report.list();
     }
 
-    private String restart(boolean force) throws Refusal {
+    private String restart(boolean force) {
         var before = status();
         if (before.strong().rules().isEmpty()) {
             throw new Refusal("no key is strong, so there is no group to restart");
@@ -205,7 +197,7 @@ final class StrongAdministration {
         return status.strong().rules().stream().filter(it -> it.rule().equals(rule)).findFirst();
     }
 
-    private StrongRule rule(String text, Map<String, String> options) throws Refusal {
+    private StrongRule rule(String text, Map<String, String> options) {
         try {
             return PatternText.read(
                     text,
@@ -217,7 +209,7 @@ final class StrongAdministration {
         }
     }
 
-    private static String pattern(List<String> words) throws Refusal {
+    private static String pattern(List<String> words) {
         if (words.size() < 2) {
             throw usage(words);
         }
@@ -225,8 +217,7 @@ final class StrongAdministration {
     }
 
     /// The options behind the verb and the pattern. A flag has the empty text as its value.
-    private static Map<String, String> options(List<String> words, String... allowed)
-            throws Refusal {
+    private static Map<String, String> options(List<String> words, String... allowed) {
         var options = new HashMap<String, String>();
         var rest = words.listIterator(2);
         while (rest.hasNext()) {
@@ -241,14 +232,14 @@ final class StrongAdministration {
         return options;
     }
 
-    private static boolean hasFlag(List<String> words, String flag) throws Refusal {
+    private static boolean hasFlag(List<String> words, String flag) {
         if (words.size() > 1 && !words.subList(1, words.size()).equals(List.of(flag))) {
             throw usage(words);
         }
         return words.size() > 1;
     }
 
-    private static Duration duration(String text) throws Refusal {
+    private static Duration duration(String text) {
         try {
             return DurationText.parse(text);
         } catch (IllegalArgumentException _) {
@@ -266,7 +257,7 @@ final class StrongAdministration {
     }
 
     /// The first status that meets the condition, or the one at the deadline.
-    private Status await(Duration deadline, Predicate<Status> condition) throws Refusal {
+    private Status await(Duration deadline, Predicate<Status> condition) {
         var status = status();
         while (!condition.test(status) && node.age().compareTo(deadline) < 0) {
             LockSupport.parkNanos(PAUSE.toNanos());
@@ -275,15 +266,15 @@ final class StrongAdministration {
         return status;
     }
 
-    private Status status() throws Refusal {
+    private Status status() {
         return expect(Response.Inspected.class, Input.Inspect::new).status();
     }
 
-    private void change(Function<CallId, Input.Request> request) throws Refusal {
+    private void change(Function<CallId, Input.Request> request) {
         expect(Response.Updated.class, request);
     }
 
-    private <T> T expect(Class<T> kind, Function<CallId, Input.Request> request) throws Refusal {
+    private <T> T expect(Class<T> kind, Function<CallId, Input.Request> request) {
         var response = ask(request);
         if (!kind.isInstance(response)) {
             throw new Refusal(Administration.failed("change of strong keys", response).why());

@@ -75,7 +75,6 @@ public final class Measurement {
     }
 
     private final class Node {
-        final String name;
         final ReplicaId self;
         final Replica replica;
 
@@ -98,7 +97,6 @@ public final class Measurement {
         final TreeMap<Long, Integer> unsent = new TreeMap<>();
 
         Node(String name, List<String> others) {
-            this.name = name;
             self = new ReplicaId(name, chance.seed());
             replica = new Replica(self, Settings.of(others, chance.seed() | 1), SavedState.NOTHING);
             tick();
@@ -359,29 +357,7 @@ public final class Measurement {
         return switch (message) {
             case PeerMessage.Updates _, PeerMessage.Brief _ -> updates;
             case PeerMessage.Delivered _, PeerMessage.Contacts _ -> reports;
-            case PeerMessage.Hello _,
-                    PeerMessage.AskToJoin _,
-                    PeerMessage.Pull _,
-                    PeerMessage.Probe _,
-                    PeerMessage.Echo _,
-                    PeerMessage.Pruned _,
-                    PeerMessage.AskForState _,
-                    PeerMessage.State _,
-                    PeerMessage.YouAreForgotten _,
-                    PeerMessage.AskForRights _,
-                    PeerMessage.Accepts _,
-                    PeerMessage.Subscribers _,
-                    PeerMessage.Consensus _,
-                    PeerMessage.Strong _,
-                    PeerMessage.AskForSubscribers _,
-                    PeerMessage.Chains _,
-                    PeerMessage.Accused _,
-                    PeerMessage.TimeOfDay _,
-                    PeerMessage.RunsKnown _,
-                    PeerMessage.Compare _,
-                    PeerMessage.Capacity _,
-                    PeerMessage.Refused _ ->
-                    others;
+            default -> others;
         };
     }
 
