@@ -91,7 +91,7 @@ class LayersTest {
     }
 
     /// `engine/Replica`
-    private static String name(Path source) {
+    static String name(Path source) {
         var file = source.getFileName().toString();
         return packageOf(source, SOURCES).replace('.', '/')
                 + "/"
@@ -126,12 +126,12 @@ class LayersTest {
         return folder.substring(folder.indexOf(root) + root.length() + 1).replace('/', '.');
     }
 
-    private static List<Path> sources() throws IOException {
+    static List<Path> sources() throws IOException {
         return files(SOURCES, ".java");
     }
 
     /// Those that have a source: an earlier build may have left others.
-    private static List<Path> classes() throws IOException {
+    static List<Path> classes() throws IOException {
         return files(CLASSES, ".class").stream()
                 .filter(file -> {
                     var outer = file.toString().replaceAll("(\\$.*)?\\.class$", ".java");
