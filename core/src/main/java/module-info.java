@@ -1,32 +1,105 @@
 /// The database as a function of what happens to it: no files, sockets, threads, clocks or chance.
+/// Programs see the packages that docs/java.md lists. The others are for Minidote's own modules.
 @org.jspecify.annotations.NullMarked
+@SuppressWarnings("module") // those modules are built later
 module io.minidote.core {
     requires static org.jspecify;
 
     exports io.minidote.base;
-    exports io.minidote.broadcast;
     exports io.minidote.clock;
     exports io.minidote.codec;
-    exports io.minidote.comparison;
     exports io.minidote.crdt;
-    exports io.minidote.crdt.dots;
-    exports io.minidote.crdt.entries;
-    exports io.minidote.crdt.json;
-    exports io.minidote.crdt.json.path;
-    exports io.minidote.crdt.pieces;
-    exports io.minidote.crdt.registers;
-    exports io.minidote.crdt.sequence;
-    exports io.minidote.crdt.stream;
-    exports io.minidote.engine;
-    exports io.minidote.eviction;
-    exports io.minidote.execution;
-    exports io.minidote.json;
     exports io.minidote.limit;
-    exports io.minidote.membership;
     exports io.minidote.replica;
-    exports io.minidote.shard;
-    exports io.minidote.state;
-    exports io.minidote.store;
-    exports io.minidote.strong;
-    exports io.minidote.transaction;
+    exports io.minidote.broadcast to
+            io.minidote.benchmark,
+            io.minidote.cli,
+            io.minidote.doors,
+            io.minidote.http,
+            io.minidote.node,
+            io.minidote.sim,
+            io.minidote.storage;
+    exports io.minidote.comparison to
+            io.minidote.http,
+            io.minidote.node,
+            io.minidote.sim;
+    exports io.minidote.crdt.dots to
+            io.minidote.benchmark,
+            io.minidote.doors,
+            io.minidote.http,
+            io.minidote.sim;
+    exports io.minidote.crdt.entries to
+            io.minidote.doors;
+    exports io.minidote.crdt.json to
+            io.minidote.doors,
+            io.minidote.http,
+            io.minidote.node,
+            io.minidote.sim,
+            io.minidote.torture;
+    exports io.minidote.crdt.json.path to
+            io.minidote.doors,
+            io.minidote.http,
+            io.minidote.node;
+    exports io.minidote.crdt.pieces to
+            io.minidote.doors,
+            io.minidote.migration;
+    exports io.minidote.crdt.registers to
+            io.minidote.doors;
+    exports io.minidote.crdt.stream to
+            io.minidote.doors,
+            io.minidote.sim;
+    exports io.minidote.engine to
+            io.minidote.node,
+            io.minidote.sim;
+    exports io.minidote.eviction to
+            io.minidote.doors,
+            io.minidote.http,
+            io.minidote.node,
+            io.minidote.sim;
+    exports io.minidote.execution to
+            io.minidote.doors,
+            io.minidote.node,
+            io.minidote.storage;
+    exports io.minidote.json to
+            io.minidote.doors,
+            io.minidote.http,
+            io.minidote.node,
+            io.minidote.sim,
+            io.minidote.torture;
+    exports io.minidote.membership to
+            io.minidote.doors,
+            io.minidote.http,
+            io.minidote.node,
+            io.minidote.sim;
+    exports io.minidote.shard to
+            io.minidote.benchmark,
+            io.minidote.cli,
+            io.minidote.client,
+            io.minidote.doors,
+            io.minidote.http,
+            io.minidote.migration,
+            io.minidote.node;
+    exports io.minidote.state to
+            io.minidote.cli,
+            io.minidote.doors,
+            io.minidote.http,
+            io.minidote.migration,
+            io.minidote.node,
+            io.minidote.sim,
+            io.minidote.storage;
+    exports io.minidote.store to
+            io.minidote.doors,
+            io.minidote.node,
+            io.minidote.sim;
+    exports io.minidote.strong to
+            io.minidote.migration,
+            io.minidote.node,
+            io.minidote.sim,
+            io.minidote.storage;
+    exports io.minidote.transaction to
+            io.minidote.benchmark,
+            io.minidote.cli,
+            io.minidote.doors,
+            io.minidote.node,
+            io.minidote.sim;
 }

@@ -27,7 +27,7 @@ class StructureTest {
     private static final int MOST_ROWS = 27;
 
     /// The names of the data types, their operations and their states are released in this package.
-    private static final int MOST_FILES_OF_CRDT = 76;
+    private static final int MOST_FILES_OF_CRDT = 78;
 
     private static final List<String> SERVER =
             List.of("core", "lua", "storage", "node", "doors", "http");
@@ -90,10 +90,11 @@ class StructureTest {
     private static Map<String, Set<String>> uses(Pattern wanted) throws IOException {
         var uses = new TreeMap<String, Set<String>>();
         for (var compiled : LayersTest.classes()) {
-            var user = names(compiled.toString().replace('\\', '/')).getLast();
-            if (wanted.matcher(user).matches()) {
-                uses.computeIfAbsent(user, _ -> new TreeSet<>())
-                        .addAll(names(Files.readString(compiled, StandardCharsets.ISO_8859_1)));
+            for (var user : names(compiled.toString().replace('\\', '/'))) {
+                if (wanted.matcher(user).matches()) {
+                    uses.computeIfAbsent(user, _ -> new TreeSet<>())
+                            .addAll(names(Files.readString(compiled, StandardCharsets.ISO_8859_1)));
+                }
             }
         }
         return uses;

@@ -5,7 +5,7 @@ import io.minidote.client.CommandFailed;
 import io.minidote.client.RespConnection;
 import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Pieces;
-import io.minidote.doors.redis.ingest.Digest;
+import io.minidote.doors.redis.ingest.ValueDigest;
 import io.minidote.doors.redis.rdb.BadInput;
 import io.minidote.doors.redis.rdb.Item;
 import io.minidote.shard.Slots;
@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 /// again.
 ///
 /// It takes turns with the [CommandStream]: a [KeyReading] tells the offset of its values, and the
-/// shards are asked for their [Digest]s when they have the commands up to exactly that offset. It
-/// compares all keys or a sample when the switch asks, and those of [Doubts] at once.
+/// shards are asked for their [ValueDigest]s when they have the commands up to exactly that offset.
+/// It compares all keys or a sample when the switch asks, and those of [Doubts] at once.
 final class Comparison implements AutoCloseable {
 
     /// Content that expires this soon after its reading counts as gone.
@@ -47,7 +47,7 @@ final class Comparison implements AutoCloseable {
 
     private record Value(long digest, long expires) {
         boolean isGone(long cutoff) {
-            return digest == Digest.ABSENT || (expires != Item.NEVER && expires <= cutoff);
+            return digest == ValueDigest.ABSENT || (expires != Item.NEVER && expires <= cutoff);
         }
     }
 
@@ -249,7 +249,7 @@ final class Comparison implements AutoCloseable {
                 break;
             }
             cutoff = cutoff == 0 ? moment.millis() + EXPIRING_MILLIS : cutoff;
-            var digest = new Digest(cutoff);
+            var digest = new ValueDigest(cutoff);
             for (var name : moment.keys()) {
                 if (isCopying) {
                     copy(dumps, name, moment.millis(), position);
@@ -278,8 +278,8 @@ final class Comparison implements AutoCloseable {
     }
 
     /// Empty for a key that Minidote can't hold. The import has reported it.
-    private static Optional<Value> digest(DumpReader dumps, KeyName name, long now, Digest digest)
-            throws IOException {
+    private static Optional<Value> digest(
+            DumpReader dumps, KeyName name, long now, ValueDigest digest) throws IOException {
         var last = new Item.Data[1];
         dumps.read(
                 name,

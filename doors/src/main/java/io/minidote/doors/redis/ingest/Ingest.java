@@ -229,7 +229,7 @@ public final class Ingest {
         }
         writing.conditions().holdExpiry(0); // the clock of the source decides
         var bucket = request.word(3);
-        var digest = new Digest(cutoff.getAsLong());
+        var digest = new ValueDigest(cutoff.getAsLong());
         var numbers = new ArrayList<Answer>();
         for (var key : request.from(4)) {
             RedisTypes.shown(writing.types(bucket, key))

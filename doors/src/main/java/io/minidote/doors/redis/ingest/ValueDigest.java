@@ -32,7 +32,7 @@ import java.util.stream.Stream;
 ///
 /// It leaves out the data that Redis's own replicas need not have: the counters of streams, their
 /// idle consumers, and the times and numbers of deliveries.
-public final class Digest {
+public final class ValueDigest {
 
     /// The checksum of a key that does not exist.
     public static final long ABSENT = 0;
@@ -47,7 +47,7 @@ public final class Digest {
     private long index;
 
     /// @param cutoff fields that expire by this time in milliseconds are left out
-    public Digest(long cutoff) {
+    public ValueDigest(long cutoff) {
         this.cutoff = cutoff;
         try {
             hash = MessageDigest.getInstance("SHA-256");

@@ -1,0 +1,98 @@
+package io.minidote.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.minidote.local.FreePorts;
+import java.io.File;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.lang.module.ModuleFinder;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.spi.ToolProvider;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/// The programs of the releases compile and run as modules, with only the exported packages.
+@Timeout(300)
+class ModulePathTest {
+
+    private static final Path LIBRARIES =
+            Path.of(System.getProperty("minidote.installation"), "lib");
+
+    /// The jars without those of the doors and the command.
+    private static final String EMBEDDED =
+            "(minidote-(core|storage|node)-|(?!minidote|netty|prometheus|logback)).*\\.jar";
+
+    @TempDir private Path folder;
+
+    private final StringWriter output = new StringWriter();
+
+    @ParameterizedTest
+    @EnumSource
+    void releasedProgramRuns(Released release) throws Exception {
+        assertThat(compile(Files.readString(release.sample("Shop.java"))))
+                .as("%s", output)
+                .isZero();
+        var path = Stream.concat(Stream.of(folder.resolve("classes")), libraries().stream());
+        var boot = ModuleLayer.boot();
+        var modules =
+                boot.configuration()
+                        .resolve(
+                                ModuleFinder.of(path.toArray(Path[]::new)),
+                                ModuleFinder.of(),
+                                Set.of("shop"));
+        var printed = new StringWriter();
+        boot.defineModulesWithOneLoader(modules, ClassLoader.getPlatformClassLoader())
+                .findLoader("shop")
+                .loadClass("shop.Shop")
+                .getMethod("run", PrintWriter.class, Path.class, int.class)
+                .invoke(null, new PrintWriter(printed), folder, FreePorts.find(1).getFirst());
+        assertThat(printed.toString().lines()).isEqualTo(release.lines("Shop.expected"));
+    }
+
+    @Test
+    void internalPackagesAreHidden() throws IOException {
+        assertThat(compile("public class Shop { io.minidote.engine.Replica replica; }"))
+                .isNotZero();
+        assertThat(output.toString()).contains("package io.minidote.engine is not visible");
+    }
+
+    private static List<Path> libraries() throws IOException {
+        try (var files = Files.list(LIBRARIES)) {
+            return files.filter(file -> file.getFileName().toString().matches(EMBEDDED)).toList();
+        }
+    }
+
+    /// @return the exit code of the compiler
+    private int compile(String source) throws IOException {
+        var module =
+                Files.writeString(
+                        folder.resolve("module-info.java"),
+                        "module shop { requires io.minidote.node; exports shop; }");
+        var shop = Files.writeString(folder.resolve("Shop.java"), "package shop;\n" + source);
+        var out = new PrintWriter(output);
+        return ToolProvider.findFirst("javac")
+                .orElseThrow()
+                .run(
+                        out,
+                        out,
+                        "-proc:none",
+                        "-p",
+                        libraries().stream()
+                                .map(Path::toString)
+                                .collect(Collectors.joining(File.pathSeparator)),
+                        "-d",
+                        folder.resolve("classes").toString(),
+                        module.toString(),
+                        shop.toString());
+    }
+}
