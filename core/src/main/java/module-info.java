@@ -71,6 +71,8 @@ module io.minidote.core {
             io.minidote.http,
             io.minidote.node,
             io.minidote.sim;
+    exports io.minidote.move to
+            io.minidote.doors;
     exports io.minidote.shard to
             io.minidote.benchmark,
             io.minidote.cli,

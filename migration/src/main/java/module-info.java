@@ -11,6 +11,7 @@ module io.minidote.migration {
     exports io.minidote.migration.backup;
     exports io.minidote.migration.exporting;
     exports io.minidote.migration.importing;
+    exports io.minidote.migration.move;
 
     opens io.minidote.migration.backup to
             info.picocli;

@@ -41,6 +41,8 @@ final class ShardsInTest implements AutoCloseable {
     private final PortBlock block = PortBlock.claim();
     private final Map<String, Server> running = new TreeMap<>();
 
+    private boolean hasShards = true;
+
     /// Starts no node yet.
     ///
     /// @param shared settings of all nodes
@@ -66,6 +68,11 @@ final class ShardsInTest implements AutoCloseable {
             all.close();
             throw failed;
         }
+    }
+
+    /// Makes the only shard a cluster without shards, before its nodes start.
+    void dropShards() {
+        hasShards = false;
     }
 
     static String name(int shard, int site) {
@@ -105,6 +112,7 @@ final class ShardsInTest implements AutoCloseable {
                         .collect(Collectors.joining(",")));
         all.put("shard.name", "s" + (shard + 1));
         all.put("shard.map", map(each -> port(each, site)));
+        all.keySet().removeIf(key -> !hasShards && key.startsWith("shard."));
         all.putAll(shared);
         return all;
     }
@@ -136,12 +144,14 @@ final class ShardsInTest implements AutoCloseable {
     /// Waits until all started nodes serve, and reach all other shards.
     void awaitServing() {
         for (var server : running.values()) {
-            var own = server.node().shard().orElseThrow();
+            var own = server.node().shard();
             eventually(() -> {
                 assertThat(server.node().serving()).isEqualTo(new ReplicaAccess.Serving.Yes());
-                own.map()
-                        .others()
-                        .forEach(other -> assertThat(own.report(other).failure()).isEmpty());
+                own.ifPresent(it ->
+                        it.map()
+                                .others()
+                                .forEach(
+                                        other -> assertThat(it.report(other).failure()).isEmpty()));
             });
         }
     }

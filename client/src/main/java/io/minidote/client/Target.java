@@ -193,7 +193,7 @@ public final class Target {
     }
 
     /// Another shard of the node that was reached, with the same user, password and TLS.
-    Target atShard(String host, int port) {
+    public Target atShard(String host, int port) {
         var own = Objects.requireNonNull(reached);
         var other = at("");
         other.shard = new Address(host, port, own.user(), own.tls(), own.configured());

@@ -4,6 +4,7 @@ import io.minidote.base.Decoded;
 import io.minidote.clock.VectorClock;
 import io.minidote.shard.ShardMap;
 import io.minidote.shard.Slots;
+import io.minidote.state.Move;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +50,25 @@ public final class SessionToken {
             if (name.equals(shards.own().name())) {
                 own = own.join(clock);
             }
+        }
+        return new Decoded.Value<>(own);
+    }
+
+    /// The same at a database that others may have moved to. It accepts their tokens, too.
+    public static Decoded<VectorClock> parse(@Nullable ShardMap shards, Move move, String token) {
+        var own = VectorClock.EMPTY;
+        for (var part : move.hasFormer() ? parts(token) : List.of(token)) {
+            var name = part.substring(0, Math.max(0, part.indexOf(':')));
+            var isGone =
+                    move.hadShard(name)
+                            && (shards == null
+                                    || shards.all().stream()
+                                            .noneMatch(shard -> shard.name().equals(name)));
+            var decoded = parse(shards, isGone ? part.substring(name.length() + 1) : part);
+            if (!(decoded instanceof Decoded.Value<VectorClock>(var clock))) {
+                return decoded;
+            }
+            own = own.join(move.own(clock));
         }
         return new Decoded.Value<>(own);
     }

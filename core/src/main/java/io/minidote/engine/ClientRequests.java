@@ -31,6 +31,7 @@ final class ClientRequests {
     private final ReplicaContext context;
     private final StrongHandler strong;
     private final Writer writer;
+    private final MoveHandler move;
     private final ClockWaiters waitingForDelivered = new ClockWaiters();
     private final ClockWaiters waitingForPublished = new ClockWaiters();
     private final Map<Long, OpenTransaction> open = new TreeMap<>();
@@ -52,11 +53,15 @@ final class ClientRequests {
         this.strong = strong;
         this.context = context;
         this.writer = writer;
+        move = new MoveHandler(context, writer, strong);
         nextTransaction = context.settings.freshCluster();
     }
 
     int waiting() {
-        return waitingForDelivered.size() + waitingForPublished.size() + undecided.size();
+        return waitingForDelivered.size()
+                + waitingForPublished.size()
+                + undecided.size()
+                + move.held();
     }
 
     /// True if no request is to be answered within `soon` because its time is over.
@@ -163,6 +168,7 @@ final class ClientRequests {
     /// update, otherwise by the published view, which shows nothing unpersisted.
     private void proceed(Input.SessionRequest request) {
         switch (request) {
+            case Input.Update _, Input.Updates _, Input.Strong _ when move.stops(request) -> {}
             case Input.Update update -> writer.update(update);
             case Input.Updates updates -> writer.update(updates);
             case Input.Strong calls -> writer.inOrder(() -> strong.run(calls));
@@ -208,6 +214,9 @@ final class ClientRequests {
     }
 
     void commit(Input.Commit commit) {
+        if (move.stops(commit)) {
+            return;
+        }
         var transaction = open.remove(commit.transaction());
         if (!context.serves()) {
             context.reply(commit.id(), new Response.Loading(context.progress()));
@@ -262,7 +271,19 @@ final class ClientRequests {
         writer.serveBlocked();
     }
 
+    /// Acts on the phase of a move, at the end of a step.
+    void stepMove() {
+        move.step(held -> {
+            if (held instanceof Input.Commit commit) {
+                commit(commit);
+            } else {
+                update((Input.SessionRequest) held);
+            }
+        });
+    }
+
     void giveUp(CallId id) {
+        move.giveUp(id);
         strong.giveUp(id);
         context.blockedUpdates.remove(id).ifPresent(writer::giveUp);
         waitingForDelivered.remove(id).ifPresent(request -> late(request, context.delivered()));

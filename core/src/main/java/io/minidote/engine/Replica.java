@@ -219,6 +219,7 @@ public final class Replica {
         strongHandler.deliver();
         clientRequests.afterDelivery();
         clientRequests.serve();
+        clientRequests.stepMove();
         writer.endShared();
         rightsHandler.askForNews();
         faultHandler.expulsions.step();

@@ -372,6 +372,11 @@ final class StrongHandler implements Writer.StrongPath {
         return participant != null && participant.hasCalls();
     }
 
+    /// Whether a request of a client has no answer yet.
+    boolean hasRequests() {
+        return !open.isEmpty() || !returned.isEmpty();
+    }
+
     boolean isIdle() {
         return participant == null || participant.isIdle();
     }

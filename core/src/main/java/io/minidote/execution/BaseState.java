@@ -27,6 +27,12 @@ interface BaseState {
 
     StrongKeys strong();
 
+    /// Whether a move fills this database. Its importer is the only writer then, and needs no
+    /// group.
+    default boolean isFilling() {
+        return false;
+    }
+
     /// The members that an operation may name.
     default SortedSet<ReplicaId> remaining() {
         return membership().remaining();

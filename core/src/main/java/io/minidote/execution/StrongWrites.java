@@ -38,7 +38,7 @@ public final class StrongWrites {
 
     StrongWrites(TransactionBuilder request) {
         this.request = request;
-        strong = request.base.strong();
+        strong = request.base.isFilling() ? StrongKeys.NONE : request.base.strong();
         rules = request.rules;
     }
 

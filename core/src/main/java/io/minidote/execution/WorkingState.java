@@ -25,6 +25,7 @@ import io.minidote.state.DedupWindow;
 import io.minidote.state.Location;
 import io.minidote.state.LostWrites;
 import io.minidote.state.MemoryLimit;
+import io.minidote.state.Move;
 import io.minidote.state.Objects;
 import io.minidote.state.ObjectsBuilder;
 import io.minidote.state.RememberedReplies;
@@ -71,7 +72,7 @@ public final class WorkingState implements BaseState {
     /// Computed when it is needed; emptied when members or their announcements change.
     private Optional<Announced> announced = Optional.empty();
 
-    private record Announced(Upgrade upgrade, int level, StrongKeys strong) {}
+    private record Announced(Upgrade upgrade, int level, StrongKeys strong, Move move) {}
 
     public WorkingState(View view, DedupWindow window, Release release) {
         this(view, window, release, Optional.empty());
@@ -190,6 +191,15 @@ public final class WorkingState implements BaseState {
         return announced().strong();
     }
 
+    public Move move() {
+        return announced().move();
+    }
+
+    @Override
+    public boolean isFilling() {
+        return move().isFilling();
+    }
+
     private Announced announced() {
         if (announced.isEmpty()) {
             var upgrade = Upgrade.of(membership, objects::get);
@@ -198,7 +208,8 @@ public final class WorkingState implements BaseState {
                             new Announced(
                                     upgrade,
                                     release.writes(upgrade),
-                                    StrongKeys.of(get(StrongKeys.KEY))));
+                                    StrongKeys.of(get(StrongKeys.KEY)),
+                                    Move.of(get(Move.KEY))));
         }
         return announced.get();
     }
@@ -616,6 +627,7 @@ public final class WorkingState implements BaseState {
                 answers,
                 level(),
                 expiryIndex.next(time),
-                strong());
+                strong(),
+                move());
     }
 }

@@ -96,7 +96,7 @@ public record Limit(Location name, long most, long millis) {
         }
 
         /// Null if the key is not that of a window.
-        static @Nullable Window of(Bytes key) {
+        public static @Nullable Window of(Bytes key) {
             return Decoded.of(
                                     key,
                                     in ->

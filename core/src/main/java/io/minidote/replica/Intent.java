@@ -87,6 +87,11 @@ public interface Intent {
             return false;
         }
 
+        /// Whether it also runs while a move keeps clients from writing.
+        default boolean isOfMove() {
+            return false;
+        }
+
         /// Whether it is done in microseconds, so that a thread with other work may do it.
         default boolean isBrief() {
             return false;

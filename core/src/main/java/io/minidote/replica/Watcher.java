@@ -8,6 +8,6 @@ public interface Watcher {
 
     /// The watch has ended. A new one can resume from the clock of the last event.
     ///
-    /// @param why [Response.Loading] or [Response.Stopped]
+    /// @param why [Response.Loading] or [Response.Stopped]; [Response.Refused] after a move
     void ended(Response why);
 }

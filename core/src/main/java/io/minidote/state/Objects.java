@@ -204,6 +204,11 @@ public final class Objects implements Weighed {
         return new Seen(keys(bucket), count(bucket).keys(), time);
     }
 
+    /// Like [Bucket#walk], but also passes the keys that clients don't see.
+    public long walk(Bytes bucket, long place, int count, BiConsumer<Bytes, Slot> action) {
+        return keys(bucket).walk(place, count, _ -> true, action);
+    }
+
     private record Seen(KeyMap<Slot> keys, int count, HybridTime time) implements Bucket {
 
         @Override

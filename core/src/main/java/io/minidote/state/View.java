@@ -22,6 +22,7 @@ import java.util.function.Consumer;
 /// @param level the highest format level that every member accepts
 /// @param nextExpiry no further content expires before this time, in milliseconds since 1970
 /// @param strong the rules of strong keys
+/// @param move the part of this cluster in a move to another database
 public record View(
         VectorClock clock,
         VectorClock stable,
@@ -31,7 +32,8 @@ public record View(
         RememberedReplies answers,
         int level,
         long nextExpiry,
-        StrongKeys strong) {
+        StrongKeys strong,
+        Move move) {
 
     /// The [#nextExpiry] of a view in which no further content expires.
     public static final long NEVER = Long.MAX_VALUE;
@@ -45,7 +47,7 @@ public record View(
                     Membership.NONE,
                     RememberedReplies.NONE);
 
-    /// A view that derives the strong keys from its objects.
+    /// A view that derives the strong keys and the move from its objects.
     public View(
             VectorClock clock,
             VectorClock stable,
@@ -64,7 +66,8 @@ public record View(
                 answers,
                 level,
                 nextExpiry,
-                StrongKeys.of(objects.get(StrongKeys.KEY)));
+                StrongKeys.of(objects.get(StrongKeys.KEY)),
+                Move.of(objects.get(Move.KEY)));
     }
 
     /// A view that is only read at its own time.
@@ -122,7 +125,8 @@ public record View(
                 answers,
                 level,
                 nextExpiry,
-                strong);
+                strong,
+                move);
     }
 
     /// Whether content may have expired since this view was made.
@@ -139,7 +143,16 @@ public record View(
         }
         var later = time.max(HybridTime.at(now.instant()));
         return new View(
-                clock, stable, later, objects, membership, answers, level, nextExpiry, strong);
+                clock,
+                stable,
+                later,
+                objects,
+                membership,
+                answers,
+                level,
+                nextExpiry,
+                strong,
+                move);
     }
 
     public <S extends Crdt<S, O, E>, O, E> S read(Key<S, O, E> key) {

@@ -93,6 +93,13 @@ public final class BlockedUpdates {
         return found;
     }
 
+    /// Removes and returns all updates.
+    public List<Update> removeAll() {
+        var all = List.copyOf(byTime);
+        all.forEach(this::remove);
+        return all;
+    }
+
     private void remove(Update update) {
         updates.remove(update.id());
         byTime.remove(update);

@@ -7,6 +7,7 @@ import io.minidote.codec.SessionToken;
 import io.minidote.doors.users.LoggedInUser;
 import io.minidote.replica.RequestId;
 import io.minidote.shard.ShardMap;
+import io.minidote.state.Move;
 import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.http.HttpHeaders;
 import java.nio.charset.StandardCharsets;
@@ -144,12 +145,12 @@ record Call(
 
     /// @param what the name of the clock in an error
     static VectorClock clock(String text, String what) {
-        return clock(null, text, what);
+        return clock(null, Move.NONE, text, what);
     }
 
     /// The same for a text that may be a session token.
-    static VectorClock clock(@Nullable ShardMap shards, String text, String what) {
-        return switch (SessionToken.parse(shards, text)) {
+    static VectorClock clock(@Nullable ShardMap shards, Move move, String text, String what) {
+        return switch (SessionToken.parse(shards, move, text)) {
             case Decoded.Value<VectorClock>(var clock) -> clock;
             case Decoded.Malformed<VectorClock> malformed ->
                     throw new Problem(ProblemType.MALFORMED, "%s is no clock: %s", what, malformed);

@@ -56,6 +56,7 @@ final class ChangeRoutes {
                             .map(clock ->
                                     Call.clock(
                                             replica.gate().shards(),
+                                            replica.gate().move(),
                                             clock,
                                             "the clock to resume from"));
             Gate.demandOpen(call.variable(BUCKET));

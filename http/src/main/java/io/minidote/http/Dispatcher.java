@@ -1,5 +1,6 @@
 package io.minidote.http;
 
+import io.minidote.codec.ClockText;
 import io.minidote.http.Route.Right;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import java.util.List;
@@ -85,9 +86,15 @@ final class Dispatcher {
         }
         var handler = found.route().handler();
         var shards = gate.shards();
+        var move = gate.move();
+        var token = call.headers().get(Call.CLOCK);
+        if (shards == null && token != null && move.hasFormer()) {
+            var own = Call.clock(null, move, token, "the header " + Call.CLOCK);
+            call.headers().set(Call.CLOCK, ClockText.print(own));
+        }
         return shards == null
                 ? handler.answer(call)
-                : new ShardRouting(shards).answer(call, handler::answer);
+                : new ShardRouting(shards).answer(call, move, handler::answer);
     }
 
     /// The console has a form for the password. The challenge `Basic` would open the browser's own

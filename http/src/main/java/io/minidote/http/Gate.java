@@ -10,6 +10,7 @@ import io.minidote.doors.users.Users;
 import io.minidote.replica.ReplicaAccess;
 import io.minidote.replica.Response;
 import io.minidote.shard.ShardMap;
+import io.minidote.state.Move;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
@@ -29,6 +30,7 @@ final class Gate {
     static final String INFO = "info";
     static final String ADMINISTER = "minidote.admin";
 
+    private static final List<String> ON_DATA = List.of(READ, UPDATE, WATCH, LIST);
     private static final String BASIC = "Basic ";
 
     private final ReplicaAccess replica;
@@ -43,6 +45,10 @@ final class Gate {
     /// Null without shards.
     @Nullable ShardMap shards() {
         return replica.shards();
+    }
+
+    Move move() {
+        return replica.view().move();
     }
 
     /// The user that a request names in its header `Authorization`, or `default`.
@@ -126,6 +132,10 @@ final class Gate {
     /// the keys.
     Optional<Problem> refusal(Call call, UserData data, Access access) {
         var denial = denial(call, data, access);
+        var move = move();
+        if (denial.isEmpty() && !move.takesReads() && ON_DATA.contains(access.command())) {
+            return Optional.of(ShardRouting.refusal(move, access));
+        }
         var shards = shards();
         return denial.isPresent() || shards == null
                 ? denial

@@ -195,6 +195,9 @@ final class ObjectUpdate {
 
     Reply reply(Response response) {
         if (!(response instanceof Response.Updated updated)) {
+            if (replica.gate().move().hasMoved()) {
+                demand(); // names the new owner
+            }
             throw denied.orElseGet(() -> Problem.of(response));
         }
         RequestMemory.keepOnly(2 * size.bytes()); // the changes, with their lists and records
@@ -206,13 +209,17 @@ final class ObjectUpdate {
                         .map(Applied::states);
         var isRepeated = states.isEmpty();
         if (isRepeated) {
-            replica.gate().demand(call, UserData.of(replica.access().view()), Gate.UPDATE, uses());
+            demand();
         }
         var reply =
                 minimal
                         ? Reply.json(Json.object()).with("Preference-Applied", "return=minimal")
                         : new Reply(200, Reply.JSON, body(updated.result(), states));
         return (isRepeated ? reply.with(REPEATED, "true") : reply).at(replica.seen(call, updated));
+    }
+
+    private void demand() {
+        replica.gate().demand(call, UserData.of(replica.access().view()), Gate.UPDATE, uses());
     }
 
     private byte[] body(Object result, Optional<List<Crdt<?, ?, ?>>> states) {
@@ -242,6 +249,9 @@ final class ObjectUpdate {
             return newest;
         }
         var then = new PointInTime.Had(Call.clock(clock.text(), "the remembered clock"));
+        if (!newest.move().own(then.atLeast()).equals(then.atLeast())) {
+            return newest; // the moment belongs to a database that has moved here
+        }
         var scope = Scope.of(keys.stream().map(Key::key).toList());
         var response =
                 ReplicaRequests.ask(answer ->

@@ -11,6 +11,7 @@ import io.minidote.replica.Intent;
 import io.minidote.replica.ReplicaAccess;
 import io.minidote.replica.Response;
 import io.minidote.replica.ValueLimit;
+import io.minidote.state.Move;
 import io.minidote.state.PointInTime;
 import io.minidote.state.Scope;
 import io.minidote.state.View;
@@ -104,6 +105,7 @@ final class ReplicaRequests {
             return new PointInTime.Had(
                     Call.clock(
                             gate.shards(),
+                            Move.NONE,
                             moment,
                             "the parameter %s, which is no time such as 2026-01-31T08:30:00Z,"
                                     .formatted(AT)));

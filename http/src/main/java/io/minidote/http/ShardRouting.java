@@ -3,21 +3,44 @@ package io.minidote.http;
 import io.minidote.codec.ClockText;
 import io.minidote.codec.SessionToken;
 import io.minidote.doors.users.Access;
+import io.minidote.replica.Response;
+import io.minidote.shard.Shard;
 import io.minidote.shard.ShardMap;
 import io.minidote.shard.Slots;
+import io.minidote.state.Move;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 
 /// The rules for requests at a node of a shard: slots, and session tokens in place of clocks.
 record ShardRouting(ShardMap shards) {
 
+    /// The problem for a request about data during and after a move.
+    static Problem refusal(Move move, Access access) {
+        if (!move.hasMoved()) {
+            return Problem.of(new Response.Loading(Move.FILLING));
+        }
+        var slot = slots(access).findFirst().orElse(Slots.NONE);
+        return otherShard(move.successor(slot), slot, move.redirection(slot));
+    }
+
+    private static IntStream slots(Access access) {
+        return access.keys().stream()
+                .filter(use -> !use.isPrefix())
+                .mapToInt(use -> Slots.of(use.key()));
+    }
+
+    private static Problem otherShard(Shard owner, int slot, String why) {
+        var problem = new Problem(ProblemType.OTHER_SHARD, why);
+        return (slot == Slots.NONE ? problem : problem.with("slot", slot))
+                .with("shard", owner.name())
+                .with("address", owner.address());
+    }
+
     /// The problem if a key belongs to another shard, or if the keys don't share a slot. The keys
     /// of a watch need not.
     Optional<Problem> refusal(Access access) {
-        var slots =
-                access.keys().stream()
-                        .filter(use -> !use.isPrefix())
-                        .mapToInt(use -> Slots.of(use.key()));
+        var slots = slots(access);
         var slot =
                 access.command().equals(Gate.WATCH)
                         ? slots.filter(each -> !shards.serves(each)).findFirst().orElse(Slots.NONE)
@@ -28,22 +51,18 @@ record ShardRouting(ShardMap shards) {
         if (slot == Slots.SEVERAL) {
             return Optional.of(new Problem(ProblemType.CROSS_SLOT, shards.refusal(slot)));
         }
-        var owner = shards.owner(slot);
-        return Optional.of(
-                new Problem(ProblemType.OTHER_SHARD, shards.refusal(slot))
-                        .with("slot", slot)
-                        .with("shard", owner.name())
-                        .with("address", owner.address()));
+        return Optional.of(otherShard(shards.owner(slot), slot, shards.refusal(slot)));
     }
 
     /// Shows a route only this shard's part of the client's token, and adds the other parts to the
     /// reply.
-    HttpAnswer answer(Call call, Function<Call, HttpAnswer> route) {
+    HttpAnswer answer(Call call, Move move, Function<Call, HttpAnswer> route) {
         var token = call.headers().get(Call.CLOCK, "0");
         call.headers()
                 .set(
                         Call.CLOCK,
-                        ClockText.print(Call.clock(shards, token, "the header " + Call.CLOCK)));
+                        ClockText.print(
+                                Call.clock(shards, move, token, "the header " + Call.CLOCK)));
         var answer = route.apply(call);
         if (!(answer instanceof Reply reply)) {
             return answer;

@@ -64,7 +64,7 @@ public final class Minidote extends Database implements AutoCloseable {
 
     private Minidote(Node node) {
         this.node = node;
-        slots = new SlotCheck(node.shards());
+        slots = new SlotCheck(node.shards(), () -> node.view().move());
         timeout = node.configuration().get(Setting.SESSION_TIMEOUT);
         admission = new Admission(new ValueLimit(node.configuration().get(Setting.LIMIT_VALUE)));
     }
@@ -221,7 +221,7 @@ public final class Minidote extends Database implements AutoCloseable {
 
     private CompletableFuture<Response> askToUpdate(Intent intent, VectorClock clock) {
         return ask(answer -> {
-            node.update(clock, deadline(), intent, answer);
+            node.update(own(clock), deadline(), intent, answer);
             node.flush();
         });
     }
@@ -318,7 +318,7 @@ public final class Minidote extends Database implements AutoCloseable {
     }
 
     private CompletableFuture<Response> askToCover(VectorClock clock) {
-        return ask(answer -> node.await(clock, deadline(), answer));
+        return ask(answer -> node.await(own(clock), deadline(), answer));
     }
 
     private static View covered(Response response) {
@@ -395,7 +395,8 @@ public final class Minidote extends Database implements AutoCloseable {
         what.forEach(slots::demand);
         var watch = new Watch(node, from);
         var response =
-                ask(answer -> node.watch(what, from, deadline(), watch.watcher(), answer)).join();
+                ask(answer -> node.watch(what, own(from), deadline(), watch.watcher(), answer))
+                        .join();
         if (response instanceof Response.Watching(var number)) {
             watch.begins(number);
             return watch;
@@ -474,7 +475,7 @@ public final class Minidote extends Database implements AutoCloseable {
     /// Begins an interactive transaction on a view that covers `clock`. It may stay open for
     /// `transaction.timeout`.
     public Transaction transaction(VectorClock clock) {
-        var response = ask(answer -> node.open(clock, deadline(), answer)).join();
+        var response = ask(answer -> node.open(own(clock), deadline(), answer)).join();
         if (response instanceof Response.Opened(var number, var at, var view, _)) {
             return new Transaction(
                     this,
@@ -500,6 +501,11 @@ public final class Minidote extends Database implements AutoCloseable {
     }
 
     // --- asking
+
+    /// The clock may be one of a database that has moved here.
+    private VectorClock own(VectorClock clock) {
+        return node.view().move().own(clock);
+    }
 
     private Instant deadline() {
         return Instant.now().plus(timeout);

@@ -1,17 +1,21 @@
 package io.minidote.api;
 
+import io.minidote.base.Bytes;
 import io.minidote.crdt.Key;
 import io.minidote.replica.Watched;
 import io.minidote.shard.ShardMap;
 import io.minidote.shard.Slots;
+import io.minidote.state.Move;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Refuses keys of other shards, and keys that don't share a slot.
+/// Refuses keys of other shards, keys that don't share a slot, and all keys during and after a
+/// move.
 ///
 /// @param shards null without shards
-record SlotCheck(@Nullable ShardMap shards) {
+record SlotCheck(@Nullable ShardMap shards, Supplier<Move> move) {
 
     void demand(Key<?, ?, ?> key) {
         var _ = add(Slots.NONE, key);
@@ -21,6 +25,7 @@ record SlotCheck(@Nullable ShardMap shards) {
     ///
     /// @throws NotDone.Refused if this shard does not serve it
     int add(int slot, Key<?, ?, ?> key) {
+        demandServed(key.key());
         if (shards == null) {
             return slot;
         }
@@ -31,8 +36,18 @@ record SlotCheck(@Nullable ShardMap shards) {
         return common;
     }
 
+    private void demandServed(@Nullable Bytes key) {
+        var now = move.get();
+        if (now.hasMoved()) {
+            throw new NotDone.Refused(now.redirection(key == null ? Slots.NONE : Slots.of(key)));
+        }
+        if (now.isFilling()) {
+            throw new NotDone.Loading(Move.FILLING);
+        }
+    }
+
     <T> void demand(List<T> request, Function<T, Key<?, ?, ?>> key) {
-        if (shards != null) {
+        if (shards != null || !move.get().takesReads()) {
             var slot = Slots.NONE;
             for (var each : request) {
                 slot = add(slot, key.apply(each));
@@ -42,6 +57,7 @@ record SlotCheck(@Nullable ShardMap shards) {
 
     /// Watches of prefixes and buckets report the keys of this shard.
     void demand(Watched watched) {
+        demandServed(watched instanceof Watched.OfKey(_, var key) ? key : null);
         if (shards != null
                 && watched instanceof Watched.OfKey(var bucket, var key)
                 && !shards.serves(Slots.of(bucket, key))) {

@@ -80,7 +80,7 @@ public final class OwnShard {
         return Optional.of(record.value().text())
                 .filter(recorded -> !recorded.equals(wanted))
                 .map(recorded ->
-                        "belongs to %s, but shard.name and shard.map describe %s; only backup and restore change the shards"
+                        "belongs to %s, but shard.name and shard.map describe %s; minidote import moves the data to other shards"
                                 .formatted(recorded, wanted));
     }
 

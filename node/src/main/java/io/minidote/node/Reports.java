@@ -34,6 +34,7 @@ final class Reports {
                 replica,
                 node.serving(),
                 node.refusesRedisWrites(),
+                node.view().move(),
                 shards(node, replica),
                 strong(node, replica),
                 node.age(),

@@ -7,6 +7,7 @@ import io.minidote.replica.ReplicaAccess.Serving;
 import io.minidote.replica.Response;
 import io.minidote.replica.WatchEvent;
 import io.minidote.replica.Watcher;
+import io.minidote.shard.Slots;
 import io.minidote.state.View;
 import io.minidote.transaction.Announcement;
 import java.util.ArrayList;
@@ -95,6 +96,9 @@ public final class ClientGateway {
 
     void show(View newest) {
         view = newest;
+        if (newest.move().hasMoved()) {
+            endWatches(new Response.Refused(newest.move().redirection(Slots.NONE)));
+        }
     }
 
     void open() {
@@ -225,7 +229,11 @@ public final class ClientGateway {
             unanswered.giveBack(waiting.first().bytes());
             answer(waiting.first(), response);
         }
-        watchers.values().forEach(watcher -> watcher.ended(response));
+        endWatches(response);
+    }
+
+    private void endWatches(Response why) {
+        watchers.values().forEach(watcher -> watcher.ended(why));
         watchers.clear();
     }
 }

@@ -259,7 +259,9 @@ public final class Writer {
     /// Tries the blocked updates whose objects have changed. It follows each update, so that the
     /// next one can't take an element before them.
     public void serveBlocked() {
-        if (context.blockedUpdates.size() > 0 && !context.hasEnded) {
+        if (context.blockedUpdates.size() > 0
+                && !context.hasEnded
+                && context.state.move().takesWrites()) {
             context.blockedUpdates.serve(object -> isThere(object), this::tryAgain);
         }
     }

@@ -56,6 +56,7 @@ import io.minidote.doors.redis.export.FollowerCommands;
 import io.minidote.doors.redis.ingest.Ingest;
 import io.minidote.doors.redis.ingest.ItemCodec;
 import io.minidote.doors.redis.ingest.ItemSlots;
+import io.minidote.doors.redis.move.MoveCommands;
 import io.minidote.doors.redis.rdb.Item;
 import io.minidote.doors.redis.script.Functions;
 import io.minidote.doors.redis.script.Scripts;
@@ -118,7 +119,10 @@ public final class Commands {
                             UnsupportedCommands.COMMANDS,
                             AnyTypeCommands.COMMANDS,
                             RateLimits.COMMANDS,
-                            List.of(ControlCommands.EXPORT, WriteSwitch.COMMAND),
+                            List.of(
+                                    ControlCommands.EXPORT,
+                                    WriteSwitch.COMMAND,
+                                    MoveCommands.COMMAND),
                             List.of(Relay.COMMAND),
                             FollowerCommands.COMMANDS,
                             Ingest.COMMANDS,

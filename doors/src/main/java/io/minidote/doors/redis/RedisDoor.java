@@ -73,6 +73,7 @@ public final class RedisDoor implements AutoCloseable {
         }
         context.listensAt(listening.address());
         regularly(BUSY, context::refuseBusy);
+        regularly(BUSY, context::releaseListeners);
         regularly(IDLE, context.idleClients()::close);
         regularly(Rates.EVERY, context.rates()::sample);
     }

@@ -28,6 +28,8 @@ import picocli.CommandLine.Spec;
         description = {
             "Copies the data of Redis or Valkey into the cluster of a running node, or into all its shards.",
             "",
+            "With --follow and --switch the source may be a Minidote database, to change the number of shards.",
+            "",
             "The same command resumes an interrupted import. Skipped keys are listed, and make the exit code 1.",
             "",
             "Examples:",
@@ -141,7 +143,8 @@ public final class ImportCommand implements Callable<Integer> {
 
     @Option(
             names = "--abandon",
-            description = "End an unfinished import, and keep its data. Takes no source.")
+            description =
+                    "End an unfinished import, and keep its data. Takes a source only if that is a Minidote database.")
     private boolean abandon;
 
     @Override
@@ -150,6 +153,13 @@ public final class ImportCommand implements Callable<Integer> {
         checkOptions(server != null);
         var progress = new Progress(spec.commandLine().getOut(), spec.commandLine().getErr());
         try {
+            if (server != null && (follow || switches || abandon) && MinidoteSource.isAt(server)) {
+                move(new MinidoteSource(server, target, progress));
+                return ExitCode.OK.number();
+            }
+            require(
+                    source.isEmpty() || !abandon,
+                    "--abandon takes a SOURCE only if that is a Minidote node");
             var sources = server == null ? Sources.NONE : Sources.of(server);
             var isComplete =
                     dryRun && !has("--at")
@@ -172,12 +182,24 @@ public final class ImportCommand implements Callable<Integer> {
         }
     }
 
+    private void move(MinidoteSource from) throws InterruptedException {
+        if (follow) {
+            from.follow(flush);
+        } else if (switches) {
+            from.switchOver(timeout, pause, publish);
+        } else {
+            from.abandon();
+        }
+    }
+
     private boolean has(String option) {
         return spec.commandLine().getParseResult().hasMatchedOption(option);
     }
 
     private void checkOptions(boolean isServer) {
-        require(source.isEmpty() == abandon, "Expected either SOURCE or --abandon");
+        require(
+                source.isEmpty() ? abandon : isServer || !abandon,
+                "Expected either SOURCE or --abandon");
         for (var options : EXCLUSIVE) {
             var given = options.stream().filter(this::has).toList();
             require(given.size() < 2, String.join(" and ", given) + " exclude each other");
@@ -227,6 +249,7 @@ public final class ImportCommand implements Callable<Integer> {
                             ? Load.Existing.FLUSH
                             : replace ? Load.Existing.REPLACE : Load.Existing.REFUSE;
             if (abandon) {
+                MinidoteSource.abandonAt(target);
                 nodes.forEach(TargetNode::endImport);
                 spec.commandLine().getOut().println("the cluster has no unfinished import now");
             } else if (switches) {

@@ -303,7 +303,7 @@ final class PsyncImport {
     private static ImportFailed loop(SourceServer source) {
         return new ImportFailed(
                 source
-                        + " is a Minidote node or replicates one; `minidote backup` and `restore` copy between clusters");
+                        + " is a Minidote node or replicates one; `import --follow` at the node itself moves a database, and `backup` and `restore` copy it");
     }
 
     /// Reads a snapshot. Returns the position after it.

@@ -125,7 +125,7 @@ final class Switchover {
             awaitMembers(deadline);
             makeReadOnly(deadline);
             nodes.forEach(TargetNode::endImport);
-            isPublished = publish();
+            isPublished = publish(options.publish());
         } finally {
             for (var primary : primaries) {
                 attempt(primary, "writes may be held for some more seconds", "CLIENT", "UNPAUSE");
@@ -292,14 +292,11 @@ final class Switchover {
         }
     }
 
-    private boolean publish() throws InterruptedException {
+    /// Runs the command of --publish, and returns whether it has succeeded.
+    static boolean publish(String command) throws InterruptedException {
         try {
-            return options.publish().isEmpty()
-                    || new ProcessBuilder("sh", "-c", options.publish())
-                                    .inheritIO()
-                                    .start()
-                                    .waitFor()
-                            == 0;
+            return command.isEmpty()
+                    || new ProcessBuilder("sh", "-c", command).inheritIO().start().waitFor() == 0;
         } catch (IOException _) {
             return false;
         }

@@ -9,6 +9,7 @@ import io.minidote.replica.ReplicaAccess.Serving;
 import io.minidote.replica.Status;
 import io.minidote.runtime.LagTracker;
 import io.minidote.runtime.Readable;
+import io.minidote.state.Move;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -47,6 +48,7 @@ public record StatusReport(
         Status replica,
         Serving serving,
         boolean refusesRedisWrites,
+        Move move,
         List<ShardStatus> shards,
         StrongReport strong,
         Duration up,
@@ -106,6 +108,7 @@ public record StatusReport(
             }
         }
         values.put("redis_writes_refused", refusesRedisWrites);
+        move.obstacle().ifPresent(why -> values.put("move", why));
         values.put("up_seconds", up.toSeconds());
         values.put("time", replica.time().toString());
         replica.clocks().trouble().ifPresent(trouble -> values.put("clock_trouble", trouble));

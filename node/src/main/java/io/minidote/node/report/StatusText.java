@@ -148,6 +148,7 @@ public final class StatusText {
                     "writes",
                     "get READONLY at the Redis port, as after export --switch; MINIDOTE.WRITES ON ends that");
         }
+        report.move().obstacle().ifPresent(why -> facts.put("move", why));
         replica.clocks().trouble().ifPresent(trouble -> facts.put("clocks", trouble));
         facts.putAll(report.faults().facts());
         if (!report.unprotected().isEmpty()) {

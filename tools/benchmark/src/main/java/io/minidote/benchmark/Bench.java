@@ -18,6 +18,7 @@ import io.minidote.benchmark.measurement.Memory;
 import io.minidote.benchmark.measurement.Metadata;
 import io.minidote.benchmark.measurement.PacedLatency;
 import io.minidote.benchmark.measurement.Parts;
+import io.minidote.benchmark.measurement.Resharding;
 import io.minidote.benchmark.measurement.Security;
 import io.minidote.benchmark.measurement.Sets;
 import io.minidote.benchmark.measurement.Shards;
@@ -77,6 +78,7 @@ public final class Bench {
                     new Counters(),
                     new StartUp(),
                     new Importing(),
+                    new Resharding(),
                     new Metadata(),
                     new Parts());
     private static final List<Measurement> CURVES =

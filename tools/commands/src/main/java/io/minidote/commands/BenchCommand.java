@@ -65,6 +65,7 @@ import picocli.CommandLine.Spec;
             "  counters    increments at three replicas, beside Pekko and Hazelcast",
             "  start       with a million keys on disk",
             "  import      a million and ten million keys from Valkey or Redis, and the switch",
+            "  resharding  a million keys from two shards to three, and the switch",
             "  metadata    bytes of an update for its dependencies, simulated",
             "  parts       reads of the view, codec, data types, log, by themselves",
             "",

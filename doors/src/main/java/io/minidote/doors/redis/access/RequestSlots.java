@@ -38,7 +38,7 @@ public final class RequestSlots {
     }
 
     /// @param request has a valid number of words
-    private static int of(Command command, Request request) {
+    static int of(Command command, Request request) {
         if (command.keys().isOne()) {
             return Slots.of(request.word(1));
         }

@@ -20,6 +20,10 @@ public interface Connected extends Command.Caller {
     /// On the event loop.
     boolean endWrites();
 
+    /// Closes the connection if its client would wait for messages or invalidations in vain,
+    /// because the database has moved. On the event loop.
+    void releaseListener();
+
     /// A line of CLIENT LIST.
     String describe();
 

@@ -44,6 +44,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Everything that the connections of one door share.
@@ -93,6 +94,7 @@ public final class DoorContext implements ScriptContext {
     private final OutputBudget input;
 
     private final Map<Connected, Channel> connections = new ConcurrentHashMap<>();
+    private final Map<Class<?>, Object> lateParts = new ConcurrentHashMap<>();
     private final IdleClients idleClients = new IdleClients(connections.keySet());
     private final StreamReaders streamReaders = new StreamReaders(STREAM_READERS);
     private final ConsumerPolls consumerPolls = new ConsumerPolls(STREAM_READERS);
@@ -174,6 +176,14 @@ public final class DoorContext implements ScriptContext {
         }
     }
 
+    /// See [Connected#releaseListener].
+    public void releaseListeners() {
+        if (replica.view().move().hasMoved()) {
+            connections.forEach((connection, channel) ->
+                    channel.eventLoop().execute(connection::releaseListener));
+        }
+    }
+
     /// Closes all connections once their begun requests are answered, at the latest after
     /// `shutdownTimeout`.
     public void close() {
@@ -202,6 +212,11 @@ public final class DoorContext implements ScriptContext {
     }
 
     // --- components
+
+    /// The part of a feature that most doors never use. It is made at its first use.
+    public <T> T part(Class<T> kind, Function<DoorContext, T> make) {
+        return kind.cast(lateParts.computeIfAbsent(kind, _ -> make.apply(this)));
+    }
 
     @Override
     public RedisDoorOptions options() {

@@ -127,7 +127,8 @@ public final class BlockingRequests {
         if (isNewest) {
             return Optional.of(new Until(VectorClock.EMPTY, patience));
         }
-        return switch (SessionToken.parse(request.door().shards(), request.word(1).text())) {
+        var move = client.replica().view().move();
+        return switch (SessionToken.parse(request.door().shards(), move, request.word(1).text())) {
             case Decoded.Malformed<VectorClock> malformed -> {
                 replyQueue.reply(Answer.error("this is no clock: " + malformed));
                 yield Optional.empty();

@@ -1,6 +1,7 @@
 package io.minidote.doors.redis.connection;
 
 import io.minidote.base.Bytes;
+import io.minidote.doors.redis.access.MoveRefusals;
 import io.minidote.doors.redis.client.RedisRoute;
 import io.minidote.doors.redis.command.Attempt;
 import io.minidote.doors.redis.command.Permissions;
@@ -99,6 +100,11 @@ final class CommandCall extends WriterCall {
     @Override
     Answer read(CommandRunner runner, ReadContext context) {
         return runner.read(route, request, context);
+    }
+
+    @Override
+    int slot() {
+        return MoveRefusals.slot(route.command(), request);
     }
 
     @Override

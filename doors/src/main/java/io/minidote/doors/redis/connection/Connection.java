@@ -229,6 +229,13 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Co
     }
 
     @Override
+    public void releaseListener() {
+        if (listens() || tracking.target() >= 0) {
+            close();
+        }
+    }
+
+    @Override
     public void refuseBusy() {
         replyQueue.refuseBusy();
     }

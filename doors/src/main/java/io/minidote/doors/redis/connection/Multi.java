@@ -4,6 +4,7 @@ import io.minidote.doors.heap.FreeHeap;
 import io.minidote.doors.heap.HeapFull;
 import io.minidote.doors.heap.HeapMeter;
 import io.minidote.doors.heap.HeldResults;
+import io.minidote.doors.redis.access.MoveRefusals;
 import io.minidote.doors.redis.access.RequestSlots;
 import io.minidote.doors.redis.client.Client;
 import io.minidote.doors.redis.client.LongReads;
@@ -91,6 +92,13 @@ final class Multi extends WriterCall {
         queue.clear();
         changes = false;
         weight = 0;
+    }
+
+    @Override
+    int slot() {
+        return queue.stream()
+                .mapToInt(each -> MoveRefusals.slot(each.command(), each.request()))
+                .reduce(Slots.NONE, Slots::common);
     }
 
     boolean crossesSlots() {

@@ -8,6 +8,7 @@ import io.minidote.codec.SessionToken;
 import io.minidote.doors.redis.access.Login;
 import io.minidote.doors.redis.client.Client;
 import io.minidote.doors.redis.client.ClientSession;
+import io.minidote.doors.redis.client.DoorContext;
 import io.minidote.doors.redis.client.Pending;
 import io.minidote.doors.redis.client.ReplyQueue;
 import io.minidote.doors.redis.command.Command;
@@ -188,7 +189,10 @@ public final class ObjectWatch {
         var from = Optional.<VectorClock>empty();
         var at = 1;
         if (request.size() > 2 && request.keyword(1).equals("FROM")) {
-            switch (SessionToken.parse(request.door().shards(), request.word(2).text())) {
+            switch (SessionToken.parse(
+                    request.door().shards(),
+                    DoorContext.of(request).replica().view().move(),
+                    request.word(2).text())) {
                 case Decoded.Malformed<VectorClock>(var offset, var expected, var found) -> {
                     return new Decoded.Malformed<>(offset, expected, found);
                 }

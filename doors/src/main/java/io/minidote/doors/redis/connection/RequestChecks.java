@@ -3,6 +3,7 @@ package io.minidote.doors.redis.connection;
 import io.minidote.doors.heap.FreeHeap;
 import io.minidote.doors.heap.HeapFull;
 import io.minidote.doors.redis.access.Login;
+import io.minidote.doors.redis.access.MoveRefusals;
 import io.minidote.doors.redis.access.RequestAccess;
 import io.minidote.doors.redis.access.RequestSlots;
 import io.minidote.doors.redis.client.Client;
@@ -93,6 +94,7 @@ final class RequestChecks {
                 !isSubscriber.getAsBoolean()
                         && login.hasEntered()
                         && door.replica().serving() instanceof ReplicaAccess.Serving.Yes
+                        && door.replica().view().move().takesReads()
                         && door.pause().left(true) == 0
                         && !door.runningScript().isBusy();
         cleared = isFree ? login.now() : Optional.empty();
@@ -124,6 +126,18 @@ final class RequestChecks {
             return refused;
         }
 
+        var move = door.replica().view().move();
+        var absent =
+                move.takesReads()
+                        ? Optional.<Answer>empty()
+                        : MoveRefusals.of(move, command, request);
+        if (absent.isPresent()) {
+            if (move.hasMoved() && MoveRefusals.subscribes(command)) {
+                // Clients repeat a subscription only after a lost connection.
+                var _ = client.later(Duration.ofSeconds(1), client.connected()::close);
+            }
+            return absent;
+        }
         if (door.pause().refusesWrites() && changesData(command, request)) {
             return Optional.of(Errors.READ_ONLY);
         }

@@ -198,6 +198,10 @@ final class UpdateBatch implements Batch, Pending.Batch, Consumer<Response> {
         if (result instanceof Answer answer) {
             return answer;
         }
+        var moved = call.redirection(result, client);
+        if (moved != null) {
+            return moved;
+        }
         return result instanceof Response.Unknown
                 ? client.endWithoutReplies()
                 : refused(call, Errors.of((Response) result));

@@ -181,13 +181,18 @@ public final class Updates {
 
     /// Runs an update once if `kept` has a request id.
     void update(WriterCall call, Intent intent, Optional<StoredReply> kept) {
-        var waiting = waiting(response -> answer(response, kept));
+        var waiting = waiting(response -> answer(call, response, kept));
         replyQueue.add(waiting);
         ask(List.of(call), named(intent, kept).holding(call.bytes()), waiting);
     }
 
     private static Intent named(Intent intent, Optional<StoredReply> kept) {
         return kept.isPresent() ? kept.get().once(intent) : intent;
+    }
+
+    private Answer answer(WriterCall call, Response response, Optional<StoredReply> kept) {
+        var moved = call.redirection(response, client);
+        return moved == null ? answer(response, kept) : moved;
     }
 
     private Answer answer(Response response, Optional<StoredReply> kept) {
@@ -250,7 +255,7 @@ public final class Updates {
         withoutElement = Answer.NO_ARRAY;
         var waiting =
                 waiting(response -> {
-                    var answer = replyQueue.liftBarrier(answer(response, kept));
+                    var answer = replyQueue.liftBarrier(answer(call, response, kept));
                     if (response instanceof Response.Stopped) {
                         return client.endWithoutReply();
                     }

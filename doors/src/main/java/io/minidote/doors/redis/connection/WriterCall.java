@@ -1,13 +1,17 @@
 package io.minidote.doors.redis.connection;
 
 import io.minidote.doors.heap.HeapFull;
+import io.minidote.doors.redis.access.MoveRefusals;
+import io.minidote.doors.redis.client.Client;
 import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.strong.Forwardable;
 import io.minidote.doors.users.User;
 import io.minidote.replica.Intent;
+import io.minidote.replica.Response;
 import io.minidote.replica.Writing;
+import io.minidote.shard.Slots;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +41,19 @@ abstract class WriterCall implements Intent, Intent.Facts, Forwardable {
 
     boolean mayBlock() {
         return false;
+    }
+
+    /// The slot of its keys.
+    int slot() {
+        return Slots.NONE;
+    }
+
+    /// MOVED if it was refused because the database has moved; otherwise null.
+    final @Nullable Answer redirection(Object result, Client client) {
+        var move = client.replica().view().move();
+        return result instanceof Response.Refused && move.hasMoved()
+                ? MoveRefusals.moved(move, slot())
+                : null;
     }
 
     /// The reply if it was given up.

@@ -2,7 +2,6 @@ package io.minidote.doors.redis.control;
 
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.shard.Shard;
-import io.minidote.shard.ShardMap;
 import io.minidote.shard.Slots;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -11,15 +10,16 @@ import java.util.function.Predicate;
 
 /// The shards as cluster clients see them: each is one master without replicas.
 ///
+/// @param own not among `all` after a move
 /// @param id forty hexadecimal digits, the same at every node
-record Masters(ShardMap map, Function<Shard, String> id, Predicate<Shard> isDown) {
+record Masters(List<Shard> all, Shard own, Function<Shard, String> id, Predicate<Shard> isDown) {
 
     Answer ownId() {
-        return Answer.bulk(id.apply(map.own()));
+        return Answer.bulk(id.apply(own));
     }
 
     Answer slots() {
-        return new Answer.Many(map.all().stream().map(this::range).toList());
+        return new Answer.Many(all.stream().map(this::range).toList());
     }
 
     private Answer range(Shard shard) {
@@ -33,7 +33,7 @@ record Masters(ShardMap map, Function<Shard, String> id, Predicate<Shard> isDown
     }
 
     Answer shards() {
-        return new Answer.Many(map.all().stream().map(this::shard).toList());
+        return new Answer.Many(all.stream().map(this::shard).toList());
     }
 
     private Answer shard(Shard shard) {
@@ -54,16 +54,24 @@ record Masters(ShardMap map, Function<Shard, String> id, Predicate<Shard> isDown
     /// A shard that is down gets no flag `fail`, because clients would drop it from their maps.
     Answer nodes() {
         var lines = new StringBuilder();
-        for (var shard : map.all()) {
+        for (var shard : all) {
             lines.append(
                             "%s %s@0 %s - 0 0 %d %s %s"
                                     .formatted(
                                             id.apply(shard),
                                             shard.address(),
-                                            shard.equals(map.own()) ? "myself,master" : "master",
+                                            shard.equals(own) ? "myself,master" : "master",
                                             epoch(shard),
                                             isDown.test(shard) ? "disconnected" : "connected",
                                             shard.slots()))
+                    .append('\n');
+        }
+        if (!all.contains(own)) {
+            // Lettuce needs this line. A master would get its share of KEYS and SCAN.
+            lines.append(
+                            "%s %s@0 myself,slave %s 0 0 0 connected"
+                                    .formatted(
+                                            id.apply(own), own.address(), id.apply(all.getFirst())))
                     .append('\n');
         }
         return new Answer.Text(lines.toString());
@@ -72,11 +80,11 @@ record Masters(ShardMap map, Function<Shard, String> id, Predicate<Shard> isDown
     /// The state stays `ok` while a shard is down, because clients would stop using the others.
     Answer info() {
         var failed =
-                map.all().stream()
+                all.stream()
                         .filter(isDown)
                         .mapToInt(shard -> shard.last() - shard.first() + 1)
                         .sum();
-        var size = map.all().size();
+        var size = all.size();
         return new Answer.Text(
                 """
                 cluster_state:ok
@@ -89,12 +97,12 @@ record Masters(ShardMap map, Function<Shard, String> id, Predicate<Shard> isDown
                 cluster_current_epoch:%d
                 cluster_my_epoch:%d
                 """
-                        .formatted(Slots.COUNT - failed, failed, size, size, size, epoch(map.own()))
+                        .formatted(Slots.COUNT - failed, failed, size, size, size, epoch(own))
                         .replace("\n", "\r\n"));
     }
 
     private int epoch(Shard shard) {
-        return map.all().indexOf(shard) + 1;
+        return all.indexOf(shard) + 1;
     }
 
     private static Answer many(Answer... answers) {

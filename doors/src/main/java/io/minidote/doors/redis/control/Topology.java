@@ -12,7 +12,6 @@ import io.minidote.doors.redis.connection.Connection;
 import io.minidote.doors.redis.connection.ConnectionGroup;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.shard.Shard;
-import io.minidote.shard.ShardMap;
 import io.minidote.shard.Slots;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -135,7 +134,8 @@ public final class Topology {
     }
 
     private static boolean isCluster(Connection connection) {
-        return connection.door().options().cluster();
+        return connection.door().options().cluster()
+                || connection.door().replica().view().move().hasMoved();
     }
 
     // --- where this replica is
@@ -190,11 +190,9 @@ public final class Topology {
     private static Masters masters(Connection connection) {
         var door = connection.door();
         var shards = door.shards();
-        if (shards != null) {
-            return new Masters(
-                    shards,
-                    shard -> ScriptHash.of(Bytes.of(shard.name())).text(),
-                    door.nodeInfo()::isDown);
+        var move = door.replica().view().move();
+        if (shards != null && !move.hasMoved()) {
+            return new Masters(shards.all(), shards.own(), Topology::id, door.nodeInfo()::isDown);
         }
         var local = connection.clientInfo().local();
         var only =
@@ -204,7 +202,15 @@ public final class Topology {
                         door.address().getPort(),
                         0,
                         Slots.COUNT - 1);
-        return new Masters(new ShardMap(List.of(only), only), _ -> id(connection), _ -> false);
+        if (move.hasMoved()) {
+            var own = new Shard("moved " + local, only.host(), only.port(), 0, 0);
+            return new Masters(move.successors(), own, Topology::id, _ -> false);
+        }
+        return new Masters(List.of(only), only, _ -> id(connection), _ -> false);
+    }
+
+    private static String id(Shard shard) {
+        return ScriptHash.of(Bytes.of(shard.name())).text();
     }
 
     private static Answer inSlot(Connection connection, Request request) {

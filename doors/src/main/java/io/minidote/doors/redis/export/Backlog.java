@@ -4,6 +4,7 @@ import io.minidote.clock.VectorClock;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.types.Changes;
 import io.minidote.doors.redis.types.RedisTypes;
+import io.minidote.move.MoveIntent;
 import io.minidote.replica.Intent;
 import io.minidote.replica.KeyChange;
 import io.minidote.replica.ReplicaAccess;
@@ -95,7 +96,7 @@ final class Backlog implements AutoCloseable {
             replica.update(
                     VectorClock.EMPTY,
                     deadline,
-                    _ -> new Intent.Outcome.Done(Answer.OK),
+                    new MoveIntent(_ -> new Intent.Outcome.Done(Answer.OK)),
                     response ->
                             replies.add(response instanceof Response.Updated ? take() : response));
             replica.flush();

@@ -36,7 +36,7 @@ public record Shards() implements Measurement {
     private static final Target FLAT = new Target.AtMost(1.05);
 
     /// A database, of which the first node is measured.
-    private record Database(String name, LocalCluster cluster) implements Named, AutoCloseable {
+    record Database(String name, LocalCluster cluster) implements Named, AutoCloseable {
 
         /// @param shards 0 for a cluster without shards
         /// @param replicas of the first shard; the others have one

@@ -31,14 +31,19 @@ public record Importer(Process process, Path log) implements AutoCloseable {
 
     public static Importer start(Path folder, Started source, Started target, String... options)
             throws IOException {
+        return start(folder, source.port(), target.port(), options);
+    }
+
+    public static Importer start(Path folder, int source, int target, String... options)
+            throws IOException {
         var command =
                 new ArrayList<>(
                         List.of(
                                 launcher().toString(),
                                 "import",
-                                "redis://" + NodePlace.HOST + ":" + source.port(),
+                                "redis://" + NodePlace.HOST + ":" + source,
                                 "--at",
-                                "" + target.port()));
+                                "" + target));
         command.addAll(List.of(options));
         var log = folder.resolve("import.log");
         var builder =

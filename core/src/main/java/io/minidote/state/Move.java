@@ -1,0 +1,246 @@
+package io.minidote.state;
+
+import io.minidote.base.Bytes;
+import io.minidote.base.Decoded;
+import io.minidote.clock.Dot;
+import io.minidote.clock.ReplicaId;
+import io.minidote.clock.VectorClock;
+import io.minidote.crdt.GrowOnlySet;
+import io.minidote.crdt.Key;
+import io.minidote.membership.Upgrade;
+import io.minidote.shard.Shard;
+import io.minidote.shard.ShardMap;
+import io.minidote.shard.Slots;
+import io.minidote.state.MoveFact.Phase;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/// The part of a cluster in a move from one database to another. It is derived from a hidden set of
+/// [MoveFact]s, which is logged, saved and merged like other data. So it holds at every member, and
+/// after a restart.
+public final class Move {
+
+    public static final Key<GrowOnlySet, GrowOnlySet.Operation, GrowOnlySet.Operation> KEY =
+            new Key<>(Upgrade.BUCKET, Bytes.of("move"), GrowOnlySet.TYPE);
+
+    /// The format level from which members act on the facts.
+    public static final int LEVEL = 3;
+
+    public static final Move NONE = new Move(List.of());
+
+    public static final String HELD =
+            "a switch to another database holds the writes; if it was interrupted, repeat minidote"
+                    + " import --switch";
+
+    public static final String FILLING =
+            "minidote import moves a database here, which serves after the switch";
+
+    /// In their order.
+    private final List<MoveFact> facts;
+
+    private final Optional<MoveFact> last;
+    private final Phase phase;
+    private final List<Shard> successors;
+
+    /// The names of the shards and replicas of all databases that have moved here.
+    private final Set<String> former = new TreeSet<>();
+
+    private Move(List<MoveFact> all) {
+        facts = all.stream().sorted(MoveFact.ORDER).toList();
+        last = facts.reversed().stream().filter(this::counts).findFirst();
+        phase = last.map(MoveFact::phase).orElse(Phase.CANCELLED);
+        successors = hasMoved() ? shards(last.orElseThrow().words()) : List.of();
+        facts.stream()
+                .filter(fact -> fact.phase() == Phase.ARRIVED)
+                .forEach(fact -> former.addAll(fact.words()));
+    }
+
+    public static Move of(GrowOnlySet set) {
+        var facts = new ArrayList<MoveFact>();
+        for (var element : set.elements().list()) {
+            if (MoveFact.read(element) instanceof Decoded.Value<MoveFact>(var fact)) {
+                facts.add(fact);
+            }
+        }
+        return facts.isEmpty() ? NONE : new Move(facts);
+    }
+
+    /// An arrival is final: it wins over a concurrent new attempt of the same move.
+    private boolean counts(MoveFact fact) {
+        return fact.phase() == Phase.ARRIVED
+                || fact.phase() != Phase.CONFIRMED && !hasArrived(fact.id());
+    }
+
+    /// Reads the words of [Phase#MOVED]: name, host, port, first and last slot of each shard.
+    ///
+    /// @throws IllegalArgumentException if they are no complete map
+    public static List<Shard> shards(List<String> words) {
+        var shards = new ArrayList<Shard>();
+        for (var i = 0; i + 4 < words.size(); i += 5) {
+            shards.add(
+                    new Shard(
+                            words.get(i),
+                            words.get(i + 1),
+                            Integer.parseInt(words.get(i + 2)),
+                            Integer.parseInt(words.get(i + 3)),
+                            Integer.parseInt(words.get(i + 4))));
+        }
+        return ShardMap.complete(shards);
+    }
+
+    /// The reverse of [#shards].
+    public static List<String> words(List<Shard> shards) {
+        return shards.stream()
+                .flatMap(it -> Stream.of(it.name(), it.host(), it.port(), it.first(), it.last()))
+                .map(Object::toString)
+                .toList();
+    }
+
+    /// The fact that counts.
+    public Optional<MoveFact> last() {
+        return last;
+    }
+
+    /// That of the last fact; [Phase#CANCELLED] without one.
+    public Phase phase() {
+        return phase;
+    }
+
+    /// The highest attempt so far.
+    public long attempt() {
+        return facts.stream().mapToLong(MoveFact::attempt).max().orElse(0);
+    }
+
+    public boolean takesWrites() {
+        return phase != Phase.HELD && takesReads();
+    }
+
+    public boolean takesReads() {
+        return !hasMoved() && !isFilling();
+    }
+
+    /// Whether this is a new database before the switch.
+    public boolean isFilling() {
+        return phase == Phase.FILLING || phase == Phase.SEALED;
+    }
+
+    public boolean hasMoved() {
+        return phase == Phase.MOVED;
+    }
+
+    /// The reason why clients can't write, in words.
+    public Optional<String> obstacle() {
+        if (takesWrites()) {
+            return Optional.empty();
+        }
+        return Optional.of(hasMoved() ? redirection(Slots.NONE) : isFilling() ? FILLING : HELD);
+    }
+
+    public boolean hasArrived(String id) {
+        return facts.stream()
+                .anyMatch(fact -> fact.phase() == Phase.ARRIVED && fact.id().equals(id));
+    }
+
+    public boolean isConfirmedBy(ReplicaId member) {
+        return last.isEmpty()
+                || facts.stream()
+                        .anyMatch(fact ->
+                                fact.by().replica().equals(member) && fact.confirms(last.get()));
+    }
+
+    /// Whether a replica has made the last step, and the members that made earlier ones have seen
+    /// it. Then it has all data that was imported through them, and they import no more.
+    public boolean isLedBy(ReplicaId replica, Collection<ReplicaId> members) {
+        return last.filter(fact -> fact.by().replica().equals(replica)).isPresent()
+                && facts.stream()
+                        .filter(fact -> fact.phase() != Phase.CONFIRMED)
+                        .map(fact -> fact.by().replica())
+                        .distinct()
+                        .filter(other -> !other.equals(replica) && members.contains(other))
+                        .allMatch(this::isConfirmedBy);
+    }
+
+    // --- the old database
+
+    /// The shards of the new database, once this one has moved.
+    public List<Shard> successors() {
+        return successors;
+    }
+
+    /// The new owner of a slot; the first shard for a request without a slot.
+    public Shard successor(int slot) {
+        return successors.stream()
+                .filter(shard -> shard.owns(slot))
+                .findFirst()
+                .orElseGet(successors::getFirst);
+    }
+
+    /// The reason why this database does not serve a slot after the move.
+    public String redirection(int slot) {
+        var owner = successor(slot);
+        return owner.owns(slot)
+                ? "this database has moved: slot %d belongs to shard %s at %s"
+                        .formatted(slot, owner.name(), owner.address())
+                : "this database has moved to " + owner.address();
+    }
+
+    // --- the new database
+
+    /// The names of the shards and replicas of all databases that have moved here.
+    public List<String> former() {
+        return List.copyOf(former);
+    }
+
+    public boolean hasFormer() {
+        return !former.isEmpty();
+    }
+
+    /// Whether a database that has moved here had a shard of this name.
+    public boolean hadShard(String name) {
+        return former.contains(name);
+    }
+
+    /// A clock of this database for one that may name replicas of a former one. All their events
+    /// have arrived. The beginning of the move takes their place, so that a watch from there misses
+    /// no change.
+    public VectorClock own(VectorClock clock) {
+        if (former.isEmpty()) {
+            return clock;
+        }
+        var own = clock;
+        for (var replica : clock.replicas()) {
+            if (former.contains(replica.toString())) {
+                own = own.cutTo(replica, 0).join(VectorClock.upTo(began()));
+            }
+        }
+        return own;
+    }
+
+    private Dot began() {
+        return facts.stream()
+                .filter(fact -> fact.phase() != Phase.CONFIRMED)
+                .findFirst()
+                .orElseThrow()
+                .by();
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof Move that && facts.equals(that.facts);
+    }
+
+    @Override
+    public int hashCode() {
+        return facts.hashCode();
+    }
+
+    @Override
+    public String toString() {
+        return last.map(MoveFact::toString).orElse("no move");
+    }
+}

@@ -1,0 +1,45 @@
+package io.minidote.migration.move;
+
+import io.minidote.client.Reply;
+import io.minidote.state.MoveFact.Phase;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/// A reply of MINIDOTE.MOVE with names and values.
+record Fields(Map<String, Reply> values) {
+
+    static Fields of(Reply reply) {
+        var values = new HashMap<String, Reply>();
+        var words = reply.many();
+        for (var i = 0; i + 1 < words.size(); i += 2) {
+            values.put(words.get(i).text(), words.get(i + 1));
+        }
+        return new Fields(values);
+    }
+
+    private Reply get(String name) {
+        return values.getOrDefault(name, new Reply.Nil());
+    }
+
+    String text(String name) {
+        return get(name).text();
+    }
+
+    long number(String name) {
+        return get(name).number();
+    }
+
+    List<String> texts(String name) {
+        return get(name).texts();
+    }
+
+    /// Whether a state is in one of these phases of a move.
+    boolean is(String move, Phase... phases) {
+        return text("id").equals(move) && List.of(phases).contains(phase());
+    }
+
+    Phase phase() {
+        return Phase.valueOf(text("phase"));
+    }
+}

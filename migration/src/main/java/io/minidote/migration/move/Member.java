@@ -1,0 +1,116 @@
+package io.minidote.migration.move;
+
+import io.minidote.client.CommandFailed;
+import io.minidote.client.ExitCode;
+import io.minidote.client.Reply;
+import io.minidote.client.RespConnection;
+import io.minidote.migration.move.Stopped.Cause;
+import java.io.IOException;
+import java.net.SocketTimeoutException;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The connection to one member of a shard. It is opened when it is needed.
+final class Member implements AutoCloseable {
+
+    static final String MOVE = "MINIDOTE.MOVE";
+
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+    private final Access access;
+    private final String name;
+    private @Nullable RespConnection connection;
+
+    /// Ends the wait for replies, if it is earlier than [#PATIENCE].
+    private @Nullable Deadline deadline;
+
+    /// @param name its database and shard, for messages
+    Member(Access access, String name) {
+        this.access = access;
+        this.name = name;
+    }
+
+    void limit(@Nullable Deadline until) {
+        deadline = until;
+    }
+
+    private RespConnection connection() throws IOException {
+        if (connection == null) {
+            try {
+                connection = access.connect().inBytes();
+            } catch (CommandFailed failed) {
+                if (failed.exitCode() != ExitCode.UNREACHABLE) {
+                    throw failed;
+                }
+                throw new IOException(failed.getMessage(), failed);
+            }
+        }
+        return connection;
+    }
+
+    void send(List<String> words) throws Stopped {
+        try {
+            connection().send(words);
+            connection().flush();
+        } catch (IOException failed) {
+            throw lost(failed);
+        }
+    }
+
+    Reply receive() throws Stopped {
+        try {
+            var patience = deadline == null ? PATIENCE : deadline.left().plusMillis(1);
+            var reply = connection().waiting(patience).receive();
+            if (reply instanceof Reply.Failure(var error)) {
+                throw refusal(error);
+            }
+            return reply;
+        } catch (IOException failed) {
+            throw lost(failed);
+        }
+    }
+
+    Reply call(String... words) throws Stopped {
+        send(List.of(words));
+        return receive();
+    }
+
+    private Stopped refusal(String error) {
+        if (error.startsWith("ERR unknown command")) {
+            return new Stopped(
+                    Cause.EARLIER_RELEASE,
+                    this + " runs an earlier release: upgrade all its members first");
+        }
+        var cause =
+                switch (error.split(" ", 2)[0]) {
+                    case "LOADING", "BUSY", "STOPPED" -> Cause.LOST;
+                    case "NOTFILLING", "ENDED" -> Cause.OVERTAKEN;
+                    case "POSITION" -> Cause.GAP;
+                    default -> Cause.REFUSED;
+                };
+        return new Stopped(cause, "%s answered: %s".formatted(this, error));
+    }
+
+    private Stopped lost(IOException failed) {
+        return new Stopped(
+                Cause.LOST,
+                failed instanceof SocketTimeoutException && deadline != null
+                        ? "%s has not answered within %s".formatted(this, deadline)
+                        : "the connection to %s failed: %s".formatted(this, failed.getMessage()));
+    }
+
+    /// Drops the replies that are under way. The next request connects again.
+    @Override
+    public void close() {
+        if (connection != null) {
+            connection.close();
+            connection = null;
+        }
+    }
+
+    @Override
+    public String toString() {
+        return name;
+    }
+}

@@ -1,0 +1,112 @@
+package io.minidote.migration.move;
+
+import io.minidote.base.Fingerprint;
+import io.minidote.state.MoveFact.Phase;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// The two databases of a move.
+///
+/// The first new shard decides. Each attempt begins there, which stops all earlier attempts. Its
+/// [Phase#ARRIVED] is the point of no return: before it the old database may take writes again,
+/// after it never.
+///
+/// @param id follows from the identities of all clusters, so the same command finds the same move
+record Pair(Database from, Database to, String id) implements AutoCloseable {
+
+    static Pair find(Access source, Access target) throws Stopped {
+        try (var from = Database.find(source, "old");
+                var to = Database.find(target, "new")) {
+            var clusters =
+                    Stream.concat(from.states().stream(), to.states().stream())
+                            .map(state -> state.number("cluster"))
+                            .toList();
+            if (clusters.stream().distinct().count() < clusters.size()) {
+                throw new Stopped("the source and --at lead to the same database");
+            }
+            var print = new Fingerprint();
+            clusters.forEach(cluster -> print.add(cluster.toString()));
+            return new Pair(from, to, HexFormat.of().formatHex(print.finish().toArray(), 0, 8));
+        }
+    }
+
+    /// Whether the switch has passed the point of no return.
+    boolean hasArrived() throws Stopped {
+        return to.states().stream().anyMatch(state -> state.is(id, Phase.ARRIVED));
+    }
+
+    /// Whether the switch is complete.
+    boolean hasMoved() throws Stopped {
+        return from.states().stream().allMatch(state -> state.is(id, Phase.MOVED));
+    }
+
+    /// Checks that the old database can move, and that the new one can take it.
+    ///
+    /// @param flush whether the new one may have other data
+    void check(boolean flush) throws Stopped {
+        var sources = from.states();
+        for (var i = 0; i < sources.size(); i++) {
+            var state = sources.get(i);
+            if (List.of(Phase.FILLING, Phase.SEALED, Phase.MOVED).contains(state.phase())
+                    || state.phase() == Phase.HELD && !state.is(id, Phase.HELD)) {
+                throw inOtherMove(from.members().get(i), state);
+            }
+        }
+        var used = sources.stream().mapToLong(state -> state.number("used")).max().orElse(0);
+        var targets = to.states();
+        for (var i = 0; i < targets.size(); i++) {
+            var state = targets.get(i);
+            var member = to.members().get(i);
+            if (state.phase() == Phase.HELD || state.phase() == Phase.MOVED) {
+                throw inOtherMove(member, state);
+            }
+            if (state.number("databases") < used) {
+                throw new Stopped(
+                        "the old database has keys in database %d, but %s has the setting databases = %d"
+                                .formatted(used - 1, member, state.number("databases")));
+            }
+            var isFilling = state.phase() == Phase.FILLING || state.phase() == Phase.SEALED;
+            if (!flush
+                    && !state.is(id, Phase.FILLING, Phase.SEALED)
+                    && (isFilling || state.number("keys") > 0)) {
+                throw new Stopped(
+                        member
+                                + " has keys, functions or another move: --follow --flush deletes them");
+            }
+        }
+    }
+
+    private static Stopped inOtherMove(Member member, Fields state) {
+        return new Stopped(
+                member
+                        + (state.phase() == Phase.MOVED
+                                ? " has moved to another database, and serves no data any more"
+                                : " takes part in another move: finish or abandon that first"));
+    }
+
+    /// Begins an attempt at the new database.
+    ///
+    /// @return its number
+    long claim(Deadline deadline) throws Stopped {
+        return claim(to, Math.max(highest(from), highest(to)) + 1, id, deadline);
+    }
+
+    static long highest(Database database) throws Stopped {
+        return database.states().stream().mapToLong(it -> it.number("highest")).max().orElse(0);
+    }
+
+    static long claim(Database to, long attempt, String id, Deadline deadline) throws Stopped {
+        for (var part : List.of(to.part(0, 1), to.part(1, to.size()))) {
+            part.step(Phase.FILLING, attempt, id, List.of());
+            part.await(Phase.FILLING, attempt, id, deadline, state -> state.number("leads") == 1);
+        }
+        return attempt;
+    }
+
+    @Override
+    public void close() {
+        from.close();
+        to.close();
+    }
+}
