@@ -138,22 +138,23 @@ class ImportFailoverTest extends ImportFixture {
         catchUp(source, closing(Peer.at(members.port(0, 0))), follower);
         catchUp(source, closing(Peer.at(members.port(0, 1))), follower);
 
-        // The first member alone has an increment, which the second one then applies, too.
-        members.stop(0, 1);
-        source.run("INCR count");
-        catchUp(source, closing(Peer.at(members.port(0, 0))), follower);
+        // The second member alone has an increment. The first one returns, and applies it again.
         members.stop(0, 0);
-        members.start(0, 1, Map.of());
-        members.awaitServing();
         balancer.switchTo(members.port(0, 1));
-        var second = closing(Peer.at(members.port(0, 1)));
-        catchUp(source, second, follower);
-        fails(switchOver(source, second), ExitCode.FAILED, "not switched", "minidote forget");
+        source.run("INCR count");
+        catchUp(source, closing(Peer.at(members.port(0, 1))), follower);
+        members.stop(0, 1);
         members.start(0, 0, Map.of());
-        Peer.until(() -> second.run("GET count").text().equals("4002"));
-        var switched = switchOver(source, second, "--sample", 0);
+        members.awaitServing();
+        balancer.switchTo(members.port(0, 0));
+        var first = closing(Peer.at(members.port(0, 0)));
+        catchUp(source, first, follower);
+        fails(switchOver(source, first), ExitCode.FAILED, "not switched", "minidote forget");
+        members.start(0, 1, Map.of());
+        Peer.until(() -> first.run("GET count").text().equals("4002"));
+        var switched = switchOver(source, first, "--sample", 0);
         assertThat(switched.toString()).contains("copied again: 'count'", "switched: writes");
-        assertThat(second.run("GET count").text()).isEqualTo("4001");
+        assertThat(first.run("GET count").text()).isEqualTo("4001");
         succeeds(follower.join());
     }
 }

@@ -49,7 +49,7 @@ final class Pipeline {
     /// The positions of the latest transaction, with a serial number that no other one has.
     private String token = "";
 
-    Serials serials = new Serials();
+    Trail trail = new Trail();
 
     Pipeline(TargetNode node, Router.Limits limits, Sources sources, Progress progress) {
         this.node = node;
@@ -64,7 +64,7 @@ final class Pipeline {
     /// Continues the import that the node has stored.
     void resume(String stored, List<Position> reached) {
         token = stored;
-        serials.resume(stored);
+        trail.resume(stored);
         Arrays.setAll(positions, reached::get);
     }
 
@@ -97,10 +97,10 @@ final class Pipeline {
             next.add(position.text());
         }
         if (first != null) {
-            serials.change();
+            trail.change();
         }
         var before = token;
-        token = next.add(Long.toString(serials.next())).toString();
+        token = next.add(Long.toString(trail.next())).toString();
         var words = List.of(TargetNode.INGEST, "APPLY", before, token, Long.toString(hold));
         try {
             node.connection().send(words, batch.toArray(), capacity.word());
@@ -132,7 +132,7 @@ final class Pipeline {
     ///
     /// @param slots null for all
     void clear(long from, long to, @Nullable BitSet slots) {
-        serials.change();
+        trail.change();
         for (var database = from; database < Math.min(to, databases); database++) {
             var cursor = 0L;
             do {

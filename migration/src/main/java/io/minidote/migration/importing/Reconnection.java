@@ -8,6 +8,7 @@ import io.minidote.doors.redis.ingest.Ingest;
 import io.minidote.migration.load.Progress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.stream.Stream;
 
 /// Follows the sources across lost connections to the target.
 ///
@@ -19,10 +20,8 @@ record Reconnection(Target target, Path spool, boolean mirrors, Progress progres
     private static final Duration PATIENCE = Duration.ofMinutes(1);
     private static final Duration RETRY_EVERY = Duration.ofMillis(200);
 
-    /// The wait for the last transactions of the earlier replica.
-    private static final Duration HANDOVER = Duration.ofSeconds(5);
-
     void follow(Load first) throws InterruptedException {
+        first.pipelines.forEach(pipeline -> pipeline.trail.replica = pipeline.node.replica());
         var load = first;
         while (true) {
             try {
@@ -74,11 +73,11 @@ record Reconnection(Target target, Path spool, boolean mirrors, Progress progres
             }
             for (var i = 0; i < nodes.size(); i++) {
                 TargetNode.awaitServing(nodes.get(i).connection(), progress);
-                takeOver(nodes.get(i), lost.pipelines.get(i).serials);
+                takeOver(nodes.get(i), lost.pipelines.get(i).trail);
             }
             var load = new Load(nodes, lost.sources, Load.Existing.REFUSE, progress);
             for (var i = 0; i < nodes.size(); i++) {
-                load.pipelines.get(i).serials = lost.pipelines.get(i).serials;
+                load.pipelines.get(i).trail = lost.pipelines.get(i).trail;
             }
             return load;
         } catch (InterruptedException | RuntimeException failed) {
@@ -87,28 +86,42 @@ record Reconnection(Target target, Path spool, boolean mirrors, Progress progres
         }
     }
 
-    private void takeOver(TargetNode node, Serials serials) throws InterruptedException {
-        var state = node.state();
-        if (state.token().isEmpty()) {
+    private void takeOver(TargetNode node, Trail trail) throws InterruptedException {
+        var left = trail.replica;
+        var self = node.replica();
+        var isReached = self.equals(left) || node.hasAllOf(left, PATIENCE);
+        var token = node.state().token();
+        if (token.isEmpty()) {
             throw new ImportFailed(
                     "the node that answers has no unfinished import: it was ended, or has not reached that node"
                             + node.shard().place());
         }
-        if (!serials.isOwn(state.token())) {
+        if (!trail.isOwn(token)) {
             throw new ImportFailed("another importer has taken over");
         }
-        if (!state.obstacle().startsWith(Ingest.ELSEWHERE)) {
+        if (self.equals(left) && !trail.isMoving) {
             return;
         }
-        var earlier = node.note(Ingest.Note.FORMER);
-        var former = node.call(TargetNode.INGEST, "TAKE").text();
-        if (node.hasAllOf(former, HANDOVER) || serials.isComplete(node.state().token())) {
-            node.note(Ingest.Note.FORMER, earlier);
-            progress.note("continuing at another member than %s", former);
+        Stream.of(node.note(Ingest.Note.FORMER).split(" "))
+                .filter(id -> !id.isEmpty())
+                .forEach(trail.former::add);
+        var isNew = trail.former.add(left);
+        node.note(Ingest.Note.FORMER, String.join(" ", trail.former));
+        trail.isMoving = true;
+        node.call(TargetNode.INGEST, "TAKE");
+        if ((isReached && node.hasAllOf(left, PATIENCE))
+                || trail.isComplete(node.state().token())) {
+            if (isNew) {
+                trail.former.remove(left);
+                node.note(Ingest.Note.FORMER, String.join(" ", trail.former));
+            }
+            progress.note("continuing at the member %s", self);
         } else {
             progress.note(
-                    "continuing at another member than %s, whose last writes may count twice when it returns. The switch needs it back, or forgotten, and repairs these keys",
-                    former);
+                    "continuing at the member %s. The last writes at %s may count twice when it returns; the switch needs it back or forgotten, and repairs these keys",
+                    self, left);
         }
+        trail.replica = self;
+        trail.isMoving = false;
     }
 }

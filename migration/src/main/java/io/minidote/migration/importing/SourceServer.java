@@ -93,9 +93,15 @@ record SourceServer(
     String whyEnded(IOException cause) {
         if (cause instanceof EOFException || cause instanceof SocketException) {
             try (var connection = connect()) {
-                if (info(connection).number("client_output_buffer_limit_disconnections", 1) > 0) {
+                var info = info(connection);
+                // Redis 7.0 has no such counter. A server that becomes a replica closes its own
+                // replicas.
+                if (info.number(
+                                "client_output_buffer_limit_disconnections",
+                                info.text("role").equals("master") ? 1 : 0)
+                        > 0) {
                     return why(cause)
-                            + ", probably because the source's output buffer for replicas overran; its log tells. `CONFIG SET client-output-buffer-limit \"replica 0 0 0\"` lifts that limit";
+                            + ", perhaps because the source's output buffer for replicas overran; its log tells. `CONFIG SET client-output-buffer-limit \"replica 0 0 0\"` lifts that limit";
                 }
             } catch (IOException | ImportFailed _) {
                 // The source itself is gone.

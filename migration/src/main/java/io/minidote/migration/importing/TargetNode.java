@@ -21,6 +21,9 @@ record TargetNode(RespConnection connection, SlotOwner shard) {
     private static final int ASK_EVERY_MILLIS = 100;
     private static final int MOST_ASKED = 600;
 
+    /// The time in which a node that has just started reaches the running members.
+    private static final Duration CONNECTING = Duration.ofSeconds(2);
+
     /// @param token the layout of the sources, their positions and a serial number, separated by
     ///   semicolons; empty if no import is unfinished
     /// @param obstacle the reason why the import can't resume at this node, or empty
@@ -83,6 +86,15 @@ record TargetNode(RespConnection connection, SlotOwner shard) {
         call(INGEST, "NOTE", note.name(), text);
     }
 
+    /// The id of its replica.
+    String replica() {
+        return info("replication").members().stream()
+                .filter(member -> member.text("self").equals("true"))
+                .map(member -> member.text("replica"))
+                .findFirst()
+                .orElse("");
+    }
+
     /// The other members that it can reach.
     List<InfoFields> reachable() {
         return info("replication").members().stream()
@@ -106,23 +118,27 @@ record TargetNode(RespConnection connection, SlotOwner shard) {
         if (info("replication").members().stream().noneMatch(isMember)) {
             return true;
         }
+        var seenAt = System.nanoTime();
         do {
             var members = reachable();
-            if (members.stream().noneMatch(isMember)) {
-                return false;
-            }
-            // A replica that has the TAKE applies no more items, and has reported its last ones.
-            var _ = state();
-            if (call("WAIT", "" + members.size(), "" + ASK_EVERY_MILLIS * 10).number()
-                            >= members.size()
-                    && reachable().stream()
-                            .anyMatch(
-                                    isMember.and(
-                                            member -> member.number("ahead_updates", 1) == 0))) {
-                return true;
+            if (members.stream().anyMatch(isMember)) {
+                seenAt = System.nanoTime();
+                // A replica that acknowledges the updates of this one has reported its own, too.
+                var _ = state();
+                if (call("WAIT", "" + members.size(), "" + ASK_EVERY_MILLIS * 10).number()
+                                >= members.size()
+                        && reachable().stream()
+                                .anyMatch(
+                                        isMember.and(member ->
+                                                member.number("ahead_updates", 1) == 0
+                                                        && !member.text("heard_seconds_ago")
+                                                                .isEmpty()))) {
+                    return true;
+                }
             }
             Thread.sleep(ASK_EVERY_MILLIS);
-        } while (System.nanoTime() - deadline < 0);
+        } while (System.nanoTime() - deadline < 0
+                && System.nanoTime() - seenAt < CONNECTING.toNanos());
         return false;
     }
 

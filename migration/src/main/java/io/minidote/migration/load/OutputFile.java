@@ -91,7 +91,10 @@ public final class OutputFile extends OutputStream {
     }
 
     private FileSystemException named(IOException failed) {
-        return new FileSystemException(name.toString(), null, failed.getMessage());
+        return new FileSystemException(
+                (replacement == null ? name : replacement.unfinished()).toString(),
+                null,
+                failed.getMessage());
     }
 
     /// The number of bytes that were written.

@@ -48,9 +48,6 @@ public final class Ingest {
     /// Begins the error for a position that is not the stored one.
     public static final String MOVED_ON = "POSITION";
 
-    /// Begins the reason why an import can't resume at another replica, before the id of its own.
-    public static final String ELSEWHERE = "it runs at the replica ";
-
     /// The texts that are kept with an import.
     public enum Note {
         /// The comparison that the switch asks for.
@@ -104,10 +101,7 @@ public final class Ingest {
                             "note REQUEST|REPORT|FORMER [text]",
                             "Returns or sets a text that the importer and the switch exchange.",
                             Ingest::note),
-                    row(
-                            "take",
-                            "Moves the import to this replica. Returns the earlier one, and adds it to the note FORMER.",
-                            Ingest::take),
+                    row("take", "Moves the import to this replica.", Ingest::take),
                     row("end", "Removes the position, the notes and the hold.", Ingest::end));
 
     private Ingest() {}
@@ -169,7 +163,7 @@ public final class Ingest {
         }
         var replica = get(writing, REPLICA).text();
         if (!replica.isEmpty() && !replica.equals(writing.next().replica().toString())) {
-            return ELSEWHERE + replica;
+            return "it runs at the replica " + replica;
         }
         return ExpiryHold.in(writing.read(ExpiryHold.KEY))
                 .filter(hold -> hold.until() <= writing.time().millis())
@@ -209,16 +203,16 @@ public final class Ingest {
         return Errors.SYNTAX;
     }
 
-    /// The earlier replica applies no more items once it has this update.
+    /// The earlier replica applies no more items once it has this update. A replica that has missed
+    /// a TAKE still finds its own id, and assigns it again.
     private static Answer take(Writing writing, Request request) {
-        var former = get(writing, REPLICA);
-        var self = Bytes.of(writing.next().replica().toString());
-        if (former.length() > 0 && !former.equals(self)) {
-            put(writing, REPLICA, self);
-            var note = Note.FORMER.key();
-            put(writing, note, Bytes.of((get(writing, note).text() + " " + former.text()).strip()));
+        if (get(writing, POSITION).length() > 0) {
+            var _ =
+                    writing.update(
+                            REPLICA,
+                            new Operation.Assign(Bytes.of(writing.next().replica().toString())));
         }
-        return new Answer.Bulk(former);
+        return Answer.OK;
     }
 
     private static Answer digest(Writing writing, Request request) {

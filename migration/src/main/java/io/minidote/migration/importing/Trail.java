@@ -1,10 +1,21 @@
 package io.minidote.migration.importing;
 
 import io.minidote.base.Bytes;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ThreadLocalRandom;
 
-/// The serial numbers of the transactions that one importer sends to one shard, on any connection.
-final class Serials {
+/// The transactions that one importer has sent to one shard, on any connection.
+final class Trail {
+
+    /// The replica that has got the latest ones. Another member may not know it yet.
+    String replica = "";
+
+    /// Whether the connection broke while another member took the import over.
+    boolean isMoving;
+
+    /// The earlier replicas whose last transactions may be missing there.
+    final Set<String> former = new TreeSet<>();
 
     private final long first = ThreadLocalRandom.current().nextLong(Long.MAX_VALUE / 2);
     private long next = first;
