@@ -35,14 +35,6 @@ public class ByteReader {
         return bytes;
     }
 
-    /// Continues with other bytes, which overwrite the beginning of [#all]. Only for a reader whose
-    /// bytes no other code keeps: it saves three objects for each value.
-    public void refill(ByteBuffer from, int offset, int length) {
-        ByteCopies.get(from, offset, array, length);
-        position = 0;
-        limit = length;
-    }
-
     /// Writes the bytes from `from` up to `to` without a length.
     public void copy(int from, int to, ByteWriter out) {
         if (from < to) {

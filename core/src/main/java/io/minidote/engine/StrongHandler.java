@@ -18,6 +18,7 @@ import io.minidote.replica.StrongStatus;
 import io.minidote.state.StrongFact;
 import io.minidote.state.StrongKeys;
 import io.minidote.state.View;
+import io.minidote.strong.Host;
 import io.minidote.strong.Participant;
 import io.minidote.strong.Rules;
 import io.minidote.strong.StrongCommit;
@@ -46,7 +47,7 @@ final class StrongHandler implements Writer.StrongPath {
 
     private final ReplicaContext context;
     private final Writer writer;
-    private final StrongHost host;
+    private final Host host;
     private final RuleChanges rules;
 
     /// Null while no group runs, or this replica serves no clients.
@@ -72,7 +73,7 @@ final class StrongHandler implements Writer.StrongPath {
     StrongHandler(ReplicaContext context, Writer writer, Consumer<PeerMessage.Updates> committed) {
         this.context = context;
         this.writer = writer;
-        host = new StrongHost(context, writer, committed);
+        host = new Host(context, writer, committed);
         rules = new RuleChanges(context, writer);
     }
 

@@ -51,7 +51,7 @@ final class ForwardedCalls {
 
     /// Whether the node waits for none of them.
     boolean isOver() {
-        return calls.isEmpty() || host.now().isAfter(heard.plus(host.timeout()));
+        return calls.isEmpty() || host.now().isAfter(heard.plus(host.timeout));
     }
 
     /// The events that the node had at its calls, as far as these can run here.

@@ -1,6 +1,7 @@
 package io.minidote.strong;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.Durations;
 import io.minidote.broadcast.Frame;
 import io.minidote.broadcast.Head;
 import io.minidote.broadcast.PeerMessage;
@@ -8,6 +9,8 @@ import io.minidote.broadcast.Stability;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
+import io.minidote.engine.context.ReplicaContext;
+import io.minidote.engine.write.Writer;
 import io.minidote.execution.TransactionBuilder;
 import io.minidote.execution.WorkingState;
 import io.minidote.replica.Action;
@@ -19,78 +22,171 @@ import io.minidote.state.Location;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The replica, as the classes of this package use it.
-public interface Host {
-    ReplicaId self();
+public final class Host {
+    /// A member counts as unreachable when it has missed this number of greetings.
+    private static final int SILENT = 3;
 
-    Settings settings();
+    private static final Intent NOTHING = _ -> new Intent.Outcome.Done(Bytes.EMPTY);
 
-    WorkingState state();
-
-    VectorClock delivered();
-
-    /// The delivered events that are on disk.
-    VectorClock published();
-
-    Head head(ReplicaId origin);
-
-    Stability stability();
-
-    /// The time that waiting is measured by.
-    Instant now();
+    private final ReplicaContext context;
+    private final Writer writer;
+    private final Consumer<PeerMessage.Updates> committed;
+    public @Nullable Function<Bytes, Intent> intents;
 
     /// `strong.timeout`
-    Duration timeout();
+    public Duration timeout = Duration.ofSeconds(5);
+
+    private long version;
+    private Instant rulesChanged = Instant.MIN;
+
+    /// @param committed delivers transactions of the group
+    public Host(ReplicaContext context, Writer writer, Consumer<PeerMessage.Updates> committed) {
+        this.context = context;
+        this.writer = writer;
+        this.committed = committed;
+    }
+
+    ReplicaId self() {
+        return context.self;
+    }
+
+    Settings settings() {
+        return context.settings;
+    }
+
+    WorkingState state() {
+        return context.state;
+    }
+
+    VectorClock delivered() {
+        return context.delivered();
+    }
+
+    /// The delivered events that are on disk.
+    VectorClock published() {
+        return context.published().clock();
+    }
+
+    Head head(ReplicaId origin) {
+        return context.broadcast.head(origin);
+    }
+
+    Stability stability() {
+        return context.stability;
+    }
+
+    /// The time that waiting is measured by.
+    Instant now() {
+        return context.steadyTime;
+    }
 
     /// The time of the first call of this method after the latest change of the rules.
-    Instant rulesChanged();
+    Instant rulesChanged() {
+        if (version != context.state.strong().version()) {
+            version = context.state.strong().version();
+            rulesChanged = now();
+        }
+        return rulesChanged;
+    }
 
     /// The time of the next transaction.
-    HybridTime nextTime();
+    HybridTime nextTime() {
+        return context.nextTime();
+    }
 
     /// The time that decides which keys have expired.
-    HybridTime expiryTime();
+    HybridTime expiryTime() {
+        return context.expiryTime();
+    }
 
     /// The time of day at a member, as far as it is known here and close to the cluster's time.
-    Instant clock(ReplicaId member);
+    Instant clock(ReplicaId member) {
+        return context.machineClocks.at(member);
+    }
 
     /// The latest time that other replicas may have received.
-    HybridTime toldTime();
+    HybridTime toldTime() {
+        return context.hybridClock.latest();
+    }
 
     /// The intent of a command; null if this replica has no door that reads commands.
-    @Nullable Intent intent(Bytes command);
+    @Nullable Intent intent(Bytes command) {
+        if (command.length() == 0) {
+            return NOTHING;
+        }
+        return intents == null ? null : intents.apply(command);
+    }
 
     /// See [io.minidote.replica.Writing.Conditions#touched].
-    boolean touched(List<ReadMark> marks);
+    boolean touched(List<ReadMark> marks) {
+        return context.watches.touched(marks);
+    }
 
     /// Whether a delivered event that `since` lacks may have changed an object at such a key.
-    boolean hasChanged(VectorClock since, Predicate<Location> key);
+    boolean hasChanged(VectorClock since, Predicate<Location> key) {
+        return context.watches.hasChanged(since, key);
+    }
 
     /// The maximum length of a frame that every member accepts.
-    int mostBytes();
+    int mostBytes() {
+        return writer.limit.mostBytes();
+    }
 
     /// The refusal of a request if memory or log have no room for the entry with it.
-    @Nullable Response lacksRoom(TransactionBuilder request, long growth, int bytes);
+    @Nullable Response lacksRoom(TransactionBuilder request, long growth, int bytes) {
+        if (!writer.evictor.admits(request, growth)) {
+            return writer.evictor.refusal();
+        }
+        return context.fits(bytes) ? null : new Response.NoRoom();
+    }
 
     /// Delivers the next transactions of the group, as far as there is room for them.
-    void deliver(List<Frame> frames);
+    void deliver(List<Frame> frames) {
+        committed.accept(updates(frames));
+    }
 
     /// Whether a member is this replica, or is connected and has reported recently.
-    boolean reaches(ReplicaId member);
+    boolean reaches(ReplicaId member) {
+        return member.equals(context.self)
+                || context.antiEntropy()
+                        .reaches(
+                                member,
+                                Durations.times(context.settings.limits().helloEvery(), SILENT));
+    }
 
     /// The events that another member has reported to be on its disk.
-    VectorClock reported(ReplicaId member);
+    VectorClock reported(ReplicaId member) {
+        return context.antiEntropy().reported(member);
+    }
 
-    void send(ReplicaId to, PeerMessage message);
+    void send(ReplicaId to, PeerMessage message) {
+        context.send(to.name(), message);
+    }
 
     /// Sends a message once everything delivered so far is on disk.
-    void sendPersisted(ReplicaId to, PeerMessage message);
+    void sendPersisted(ReplicaId to, PeerMessage message) {
+        context.holdSend(to.name(), message);
+    }
 
     /// Sends delivered transactions of the group once they are on disk.
-    void push(ReplicaId to, List<Frame> frames);
+    void push(ReplicaId to, List<Frame> frames) {
+        if (!context.handovers().mayGive(to)) {
+            return;
+        }
+        sendPersisted(to, updates(frames));
+    }
 
-    void emit(Action action);
+    void emit(Action action) {
+        context.outbox.emit(action);
+    }
+
+    private static PeerMessage.Updates updates(List<Frame> frames) {
+        return new PeerMessage.Updates(frames.getFirst().first().replica(), frames, false);
+    }
 }

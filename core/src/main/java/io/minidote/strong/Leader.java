@@ -112,7 +112,7 @@ final class Leader {
     /// still waits for a majority gives way to the calls of other nodes.
     void endEntry() {
         if (entry != null
-                && (entry.base() != counter() || host.now().isAfter(made.plus(host.timeout())))) {
+                && (entry.base() != counter() || host.now().isAfter(made.plus(host.timeout)))) {
             entry = null;
         }
         if (entry != null

@@ -231,8 +231,8 @@ final class OwnCalls {
 
     private Instant deadline(Call call) {
         return call.began.plus(
-                call.isOut || call.patience.compareTo(host.timeout()) > 0
-                        ? host.timeout()
+                call.isOut || call.patience.compareTo(host.timeout) > 0
+                        ? host.timeout
                         : call.patience);
     }
 

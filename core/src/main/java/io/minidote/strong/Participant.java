@@ -113,13 +113,13 @@ public final class Participant {
         if (command.length() > EntryDraft.mostBytes(host)) {
             call(_ -> new Intent.Outcome.Done(EntryDraft.tooLong(host)), answer);
         } else {
-            own.add(Optional.of(command), null, host.timeout(), answer);
+            own.add(Optional.of(command), null, host.timeout, answer);
         }
     }
 
     /// @param answer gets the result, a [Response], or [Intent.Outcome.Expects]
     public void call(Intent intent, Consumer<Object> answer) {
-        call(intent, host.timeout(), answer);
+        call(intent, host.timeout, answer);
     }
 
     /// @param patience the time after which it is given up unless an entry may have it
@@ -201,7 +201,7 @@ public final class Participant {
             case Message.Turn(var base) -> turns.put(from, base);
             case Message.Confirm(var clock) -> questions.put(from, clock);
             case Message.Has(var clock) -> quorum.told(from, clock);
-            case Message.Leaving() -> leaving.put(from, host.now().plus(host.timeout()));
+            case Message.Leaving() -> leaving.put(from, host.now().plus(host.timeout));
         }
     }
 
@@ -318,7 +318,7 @@ public final class Participant {
                 quorum.send(member, new Message.Leaving());
             }
         }
-        leaving.put(host.self(), host.now().plus(host.timeout()));
+        leaving.put(host.self(), host.now().plus(host.timeout));
     }
 
     /// @param isComplete whether a member has all data

@@ -65,7 +65,7 @@ public final class Rules {
     /// its node meanwhile.
     static boolean isImminent(Host host, StrongStatus.Rule rule) {
         return rule.missing().stream().allMatch(host::reaches)
-                && host.now().isBefore(host.rulesChanged().plus(host.timeout().dividedBy(2)));
+                && host.now().isBefore(host.rulesChanged().plus(host.timeout.dividedBy(2)));
     }
 
     /// The members that have not confirmed a fact.

@@ -342,11 +342,11 @@ public final class Administration {
         if (words.size() != 1) {
             throw refusal("%s takes the name of one peer, not '%s'", verb, said(words));
         }
-        if (node.started().cuttable().isEmpty()) {
+        if (node.started().cuttable.isEmpty()) {
             throw refusal("%s %s: this node has no peers", verb, words.getFirst());
         }
         try {
-            act.accept(node.started().cuttable().get(), words.getFirst());
+            act.accept(node.started().cuttable.get(), words.getFirst());
         } catch (IllegalArgumentException noPeer) {
             throw refusal("%s %s", verb, String.valueOf(noPeer.getMessage()));
         }

@@ -17,10 +17,10 @@ public record DiskSpace(
     /// @param node has been started
     public static DiskSpace of(Node node) {
         var runtime = node.started();
-        var log = runtime.loop().log();
-        var archive = runtime.loop().archive();
+        var log = runtime.loop.log();
+        var archive = runtime.loop.archive();
         return new DiskSpace(
-                runtime.storage().folder().map(FileDisk::size).orElseGet(OptionalLong::empty),
+                runtime.storage.folder().map(FileDisk::size).orElseGet(OptionalLong::empty),
                 free(log),
                 archive.newestBytes(),
                 archive.largestSnapshot(log));

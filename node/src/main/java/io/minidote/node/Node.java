@@ -160,10 +160,10 @@ public final class Node implements ReplicaAccess, AutoCloseable {
                         eviction,
                         getsShardReports);
         started.begin();
-        listeners.start(started.loop());
+        listeners.start(started.loop);
         runtime = started;
         started.beginReissuing();
-        var _ = started.loop().ended().whenComplete((_, _) -> subscribers.close());
+        var _ = started.loop.ended().whenComplete((_, _) -> subscribers.close());
         LOG.info("{} runs on {}", storage.replica(), storage.log().path(""));
     }
 
@@ -199,7 +199,7 @@ public final class Node implements ReplicaAccess, AutoCloseable {
     /// Empty without shards, and until the data has been read.
     public Optional<OwnShard> shard() {
         var here = runtime;
-        return here == null ? Optional.empty() : here.shard();
+        return here == null ? Optional.empty() : here.shard;
     }
 
     @Override
@@ -224,7 +224,7 @@ public final class Node implements ReplicaAccess, AutoCloseable {
     @Override
     public Instant now() {
         var here = runtime;
-        return here == null ? Instant.now() : here.loop().timeOfDay();
+        return here == null ? Instant.now() : here.loop.timeOfDay();
     }
 
     @Override
@@ -265,7 +265,7 @@ public final class Node implements ReplicaAccess, AutoCloseable {
                 response -> {
                     if (response instanceof Response.Covered(var newest)) {
                         started()
-                                .earlierViews()
+                                .earlierViews
                                 .make(then.completed(newest.membership()), scope, answer);
                     } else {
                         answer.accept(response);
@@ -287,7 +287,7 @@ public final class Node implements ReplicaAccess, AutoCloseable {
         var call = new PendingCall(answer, intent.facts().bytes(), 0, true);
         var input = new Input.Update(call, atLeast, clock.deadline(deadline), guarded(intent));
         RequestQueue.update(runtime, call, answer, input);
-        return () -> ifStarted(here -> here.loop().tell(new Input.GiveUp(call)));
+        return () -> ifStarted(here -> here.loop.tell(new Input.GiveUp(call)));
     }
 
     @Override
@@ -341,12 +341,12 @@ public final class Node implements ReplicaAccess, AutoCloseable {
 
     @Override
     public void flush() {
-        ifStarted(here -> here.mailbox().nudge());
+        ifStarted(here -> here.mailbox.nudge());
     }
 
     @Override
     public void flushHere() {
-        ifStarted(here -> here.loop().turnHere());
+        ifStarted(here -> here.loop.turnHere());
     }
 
     @Override
@@ -392,8 +392,8 @@ public final class Node implements ReplicaAccess, AutoCloseable {
     public void unwatch(long watch) {
         var here = runtime;
         if (here != null) {
-            here.loop().gateway().unwatch(watch);
-            here.loop().tell(new Input.Unwatch(watch));
+            here.loop.gateway().unwatch(watch);
+            here.loop.tell(new Input.Unwatch(watch));
         }
     }
 
@@ -426,7 +426,7 @@ public final class Node implements ReplicaAccess, AutoCloseable {
     /// The latest known status; empty right after the start.
     public Optional<Status> status() {
         var here = runtime;
-        return here == null ? Optional.empty() : here.loop().status();
+        return here == null ? Optional.empty() : here.loop.status();
     }
 
     /// Declares that no other node has data: the replica founds the cluster, or continues alone
@@ -455,7 +455,7 @@ public final class Node implements ReplicaAccess, AutoCloseable {
 
     /// The earliest end in each file of certificates for peers, by its setting.
     public Map<String, Instant> certificateEnds() {
-        return started().link().map(Link::certificateEnds).orElse(Map.of());
+        return started().link.map(Link::certificateEnds).orElse(Map.of());
     }
 
     /// Measurements for monitoring; empty right after the start.
@@ -468,7 +468,7 @@ public final class Node implements ReplicaAccess, AutoCloseable {
     }
 
     public Configuration configuration() {
-        return started().configuration();
+        return started().configuration;
     }
 
     /// The failure that has stopped this node, if there was one.
@@ -488,11 +488,11 @@ public final class Node implements ReplicaAccess, AutoCloseable {
     }
 
     NodeStorage storage() {
-        return started().storage();
+        return started().storage;
     }
 
     Loop loop() {
-        return started().loop();
+        return started().loop;
     }
 
     Duration age() {

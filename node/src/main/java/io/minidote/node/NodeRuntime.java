@@ -40,21 +40,21 @@ final class NodeRuntime implements RunningReplica, AutoCloseable {
     /// takes memory.
     private static final long STACK_BYTES = 64L << 20;
 
-    private final Configuration configuration;
-    private final NodeStorage storage;
+    final Configuration configuration;
+    final NodeStorage storage;
     private final SteadyClock clock;
-    private final Optional<Link> link;
+    final Optional<Link> link;
 
     /// The same link, where `test.faults` allows cutting it.
-    private final Optional<CuttableLink> cuttable;
+    final Optional<CuttableLink> cuttable;
 
-    private final Optional<OwnShard> shard;
-    private final Subscribers subscribers;
-    private final Mailbox mailbox;
-    private final UpdateReissuer reissuer;
-    private final Loop loop;
+    final Optional<OwnShard> shard;
+    final Subscribers subscribers;
+    final Mailbox mailbox;
+    final UpdateReissuer reissuer;
+    final Loop loop;
     private final Thread thread;
-    private final EarlierViews earlierViews;
+    final EarlierViews earlierViews;
     private final PeerReceiver receiver;
 
     /// Whether [#close] was called.
@@ -138,48 +138,8 @@ final class NodeRuntime implements RunningReplica, AutoCloseable {
         var _ = loop.ended().whenComplete((_, _) -> reissuing.interrupt());
     }
 
-    Configuration configuration() {
-        return configuration;
-    }
-
-    Optional<OwnShard> shard() {
-        return shard;
-    }
-
     boolean awaitsShards() {
         return shard.isPresent() && !shard.get().isConfirmed();
-    }
-
-    NodeStorage storage() {
-        return storage;
-    }
-
-    Optional<Link> link() {
-        return link;
-    }
-
-    Optional<CuttableLink> cuttable() {
-        return cuttable;
-    }
-
-    Subscribers subscribers() {
-        return subscribers;
-    }
-
-    Mailbox mailbox() {
-        return mailbox;
-    }
-
-    Loop loop() {
-        return loop;
-    }
-
-    EarlierViews earlierViews() {
-        return earlierViews;
-    }
-
-    UpdateReissuer reissuer() {
-        return reissuer;
     }
 
     @Override

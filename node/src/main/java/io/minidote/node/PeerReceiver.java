@@ -53,8 +53,8 @@ final class PeerReceiver implements Link.Receiver {
                 "{} is reachable{}",
                 peer,
                 since.map(then -> " again, after " + secondsSince(then)).orElse(""));
-        node.loop().tell(new Input.Connected(peer));
-        node.subscribers().connected(peer);
+        node.loop.tell(new Input.Connected(peer));
+        node.subscribers.connected(peer);
     }
 
     private static String secondsSince(long then) {
@@ -68,7 +68,7 @@ final class PeerReceiver implements Link.Receiver {
         var isMember =
                 node.view().membership().remaining().stream()
                         .anyMatch(member -> member.name().equals(peer));
-        if (node.cuttable().map(here -> here.cuts().contains(peer)).orElse(false)) {
+        if (node.cuttable.map(here -> here.cuts().contains(peer)).orElse(false)) {
             LOG.warn("the link to {} has been cut by MINIDOTE.ADMIN", peer);
         } else if (isMember && !node.isClosing()) {
             LOG.warn("{} is not reachable any more", peer);
@@ -76,19 +76,19 @@ final class PeerReceiver implements Link.Receiver {
             LOG.info("{} has gone", peer);
         }
         reports.remove(peer);
-        node.loop().tell(new Input.Disconnected(peer));
-        node.subscribers().disconnected(peer);
-        node.loop().capacities().disconnected(peer);
+        node.loop.tell(new Input.Disconnected(peer));
+        node.subscribers.disconnected(peer);
+        node.loop.capacities().disconnected(peer);
     }
 
     @Override
     public void lost(String peer) {
-        node.loop().tell(new Input.Lost(peer));
+        node.loop.tell(new Input.Lost(peer));
     }
 
     @Override
     public void arriving(String peer) {
-        node.loop().tell(new Input.Arriving(peer));
+        node.loop.tell(new Input.Arriving(peer));
     }
 
     @Override
@@ -96,7 +96,7 @@ final class PeerReceiver implements Link.Receiver {
         var known = reports.computeIfAbsent(peer, _ -> new RepeatedReports());
         var repeated = known.find(message);
         if (repeated.isPresent()) {
-            node.mailbox().offerRepeated(new Input.Received(repeated.get()), message.length());
+            node.mailbox.offerRepeated(new Input.Received(repeated.get()), message.length());
             return;
         }
         switch (PeerCodec.read(message)) {
@@ -114,18 +114,18 @@ final class PeerReceiver implements Link.Receiver {
         var peer = envelope.from().name();
         switch (envelope.message()) {
             case PeerMessage.Subscribers told when isOfCluster(envelope) ->
-                    node.subscribers().told(peer, told);
+                    node.subscribers.told(peer, told);
             case PeerMessage.AskForSubscribers() when isOfCluster(envelope) ->
-                    node.subscribers().asked(peer);
+                    node.subscribers.asked(peer);
             case PeerMessage.Capacity told when isOfCluster(envelope) ->
-                    node.loop().capacities().told(peer, told);
-            default -> node.mailbox().offer(new Input.Received(envelope), length);
+                    node.loop.capacities().told(peer, told);
+            default -> node.mailbox.offer(new Input.Received(envelope), length);
         }
     }
 
     @Override
     public void flush() {
-        node.loop().turnForPeer();
+        node.loop.turnForPeer();
     }
 
     private boolean isOfCluster(Envelope envelope) {
@@ -140,8 +140,8 @@ final class PeerReceiver implements Link.Receiver {
                 membership.members().stream()
                         .map(ReplicaId::name)
                         .collect(Collectors.toCollection(TreeSet::new)),
-                node.shard().map(OwnShard::identity).orElse(""),
-                node.configuration().bans().refused(node.view().read(Bans.KEY)));
+                node.shard.map(OwnShard::identity).orElse(""),
+                node.configuration.bans().refused(node.view().read(Bans.KEY)));
     }
 
     @Override

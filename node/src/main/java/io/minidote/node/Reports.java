@@ -25,7 +25,7 @@ final class Reports {
 
     static StatusReport status(Node node, Status replica) {
         var runtime = node.started();
-        var loop = runtime.loop();
+        var loop = runtime.loop;
         var lags = new TreeMap<ReplicaId, LagTracker.Lag>();
         for (var peer : replica.peers()) {
             lags.put(peer.replica(), loop.statusReader().behind(replica.persisted(), peer.clock()));
@@ -40,21 +40,21 @@ final class Reports {
                 node.age(),
                 loop.statusReader().peakMemory(),
                 lags,
-                runtime.storage().log().path(""),
+                runtime.storage.log().path(""),
                 loop.writer().appendedBytes(),
                 disk(loop),
                 loop.writer().diskFull(),
-                runtime.mailbox().requests(),
-                runtime.mailbox().bytes(),
-                runtime.mailbox().dropped(),
+                runtime.mailbox.requests(),
+                runtime.mailbox.bytes(),
+                runtime.mailbox.dropped(),
                 runtime.malformed(),
                 new FaultsReport(replica, unnamed(node)),
-                runtime.link().map(here -> here.status()),
-                runtime.cuttable().map(here -> here.cuts()).orElseGet(TreeSet::new),
+                runtime.link.map(here -> here.status()),
+                runtime.cuttable.map(here -> here.cuts()).orElseGet(TreeSet::new),
                 loop.capacities().reports(),
-                runtime.reissuer().progress(),
-                runtime.storage().folder().isPresent()
-                        ? unprotected(runtime.configuration())
+                runtime.reissuer.progress(),
+                runtime.storage.folder().isPresent()
+                        ? unprotected(runtime.configuration)
                         : List.of()); // in memory there are no ports
     }
 
@@ -98,7 +98,7 @@ final class Reports {
     }
 
     private static List<String> unnamed(Node node) {
-        return node.started().link().map(Link::unnamedCertificates).orElse(List.of());
+        return node.started().link.map(Link::unnamedCertificates).orElse(List.of());
     }
 
     /// Why a ban does not keep a hostile node out.

@@ -26,10 +26,10 @@ final class RequestQueue {
             return;
         }
         if (here.awaitsShards()) {
-            answer.accept(new Response.Loading(here.shard().orElseThrow().progress()));
+            answer.accept(new Response.Loading(here.shard.orElseThrow().progress()));
             return;
         }
-        var unanswered = here.loop().gateway().unanswered();
+        var unanswered = here.loop.gateway().unanswered();
         if (!unanswered.take(call.bytes())) {
             refuse(
                     here,
@@ -54,13 +54,13 @@ final class RequestQueue {
             return;
         }
         var _ = offer(here, answer, request.apply(new PendingCall(answer)));
-        here.mailbox().nudge();
+        here.mailbox.nudge();
     }
 
     /// @return whether the mailbox has accepted it; if not, it is answered
     private static boolean offer(
             NodeRuntime here, Consumer<Response> answer, Input.Request request) {
-        switch (here.mailbox().offer(request)) {
+        switch (here.mailbox.offer(request)) {
             case TAKEN -> {
                 return true;
             }
@@ -70,12 +70,12 @@ final class RequestQueue {
                             answer,
                             new Response.Busy(
                                     Setting.LIMIT_QUEUE.key(),
-                                    here.configuration().get(Setting.LIMIT_QUEUE)
+                                    here.configuration.get(Setting.LIMIT_QUEUE)
                                             + " requests already wait"));
             case CLOSED ->
                     answer.accept(
                             new Response.Stopped(
-                                    here.loop()
+                                    here.loop
                                             .failure()
                                             .map(why -> "the node has stopped: " + why.getMessage())
                                             .orElse("the node has stopped")));
@@ -84,7 +84,7 @@ final class RequestQueue {
     }
 
     private static void refuse(NodeRuntime here, Consumer<Response> answer, Response.Busy busy) {
-        here.loop().gateway().refusals().note(busy);
+        here.loop.gateway().refusals().note(busy);
         answer.accept(busy);
     }
 }

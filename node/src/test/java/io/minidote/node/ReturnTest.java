@@ -86,7 +86,7 @@ class ReturnTest {
             var finished =
                     await().atMost(LONG)
                             .until(
-                                    () -> again.started().reissuer().progress(),
+                                    () -> again.started().reissuer.progress(),
                                     progress ->
                                             progress.stream().allMatch(ReissueProgress::finished));
             assertThat(finished) // none if it was finished before
@@ -119,7 +119,7 @@ class ReturnTest {
             var again = nodes.open("c");
             await().atMost(LONG)
                     .untilAsserted(() ->
-                            assertThat(again.started().reissuer().progress())
+                            assertThat(again.started().reissuer.progress())
                                     .contains(new ReissueProgress(before, 2, 1, 0, true)));
             await().atMost(LONG)
                     .untilAsserted(() ->
@@ -150,7 +150,7 @@ class ReturnTest {
             await().atMost(LONG)
                     .until(() ->
                             again.started()
-                                    .reissuer()
+                                    .reissuer
                                     .progress()
                                     .contains(new ReissueProgress(before, 0, 0, 0, true)));
             forgetByForce(nodes.get("a"), "b", "c");
@@ -191,9 +191,9 @@ class ReturnTest {
             var again = nodes.open("c");
             await().atMost(LONG)
                     .until(() ->
-                            again.started().reissuer().progress().stream()
+                            again.started().reissuer.progress().stream()
                                     .anyMatch(ReissueProgress::finished));
-            var progress = again.started().reissuer().progress().getFirst();
+            var progress = again.started().reissuer.progress().getFirst();
             assertThat(progress.pruned()).isEqualTo(lost).isPositive();
             assertThat(notes(nodes, before))
                     .contains(
