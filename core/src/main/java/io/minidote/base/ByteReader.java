@@ -6,7 +6,6 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.function.IntConsumer;
 
 /// Reads the values that [ByteWriter] has written, from bytes that may be damaged or hostile.
@@ -21,7 +20,7 @@ public class ByteReader {
     private final Bytes bytes;
     private final byte[] array;
     private int position;
-    private int limit;
+    private final int limit;
     private IntConsumer beforeElements = _ -> {};
 
     public ByteReader(Bytes bytes) {
@@ -33,13 +32,6 @@ public class ByteReader {
     /// The bytes that it reads from.
     public Bytes all() {
         return bytes;
-    }
-
-    /// Writes the bytes from `from` up to `to` without a length.
-    public void copy(int from, int to, ByteWriter out) {
-        if (from < to) {
-            out.writeRaw(bytes, from, to);
-        }
     }
 
     public int position() {
@@ -210,22 +202,6 @@ public class ByteReader {
     /// Skips what [#readBytes] would read.
     public void skipBytes() {
         var _ = skipToEnd();
-    }
-
-    /// Reads bytes and compares them with others.
-    ///
-    /// @return as [Bytes#compareTo]
-    public int compareBytes(Bytes others) {
-        var from = skipToEnd();
-        return bytes.compare(from, position, others);
-    }
-
-    /// The same for the next bytes of another reader.
-    public int compareBytes(ByteReader other) {
-        var from = skipToEnd();
-        var otherFrom = other.skipToEnd();
-        return Arrays.compareUnsigned(
-                array, from, position, other.array, otherFrom, other.position);
     }
 
     /// Skips bytes with a length, and returns their position.

@@ -81,91 +81,28 @@ public record Settings(
     }
 
     public Settings with(MemoryLimit memory) {
-        return new Settings(
-                peers,
-                seeds,
-                startedOver,
-                freshCluster,
-                limits,
-                maxDrift,
-                waitingRequests,
-                expectingRequests,
-                openTransactions,
-                openFor,
-                memory,
-                dedup,
-                watches,
-                expiring,
-                release,
-                eviction);
+        return with(startedOver, memory, dedup, release);
     }
 
     public Settings with(DedupWindow dedup) {
-        return new Settings(
-                peers,
-                seeds,
-                startedOver,
-                freshCluster,
-                limits,
-                maxDrift,
-                waitingRequests,
-                expectingRequests,
-                openTransactions,
-                openFor,
-                memory,
-                dedup,
-                watches,
-                expiring,
-                release,
-                eviction);
-    }
-
-    public Settings with(WatchLimits watches) {
-        return new Settings(
-                peers,
-                seeds,
-                startedOver,
-                freshCluster,
-                limits,
-                maxDrift,
-                waitingRequests,
-                expectingRequests,
-                openTransactions,
-                openFor,
-                memory,
-                dedup,
-                watches,
-                expiring,
-                release,
-                eviction);
+        return with(startedOver, memory, dedup, release);
     }
 
     public Settings with(Release release) {
-        return new Settings(
-                peers,
-                seeds,
-                startedOver,
-                freshCluster,
-                limits,
-                maxDrift,
-                waitingRequests,
-                expectingRequests,
-                openTransactions,
-                openFor,
-                memory,
-                dedup,
-                watches,
-                expiring,
-                release,
-                eviction);
+        return with(startedOver, memory, dedup, release);
     }
 
     /// The same settings after the data of a forgotten replica was archived.
     public Settings afterStartingOver() {
+        return with(true, memory, dedup, release);
+    }
+
+    private Settings with(
+            boolean startedOver, MemoryLimit memory, DedupWindow dedup, Release release) {
         return new Settings(
                 peers,
                 seeds,
-                true,
+                startedOver,
                 freshCluster,
                 limits,
                 maxDrift,

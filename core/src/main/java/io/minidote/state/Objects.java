@@ -173,11 +173,6 @@ public final class Objects implements Weighed {
         return slot.types(time);
     }
 
-    /// Whether the key has expired at a time.
-    public boolean isOver(Location location, HybridTime time) {
-        return slot(location.bucket(), location.key()).isOver(time);
-    }
-
     /// Number of keys of a bucket, including those that only hold metadata until it is stable.
     public int size(Bytes bucket) {
         return keys(bucket).size();

@@ -36,10 +36,6 @@ final class TableView<V extends Weighed> implements KeyMap<V> {
         return version;
     }
 
-    Boxes.Version boxes() {
-        return boxes;
-    }
-
     @Override
     public Optional<V> find(Bytes key) {
         try {

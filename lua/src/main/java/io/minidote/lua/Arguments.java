@@ -89,10 +89,6 @@ public final class Arguments {
         throw wrongType(place, "number");
     }
 
-    double number(int place, double otherwise) {
-        return isNone(place) ? otherwise : number(place);
-    }
-
     long integer(int place) {
         return Numbers.toLong(number(place));
     }

@@ -13,7 +13,6 @@ import io.minidote.history.Outcome;
 import io.minidote.history.Transaction;
 import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -286,10 +285,6 @@ final class Case {
 
     boolean isOnlyAdder(String key, String element, int transaction) {
         return set(key).element(element).onlyAdder() == transaction;
-    }
-
-    Collection<Counter> counters() {
-        return counters.values();
     }
 
     History history() {
