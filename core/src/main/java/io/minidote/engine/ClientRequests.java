@@ -105,16 +105,16 @@ final class ClientRequests {
         }
     }
 
-    /// Begins an interactive transaction when its view will have all settled events.
+    /// Begins an interactive transaction when its view will have all unopposed events.
     void begin(Input.Open request) {
         context.hasOldView = true;
-        var settled = Math.max(context.settledUpTo, request.atLeast().get(context.self));
+        var unopposed = Math.max(context.unopposedUpTo, request.atLeast().get(context.self));
         await(
-                settled == 0
+                unopposed == 0
                         ? request
                         : new Input.Open(
                                 request.id(),
-                                request.atLeast().with(context.self, settled),
+                                request.atLeast().with(context.self, unopposed),
                                 request.deadline()));
     }
 

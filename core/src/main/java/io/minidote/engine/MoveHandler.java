@@ -34,7 +34,7 @@ final class MoveHandler {
     private final Deque<Held> held = new ArrayDeque<>();
 
     /// The move for which nothing is left to do.
-    private Move settled = Move.NONE;
+    private Move handled = Move.NONE;
 
     MoveHandler(ReplicaContext context, Writer writer, StrongHandler strong) {
         this.context = context;
@@ -85,7 +85,7 @@ final class MoveHandler {
     /// @param resume takes the held requests when the hold has ended
     void step(Consumer<Input.Request> resume) {
         var move = context.state.move();
-        if (move == settled && held.isEmpty()) {
+        if (move == handled && held.isEmpty()) {
             return;
         }
         if (move.takesWrites() || !move.takesReads()) {
@@ -102,7 +102,7 @@ final class MoveHandler {
                     .forEach(each -> context.reply(each.id(), moved(move)));
         }
         if (move.isConfirmedBy(context.self)) {
-            settled = move;
+            handled = move;
         } else if (mayConfirm(move)) {
             writer.endShared();
             var fact = move.last().orElseThrow().confirmed(context.nextDot());

@@ -500,7 +500,7 @@ public final class Replica {
     private void endBatch() {
         writer.endShared();
         peerReports.countOwn();
-        context.stabilizeSettled();
+        context.stabilizeUnopposed();
         var stable = context.stability.advance(context.delivered(), strongHandler.writers());
         Invariant.check(
                 context.delivered().covers(stable),

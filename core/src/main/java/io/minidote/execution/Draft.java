@@ -41,7 +41,7 @@ public final class Draft<S extends Crdt<S, O, E>, O, E> {
     private final IntFunction<Stamp> stamps;
 
     /// See [Crdt#applyStable]; empty if there may be concurrent events.
-    private final VectorClock settled;
+    private final VectorClock unopposed;
 
     /// The format level that every member accepts.
     private final int level;
@@ -80,10 +80,10 @@ public final class Draft<S extends Crdt<S, O, E>, O, E> {
             S newest,
             ReplicaId self,
             IntFunction<Stamp> stamps,
-            VectorClock settled,
+            VectorClock unopposed,
             int level) {
         this.level = level;
-        this.settled = settled;
+        this.unopposed = unopposed;
         this.seen = seen;
         this.newest = newest;
         start = newest;
@@ -233,9 +233,9 @@ public final class Draft<S extends Crdt<S, O, E>, O, E> {
         var effect = placed.effect();
         var same = view == state && (placed.asSeen() == effect || placed.asSeen().equals(effect));
         state =
-                settled.isEmpty()
+                unopposed.isEmpty()
                         ? state.apply(effect, stamp)
-                        : state.applyStable(effect, stamp, settled);
+                        : state.applyStable(effect, stamp, unopposed);
         view = same ? state : view.apply(placed.asSeen(), stamp);
     }
 

@@ -343,7 +343,7 @@ final class ExpiryRules {
         }
         return !isUpgraded
                         || collects
-                        || !keys.settled.isEmpty()
+                        || !keys.unopposed.isEmpty()
                         || due == Long.MAX_VALUE
                         || due <= time.millis()
                 ? RESET

@@ -32,14 +32,16 @@ public final class OpenKey {
             }
         }
 
-        private Slot putInto(Slot slot, VectorClock settled) {
+        private Slot putInto(Slot slot, VectorClock unopposed) {
             if (draft.effects().isEmpty()) {
                 return slot;
             }
             var state = draft.state();
             return slot.with(
                     key.type(),
-                    settled.isEmpty() || !state.isUnstable() ? state : state.stabilize(settled));
+                    unopposed.isEmpty() || !state.isUnstable()
+                            ? state
+                            : state.stabilize(unopposed));
         }
 
         private void noteFields(WorkingState state) {
@@ -184,10 +186,10 @@ public final class OpenKey {
     }
 
     /// Makes the objects [#after] the request.
-    void close(VectorClock settled) {
+    void close(VectorClock unopposed) {
         result = newest;
         for (var each = drafts; each != null; each = each.more) {
-            result = each.putInto(result, settled);
+            result = each.putInto(result, unopposed);
         }
     }
 

@@ -52,7 +52,7 @@ final class OpenKeys implements IntFunction<Stamp> {
     private int offset;
 
     /// See [Crdt#applyStable]; empty if there may be concurrent events.
-    VectorClock settled = VectorClock.EMPTY;
+    VectorClock unopposed = VectorClock.EMPTY;
 
     /// The kept keys, in the order of first use.
     @Nullable OpenKey first;
@@ -183,7 +183,7 @@ final class OpenKeys implements IntFunction<Stamp> {
                             key.newest.get(type),
                             start.dot().replica(),
                             this,
-                            settled,
+                            unopposed,
                             base.level());
             key.drafts = new OpenKey.Drafted<>(key.location.object(type), draft, key.drafts);
             if (!key.isKept) {
@@ -249,7 +249,7 @@ final class OpenKeys implements IntFunction<Stamp> {
     List<Effect<?, ?, ?>> close() {
         var effects = new ArrayList<Effect<?, ?, ?>>(next - offset);
         for (var key = first; key != null; key = key.next) {
-            key.close(settled);
+            key.close(unopposed);
             key.addEffects(effects);
         }
         return sorted(effects);

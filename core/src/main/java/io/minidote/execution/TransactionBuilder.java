@@ -116,9 +116,9 @@ public final class TransactionBuilder implements Writing {
     /// Lets the objects that it changes drop their metadata at once, because no event can be
     /// concurrent with its own.
     ///
-    /// @param settled covers these events
-    public void settle(VectorClock settled) {
-        keys.settled = settled;
+    /// @param unopposed covers these events
+    public void markUnopposed(VectorClock unopposed) {
+        keys.unopposed = unopposed;
     }
 
     /// Makes it a section of a transaction that has earlier requests.
@@ -308,7 +308,7 @@ public final class TransactionBuilder implements Writing {
     /// Whether a winning deletion should replace a reset. Without concurrent updates they mean the
     /// same.
     private boolean isDeletedFaster(OpenKey key) {
-        return !keys.settled.isEmpty()
+        return !keys.unopposed.isEmpty()
                 && key.drafts == null
                 && key.newest.isSlowToReset(level())
                 && isUpgraded()

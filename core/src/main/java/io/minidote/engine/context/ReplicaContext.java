@@ -104,12 +104,12 @@ public final class ReplicaContext {
     public boolean hasOldView;
 
     /// The own events up to this one are
-    /// [settled][io.minidote.execution.TransactionBuilder#settle]: a transaction that lacks one of
-    /// them may not begin.
-    public long settledUpTo;
+    /// [unopposed][io.minidote.execution.TransactionBuilder#markUnopposed]: a transaction that
+    /// lacks one of them may not begin.
+    public long unopposedUpTo;
 
     /// The dependencies of the latest of them.
-    public VectorClock settledAfter = VectorClock.EMPTY;
+    public VectorClock unopposedAfter = VectorClock.EMPTY;
 
     /// The time that deadlines are compared with, as of the last tick.
     public Instant now = Instant.EPOCH;
@@ -191,11 +191,11 @@ public final class ReplicaContext {
         return antiEntropy.isPresent();
     }
 
-    /// Makes the settled events stable: their objects already lack the metadata for concurrent
+    /// Makes the unopposed events stable: their objects already lack the metadata for concurrent
     /// ones.
-    public void stabilizeSettled() {
-        if (settledUpTo > stability.stable().get(self)) {
-            stability.merge(settledAfter.with(self, settledUpTo));
+    public void stabilizeUnopposed() {
+        if (unopposedUpTo > stability.stable().get(self)) {
+            stability.merge(unopposedAfter.with(self, unopposedUpTo));
         }
     }
 

@@ -56,9 +56,10 @@ final class SharedTransaction implements TransactionBuilder.Sharing {
     private static final int BEYOND = 1 << 10;
 
     /// @param now decides what has expired
-    /// @param settled see [TransactionBuilder#settle]; empty if there may be concurrent events
+    /// @param unopposed see [TransactionBuilder#markUnopposed]; empty if there may be concurrent
+    ///   events
     private record Open(
-            GrowingFrame frame, HybridTime now, VectorClock settled, List<Answer> answers) {}
+            GrowingFrame frame, HybridTime now, VectorClock unopposed, List<Answer> answers) {}
 
     private record Answer(CallId to, Function<VectorClock, Response> response) {}
 
@@ -94,7 +95,7 @@ final class SharedTransaction implements TransactionBuilder.Sharing {
                         at.frame().next(),
                         at.now(),
                         context.hybridClock.latest());
-        builder.settle(at.settled());
+        builder.markUnopposed(at.unopposed());
         if (isShared) {
             builder.share(this, at.frame().dots());
         }
@@ -108,7 +109,7 @@ final class SharedTransaction implements TransactionBuilder.Sharing {
                 new Stamp(first, first, view == null ? after : view.clock(), context.nextTime());
         // A clock may have been corrected since: what the view hides stays hidden.
         var now = view == null ? context.expiryTime() : context.expiryTime().max(view.time());
-        var isSettled = view == null && !context.hasOldView && context.state.isAlone();
+        var isUnopposed = view == null && !context.hasOldView && context.state.isAlone();
         out.limit(context.settings.limits().transactionBytes() + BEYOND);
         open =
                 new Open(
@@ -119,7 +120,7 @@ final class SharedTransaction implements TransactionBuilder.Sharing {
                                 context.state.level() >= Sections.LEVEL,
                                 out),
                         now,
-                        isSettled ? after.with(context.self, Long.MAX_VALUE) : VectorClock.EMPTY,
+                        isUnopposed ? after.with(context.self, Long.MAX_VALUE) : VectorClock.EMPTY,
                         new ArrayList<>());
         return open;
     }
@@ -158,14 +159,14 @@ final class SharedTransaction implements TransactionBuilder.Sharing {
         commit(whole, own, !context.hasOldView && context.state.isAlone());
     }
 
-    private void commit(Tagged<Transaction> tagged, OwnFrame own, boolean isSettled) {
+    private void commit(Tagged<Transaction> tagged, OwnFrame own, boolean isUnopposed) {
         context.broadcast.deliver(tagged);
         context.state.remember(tagged);
         context.hybridClock.follow(tagged.time(), tagged.time().instant());
         context.applied(tagged, own);
-        if (isSettled) {
-            context.settledUpTo = own.whole().last();
-            context.settledAfter = tagged.after();
+        if (isUnopposed) {
+            context.unopposedUpTo = own.whole().last();
+            context.unopposedAfter = tagged.after();
         }
     }
 
@@ -247,7 +248,7 @@ final class SharedTransaction implements TransactionBuilder.Sharing {
         used.clear();
         if (!at.frame().isEmpty()) {
             var tagged = at.frame().transaction();
-            commit(tagged, writer.own(tagged, at.frame().end(tagged)), !at.settled().isEmpty());
+            commit(tagged, writer.own(tagged, at.frame().end(tagged)), !at.unopposed().isEmpty());
         }
         if (isLarge) {
             isLarge = false;

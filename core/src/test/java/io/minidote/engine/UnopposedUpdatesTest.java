@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /// A lone replica drops metadata of its updates at once, unless an interactive transaction may be
 /// concurrent with them.
-class SettledUpdatesTest {
+class UnopposedUpdatesTest {
 
     private static final Key<DisableWinsFlag, DisableWinsFlag.Operation, DisableWinsFlag.Operation>
             FLAG = new Key<>(Bytes.of("b"), Bytes.of("flag"), DisableWinsFlag.TYPE);
@@ -48,7 +48,7 @@ class SettledUpdatesTest {
     }
 
     @Test
-    void aTransactionBeginsWithTheUpdatesThatAreSettled() {
+    void aTransactionBeginsWithTheUpdatesThatAreUnopposed() {
         a.holdDisk = true;
         a.update(DISABLE);
         a.step(open(new Asked("open")));
@@ -62,7 +62,7 @@ class SettledUpdatesTest {
 
     /// Otherwise it may have to wait for ever.
     @Test
-    void updatesBehindATransactionThatIsAboutToBeginAreNotSettled() {
+    void updatesBehindATransactionThatIsAboutToBeginAreNotUnopposed() {
         a.holdDisk = true;
         a.update(DISABLE);
         a.step(open(new Asked("open")));
