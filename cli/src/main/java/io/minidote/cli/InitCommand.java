@@ -1,8 +1,6 @@
 package io.minidote.cli;
 
 import io.minidote.cli.init.ClusterFolder;
-import io.minidote.cli.init.InitRefused;
-import io.minidote.client.CommandFailed;
 import io.minidote.client.ExitCode;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -60,15 +58,11 @@ final class InitCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        try {
-            new ClusterFolder(folder, spec.commandLine().getOut())
-                    .write(
-                            String.join(",", nodes),
-                            Optional.ofNullable(shards),
-                            Optional.ofNullable(caKey));
-            return ExitCode.OK.number();
-        } catch (InitRefused refused) {
-            throw CommandFailed.usage(refused);
-        }
+        new ClusterFolder(folder, spec.commandLine().getOut())
+                .write(
+                        String.join(",", nodes),
+                        Optional.ofNullable(shards),
+                        Optional.ofNullable(caKey));
+        return ExitCode.OK.number();
     }
 }

@@ -3,7 +3,7 @@ package io.minidote.client;
 import java.io.IOException;
 
 /// A command has failed. The message tells the user the reason.
-public final class CommandFailed extends RuntimeException {
+public class CommandFailed extends RuntimeException {
 
     private final ExitCode exitCode;
 

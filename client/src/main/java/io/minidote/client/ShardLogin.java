@@ -63,19 +63,10 @@ public record ShardLogin(Configuration configuration) {
         }
     }
 
-    private Optional<String> password() throws IOException {
-        var file = configuration.get(Setting.SHARD_PASSWORD_FILE);
-        if (file.isEmpty()) {
-            return Optional.empty();
-        }
-        try {
-            return Optional.of(PasswordFile.read(file.get()));
-        } catch (IOException unreadable) {
-            throw new IOException(
-                    "shard.password-file is '%s': %s"
-                            .formatted(file.get(), unreadable.getMessage()),
-                    unreadable);
-        }
+    private Optional<String> password() {
+        return configuration
+                .get(Setting.SHARD_PASSWORD_FILE)
+                .map(file -> PasswordFile.demand("shard.password-file", file));
     }
 
     /// The private authority of the Redis ports: the configured one, or else that of the peers if

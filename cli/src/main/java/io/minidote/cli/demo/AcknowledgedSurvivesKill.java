@@ -30,8 +30,6 @@ final class AcknowledgedSurvivesKill implements Finding {
     /// The number of acknowledged updates after which the replica is killed.
     private static final int ENOUGH = 3_000;
 
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
-
     /// The updates that clients have sent, and those that were acknowledged.
     private static final class Known {
         final Set<String> sent = new ConcurrentSkipListSet<>();
@@ -57,7 +55,7 @@ final class AcknowledgedSurvivesKill implements Finding {
         Together.run(tasks);
 
         var began = Instant.now();
-        stage.cluster().restart(VICTIM).awaitServing(PATIENCE);
+        stage.cluster().restart(VICTIM).awaitServing(Stage.PATIENCE);
         var back = Duration.between(began, Instant.now());
         stage.awaitEqualClocks();
         var found = new TreeSet<String>();
@@ -116,13 +114,13 @@ final class AcknowledgedSurvivesKill implements Finding {
     }
 
     private static boolean kill(Stage stage, Known known) throws InterruptedException {
-        var until = Instant.now().plus(PATIENCE);
+        var until = Instant.now().plus(Stage.PATIENCE);
         while (known.count.get() < ENOUGH) {
             DoesNotHold.unless(
                     Instant.now().isBefore(until),
                     "only %d updates were acknowledged in %d s",
                     known.count.get(),
-                    PATIENCE.toSeconds());
+                    Stage.PATIENCE.toSeconds());
             Thread.sleep(Duration.ofMillis(1));
         }
         known.killed.set(true);

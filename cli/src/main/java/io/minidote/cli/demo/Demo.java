@@ -74,7 +74,18 @@ public final class Demo {
                                     .map(place -> place.name() + " on port " + place.redisPort())
                                     .toList()));
             var stage = new Stage(cluster, folder);
-            var findings = Findings.all(updates);
+            var findings =
+                    List.of(
+                            new ConcurrentUpdatesConverge(),
+                            new UpdatesAreSeenWhole(),
+                            new ClocksCarryOver(),
+                            new CutsHeal(updates),
+                            new AcknowledgedSurvivesKill(),
+                            new WipedComesBackWhole(),
+                            new NodesJoin(),
+                            new NamesAreUsedAgain(),
+                            new ForgottenComeBack(),
+                            new LocksHaveOneHolder());
             for (var i = 0; i < findings.size(); i++) {
                 if (!show(i + 1, findings.get(i), stage)) {
                     say("%d of %d held; the others were not checked", i, findings.size());
@@ -101,7 +112,10 @@ public final class Demo {
                 throw new InterruptedException("the demo was stopped");
             }
             // Any other exception also means that the claim was not shown.
-            var why = broken instanceof DoesNotHold seen ? seen.why() : broken.toString();
+            var why =
+                    broken instanceof DoesNotHold seen
+                            ? String.valueOf(seen.getMessage())
+                            : broken.toString();
             say("✗ %d. %s: %s (%s)", number, finding.claim(), why, since(began));
             return false;
         }

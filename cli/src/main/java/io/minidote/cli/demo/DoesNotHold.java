@@ -5,15 +5,8 @@ import java.util.Objects;
 /// An observation that contradicts a claim of the demo.
 final class DoesNotHold extends RuntimeException {
 
-    private final String why;
-
     DoesNotHold(String why) {
         super(why);
-        this.why = why;
-    }
-
-    String why() {
-        return why;
     }
 
     static void unless(boolean condition, String message, Object... values) {

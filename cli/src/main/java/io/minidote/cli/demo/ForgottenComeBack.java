@@ -2,7 +2,6 @@ package io.minidote.cli.demo;
 
 import io.minidote.client.Reply;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 
 /// A dead member is forgotten, so that the others no longer wait for it. Then it returns after all,
@@ -10,7 +9,6 @@ import java.util.List;
 final class ForgottenComeBack implements Finding {
 
     private static final int TIMES = 100;
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private static final String[] COUNT = {"MINIDOTE.READ", "gone", "counter_pn", "count"};
 
@@ -46,7 +44,7 @@ final class ForgottenComeBack implements Finding {
             stage.demandAt(i, "the counter, without the lost updates,", counted(1), COUNT);
         }
 
-        stage.cluster().restart(gone).awaitServing(PATIENCE);
+        stage.cluster().restart(gone).awaitServing(Stage.PATIENCE);
         Stage.await(
                 "the updates that only %s had are visible".formatted(old),
                 () -> {

@@ -3,7 +3,6 @@ package io.minidote.cli.demo;
 import io.minidote.client.Reply;
 import io.minidote.local.Folders;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 
 /// A node starts under a used name with an empty disk. The updates of the earlier replica remain,
@@ -15,7 +14,6 @@ final class NamesAreUsedAgain implements Finding {
 
     private static final int VICTIM = 1;
     private static final int TIMES = 100;
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private static final String[] COUNT = {"MINIDOTE.READ", "names", "counter_pn", "count"};
     private static final String[] SET = {"MINIDOTE.READ", "names", "set_aw", "who"};
@@ -32,7 +30,7 @@ final class NamesAreUsedAgain implements Finding {
         var old = stage.replica(VICTIM);
         stage.node(VICTIM).kill();
         Folders.delete(stage.node(VICTIM).place().data());
-        stage.cluster().restart(VICTIM).awaitServing(PATIENCE);
+        stage.cluster().restart(VICTIM).awaitServing(Stage.PATIENCE);
         var fresh = stage.replica(VICTIM);
         DoesNotHold.unless(
                 !fresh.equals(old), "%s is still the replica %s", stage.name(VICTIM), old);

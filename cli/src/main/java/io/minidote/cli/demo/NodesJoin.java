@@ -1,10 +1,8 @@
 package io.minidote.cli.demo;
 
 import io.minidote.client.Reply;
-import io.minidote.local.NodeProcess;
 import java.io.IOException;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Set;
 import java.util.TreeSet;
@@ -17,8 +15,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /// No other node is configured for it or restarted. Its first reply must contain the data from
 /// before its start. At the end it has all later writes too, and the others have its own.
 final class NodesJoin implements Finding {
-
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     /// Minimum number of updates during the join.
     private static final int ENOUGH = 300;
@@ -46,7 +42,10 @@ final class NodesJoin implements Finding {
         }
         tasks.add(() -> {
             try {
-                var took = join(stage, stage.startAnother());
+                var took =
+                        Stage.awaitFirstReply(
+                                        stage.startAnother(), "welcome", "you have everything")
+                                .time();
                 Stage.await(
                         "%d updates are made while it joins".formatted(ENOUGH),
                         () -> written.size() >= ENOUGH);
@@ -74,29 +73,6 @@ final class NodesJoin implements Finding {
                         Times.of(took),
                         written.size(),
                         stage.size());
-    }
-
-    /// Waits for the first reply of the node that contains data.
-    private static Duration join(Stage stage, NodeProcess node) throws InterruptedException {
-        var began = Instant.now();
-        while (true) {
-            var reply = node.probe("GET", "welcome");
-            if (reply instanceof Reply.Text || reply instanceof Reply.Nil) {
-                DoesNotHold.unlessEqual(
-                        "its first reply with data", new Reply.Text("you have everything"), reply);
-                return Duration.between(began, Instant.now());
-            }
-            DoesNotHold.unless(
-                    reply.failsWith("LOADING") || reply.failsWith(NodeProcess.NOBODY_LISTENS),
-                    "it answered %s",
-                    reply);
-            DoesNotHold.unless(
-                    node.isAlive() && began.plus(PATIENCE).isAfter(Instant.now()),
-                    "it did not serve within %s: %s",
-                    Times.of(PATIENCE),
-                    reply);
-            Thread.sleep(Duration.ofMillis(2));
-        }
     }
 
     private static Duration write(Stage stage, int index, Set<String> written, AtomicBoolean over)

@@ -20,7 +20,7 @@ import java.util.stream.IntStream;
 /// The nodes of the demo, and operations on them that findings share.
 final class Stage {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final Duration LOOK_AGAIN = Duration.ofMillis(10);
 
     /// A condition to wait for.
@@ -283,5 +283,29 @@ final class Stage {
             throw new DoesNotHold("a node refused a valid request: " + error);
         }
         return reply;
+    }
+
+    /// The refusals of a new node before it served, and the time until then.
+    record Start(long refusals, Duration time) {}
+
+    /// Reads a key from the start of a node on. The first reply with data must have this value.
+    static Start awaitFirstReply(NodeProcess node, String key, String value)
+            throws InterruptedException {
+        var began = Instant.now();
+        var refusals = 0L;
+        var reply = node.probe("GET", key);
+        for (;
+                reply.failsWith("LOADING") || reply.failsWith(NodeProcess.NOBODY_LISTENS);
+                reply = node.probe("GET", key)) {
+            refusals += reply.failsWith("LOADING") ? 1 : 0;
+            DoesNotHold.unless(
+                    node.isAlive() && began.plus(PATIENCE).isAfter(Instant.now()),
+                    "it did not serve within %s: %s",
+                    Times.of(PATIENCE),
+                    reply);
+            Thread.sleep(Duration.ofMillis(2));
+        }
+        DoesNotHold.unlessEqual("its first reply with data", new Reply.Text(value), reply);
+        return new Start(refusals, Duration.between(began, Instant.now()));
     }
 }

@@ -7,5 +7,5 @@
 /// updates is unknown, because a node was killed among them, it must be between that of the
 /// acknowledged and that of the sent ones.
 ///
-/// Start reading at [io.minidote.cli.demo.Finding], then [io.minidote.cli.demo.Findings].
+/// Start reading at [io.minidote.cli.demo.Finding], then [io.minidote.cli.demo.Demo].
 package io.minidote.cli.demo;

@@ -1,9 +1,12 @@
 package io.minidote.cli.init;
 
+import io.minidote.client.CommandFailed;
+import io.minidote.client.ExitCode;
+
 /// The request or the folder is unusable, and nothing was written.
-public final class InitRefused extends RuntimeException {
+final class InitRefused extends CommandFailed {
 
     InitRefused(String format, Object... values) {
-        super(format.formatted(values));
+        super(ExitCode.USAGE, format.formatted(values));
     }
 }

@@ -28,20 +28,28 @@ public record HttpPort() implements Measurement {
         var places = List.of(place.withHttp(ports.get(2)));
         try (var node = LocalCluster.start(places, List.of(), () -> {})) {
             node.awaitServing();
-            return bench.takeTurns(
+            return compare(
                     this,
-                    List.of(quantity("reads of a string"), quantity("increments of a string")),
-                    bench.scale().warmUp(),
+                    bench,
                     List.of(
                             new ClientPort("Minidote, HTTP", ports.get(2), Protocol.HTTP),
-                            new ClientPort("Minidote, Redis port", ports.get(0), Protocol.REDIS)),
-                    port ->
-                            List.of(
-                                    port.thousandsPerSecond(
-                                            false, CONNECTIONS, bench.scale().load()),
-                                    port.thousandsPerSecond(
-                                            true, CONNECTIONS, bench.scale().load())));
+                            new ClientPort("Minidote, Redis port", ports.get(0), Protocol.REDIS)));
         }
+    }
+
+    /// Measures reads and increments at each port.
+    static List<Row> compare(Measurement measurement, Workbench bench, List<ClientPort> ports)
+            throws IOException, InterruptedException {
+        var load = bench.scale().load();
+        return bench.takeTurns(
+                measurement,
+                List.of(quantity("reads of a string"), quantity("increments of a string")),
+                bench.scale().warmUp(),
+                ports,
+                port ->
+                        List.of(
+                                port.thousandsPerSecond(false, CONNECTIONS, load),
+                                port.thousandsPerSecond(true, CONNECTIONS, load)));
     }
 
     private static Quantity quantity(String work) {

@@ -1,6 +1,5 @@
 package io.minidote.benchmark.measurement;
 
-import io.minidote.benchmark.report.Quantity;
 import io.minidote.benchmark.report.Row;
 import io.minidote.benchmark.system.ClientPort;
 import io.minidote.benchmark.system.ClientPort.Protocol;
@@ -15,7 +14,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
 
@@ -23,7 +21,6 @@ import javax.net.ssl.SSLContext;
 /// may do everything, to a user with rules, and by TLS.
 public record Security() implements Measurement {
 
-    private static final int CONNECTIONS = 50;
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final long EVERY_MILLIS = 100;
 
@@ -67,20 +64,13 @@ public record Security() implements Measurement {
                 }
             }
             var all = new ClientPort("Minidote, all rights", ports.get(0), Protocol.REDIS);
-            return bench.takeTurns(
+            return HttpPort.compare(
                     this,
-                    List.of(quantity("reads of a string"), quantity("increments of a string")),
-                    bench.scale().warmUp(),
+                    bench,
                     List.of(
                             all,
                             all.as("Minidote, user with rules", "AUTH app secret"),
-                            new ClientPort("Minidote, TLS", ports.get(2), Protocol.REDIS).by(tls)),
-                    port ->
-                            List.of(
-                                    port.thousandsPerSecond(
-                                            false, CONNECTIONS, bench.scale().load()),
-                                    port.thousandsPerSecond(
-                                            true, CONNECTIONS, bench.scale().load())));
+                            new ClientPort("Minidote, TLS", ports.get(2), Protocol.REDIS).by(tls)));
         }
     }
 
@@ -110,10 +100,5 @@ public record Security() implements Measurement {
         } catch (IOException _) {
             return false; // it has not opened its port yet
         }
-    }
-
-    private static Quantity quantity(String work) {
-        return new Quantity(
-                "%s, %d connections".formatted(work, CONNECTIONS), "thousand/s", Map.of());
     }
 }
