@@ -43,7 +43,7 @@ public final class HttpDoor implements AutoCloseable {
 
         var limit = options.limits().output();
         // A quarter becomes free at a time, so that clients are disconnected rarely.
-        output = new OutputBudget(limit, limit / 4 * 3, System::nanoTime, this::disconnected);
+        output = new OutputBudget(limit, limit / 4 * 3, 1, System::nanoTime, this::disconnected);
         memory =
                 new RequestMemory(
                         backend::roomForRequest,

@@ -13,9 +13,6 @@ import java.util.function.LongSupplier;
 /// for the bytes of incomplete requests, those with the most bytes go first.
 public final class OutputBudget {
 
-    /// A client that has taken bytes within this time is reading.
-    private static final long PAUSE_NANOS = 100_000_000;
-
     /// Maximum time of [#awaitRoom].
     private static final int PATIENCE_MILLIS = 1_000;
 
@@ -24,6 +21,7 @@ public final class OutputBudget {
 
     private final long limit;
     private final long relieved;
+    private final long pause;
     private final LongSupplier nanos;
     private final IntConsumer onDropped;
     private final Set<Share> shares = ConcurrentHashMap.newKeySet();
@@ -33,15 +31,18 @@ public final class OutputBudget {
 
     /// A limit for incoming bytes, which depends on no time.
     public OutputBudget(long limit) {
-        this(limit, limit, () -> 0, _ -> {});
+        this(limit, limit, 1, () -> 0, _ -> {});
     }
 
     /// @param relieved the bytes that may remain when clients have to be dropped
+    /// @param pause a client that has taken bytes within so many nanoseconds is reading
     /// @param nanos the present time, to measure for how long a client has taken nothing
     /// @param onDropped gets the number of clients that were dropped together
-    public OutputBudget(long limit, long relieved, LongSupplier nanos, IntConsumer onDropped) {
+    public OutputBudget(
+            long limit, long relieved, long pause, LongSupplier nanos, IntConsumer onDropped) {
         this.limit = limit;
         this.relieved = relieved;
+        this.pause = pause;
         this.onDropped = onDropped;
         this.nanos = nanos;
     }
@@ -81,9 +82,7 @@ public final class OutputBudget {
                 shares.stream()
                         .map(share ->
                                 new Untaken(
-                                        share,
-                                        share.untaken.get(),
-                                        (now - share.movedAt) / PAUSE_NANOS))
+                                        share, share.untaken.get(), (now - share.movedAt) / pause))
                         .filter(each -> each.bytes() > 0)
                         .toList();
         var rest = all.stream().mapToLong(Untaken::bytes).sum();

@@ -11,7 +11,8 @@ import org.junit.jupiter.api.Test;
 class OutputBudgetTest {
 
     private long nanos;
-    private final OutputBudget output = new OutputBudget(100, 100, () -> nanos, _ -> {});
+    private final OutputBudget output =
+            new OutputBudget(100, 100, 100_000_000, () -> nanos, _ -> {});
     private final List<String> dropped = new ArrayList<>();
 
     private OutputBudget.Share client(String name) {
@@ -76,12 +77,23 @@ class OutputBudgetTest {
     @Test
     void moreThanTheExcessCanBeFreedAtATime() {
         var together = new ArrayList<Integer>();
-        var budget = new OutputBudget(100, 75, () -> nanos, together::add);
+        var budget = new OutputBudget(100, 75, 1, () -> nanos, together::add);
         for (var i = 0; i < 6; i++) {
             var share = budget.share(_ -> {});
             share.enter();
             share.waits(20);
         }
         assertThat(together).containsExactly(3);
+    }
+
+    @Test
+    void withoutAPauseTheNewestOutputStaysAlthoughItIsTheLongest() {
+        var budget = new OutputBudget(100, 75, 1, () -> nanos++, _ -> {});
+        for (var bytes : List.of(30, 31, 32, 33)) {
+            var share = budget.share(_ -> dropped.add("" + bytes));
+            share.enter();
+            share.waits(bytes);
+        }
+        assertThat(dropped).containsExactly("30", "31");
     }
 }

@@ -129,7 +129,7 @@ public final class DoorContext implements ScriptContext {
         deadlines = new Deadlines(options.sessionTimeout());
         runningScript = new RunningScript(options.scripts().timeout());
         var limit = options.limits().output();
-        output = new OutputBudget(limit, limit, System::nanoTime, _ -> {});
+        output = new OutputBudget(limit, limit, 100_000_000, System::nanoTime, _ -> {});
         input = new OutputBudget(options.limits().input());
         deleting = new Deleting(options.deleteWins());
         subscriptions = new Subscriptions(replica);
