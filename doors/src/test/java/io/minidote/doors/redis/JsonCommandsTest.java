@@ -85,7 +85,7 @@ class JsonCommandsTest extends OneDoor {
     void repliesAndDocumentsCannotGrowWithoutLimit() throws IOException {
         var text = '"' + "x".repeat(1 << 20) + '"';
         check(a, "JSON.SET k $ [" + "0,".repeat(999) + "0]", "+OK");
-        assertThat(a.ask("JSON.SET", "k", "$[*]", text)).contains("steps");
+        assertThat(a.ask("JSON.SET", "k", "$[*]", text)).contains("each of 1000 values");
         assertThat(a.ask("JSON.SET", "k", "$[:32]", text)).contains("limit.value");
         assertThat(a.ask("JSON.GET", "k", "INDENT", text)).contains("less indentation");
         assertThat(a.ask("JSON.SET", "k", "$[0]", text)).isEqualTo("+OK");

@@ -34,11 +34,10 @@ public final class DocumentEditor {
         PRESENT
     }
 
-    /// The steps that each of several operations counts for.
-    private static final int PER_OPERATION = 20;
+    /// The limits of an update of several values: their number, and the bytes that they get.
+    private static final int MOST_VALUES = 100_000;
 
-    /// The bytes that it may store for each further step.
-    private static final int BYTES_PER_STEP = 8;
+    private static final long MOST_BYTES = 64 << 20;
 
     private final OpenDocument document;
     private final JsonPath path;
@@ -292,7 +291,11 @@ public final class DocumentEditor {
         if (operations.size() == 1) {
             document.apply(operations.getFirst());
         } else if (!operations.isEmpty()) {
-            budget.spend(operations.size() * (PER_OPERATION + growth / BYTES_PER_STEP));
+            if (operations.size() > MOST_VALUES || operations.size() * growth > MOST_BYTES) {
+                throw new DocumentError(
+                        "the update writes %d bytes to each of %d values, but may change %d values and write %d bytes; divide it"
+                                .formatted(growth, operations.size(), MOST_VALUES, MOST_BYTES));
+            }
             document.apply(new JsonOperation.All(operations));
         }
     }

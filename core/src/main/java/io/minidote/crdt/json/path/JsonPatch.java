@@ -143,6 +143,7 @@ public final class JsonPatch {
             case REMOVE -> document.apply(new JsonOperation.Remove(source.place()));
             case REPLACE -> document.apply(new JsonOperation.Assign(source.place(), step.value()));
             case TEST -> {
+                budget.allow(step.value().bytes().length());
                 if (!JsonValues.equal(source.value(), step.value().value(), true, budget)) {
                     throw new DocumentError(
                             "the test fails: %s has another value".formatted(step.path()));

@@ -90,6 +90,7 @@ public final class JsonPath {
     ///
     /// @throws DocumentError if the budget is used up
     public List<Match> select(JsonValue root, Budget budget) {
+        budget.allow(root.length());
         if (!isSingle()) {
             return new Search(root, budget).select(selectors, new Match(JsonPlace.ROOT, root));
         }

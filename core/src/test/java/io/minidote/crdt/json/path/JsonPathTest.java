@@ -141,6 +141,13 @@ class JsonPathTest {
         assertThat(select("[\"a\"]", "$[?(@ =~ '" + "(|)".repeat(300) + "b')]")).isEmpty();
     }
 
+    @Test
+    void theBudgetGrowsWithTheDocument() {
+        var many = "[" + "{\"n\":0},".repeat(50_000) + "{\"n\":1}]";
+        assertThat(select(many, "$..[?(@.n > 0)].n")).isEqualTo("1");
+        assertRefused("[".repeat(50) + "]".repeat(50), "$" + "..*".repeat(8), "301600 steps");
+    }
+
     private static void assertRefused(String document, String path, String why) {
         assertThatThrownBy(() -> select(document, path))
                 .isInstanceOf(DocumentError.class)
