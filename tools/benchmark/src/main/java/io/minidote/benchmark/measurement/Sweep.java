@@ -53,7 +53,7 @@ public record Sweep(String name, int servers) implements Measurement {
             for (var commands : SweepGroup.all()) {
                 var chosen = chosen(bench, commands);
                 if (!chosen.isEmpty()) {
-                    fill(group.ports(), commands, sizes);
+                    fill(portsWith(group, commands), commands, sizes);
                 }
                 for (var row : chosen) {
                     try {
@@ -158,14 +158,29 @@ public record Sweep(String name, int servers) implements Measurement {
     /// The first peer that has the command of a row.
     private static Optional<Started> peerFor(Group group, String row) throws IOException {
         for (var peer : group.systems().subList(1, group.systems().size())) {
-            try (var connection = peer.connect(0)) {
-                if (connection.call("COMMAND", "INFO", SweepGroup.command(row)).many().getFirst()
-                        instanceof Reply.Many) {
-                    return Optional.of(peer);
-                }
+            if (has(peer, row)) {
+                return Optional.of(peer);
             }
         }
         return Optional.empty();
+    }
+
+    /// The ports of the systems that have the type of some commands.
+    private static List<Integer> portsWith(Group group, SweepGroup commands) throws IOException {
+        var ports = new ArrayList<Integer>();
+        for (var system : group.systems()) {
+            if (commands.element().isBlank() || has(system, commands.element())) {
+                ports.add(system.port());
+            }
+        }
+        return ports;
+    }
+
+    private static boolean has(Started system, String row) throws IOException {
+        try (var connection = system.connect(0)) {
+            return connection.call("COMMAND", "INFO", SweepGroup.command(row)).many().getFirst()
+                    instanceof Reply.Many;
+        }
     }
 
     /// One client that repeats the steps of a row at one server.
