@@ -61,7 +61,7 @@ final class DocumentRoutes {
                                 Right.READ,
                                 "Returns a JSON document.",
                                 this::read)
-                        .with(PATH, "string", "Returns the array of the values at this path.")
+                        .with(PATH, "string", "Only the matches, as an array.")
                         .with(ReplicaRequests.AT, "string", "An earlier moment."),
                 Route.post(
                                 DOCUMENT,
@@ -78,7 +78,7 @@ final class DocumentRoutes {
                                 SCHEMA,
                                 SCHEMA,
                                 Right.WRITE,
-                                "Applies a merge patch or a JSON Patch.",
+                                "Patches a document.",
                                 this::patch)
                         .by("PATCH"),
                 Route.delete(
@@ -205,7 +205,8 @@ final class DocumentRoutes {
                     }
                 };
         var sample = new Change<>(key, new JsonOperation.Assign(JsonPlace.ROOT, body));
-        return ObjectUpdate.ofValue(call, replica, name, sample, intent).run();
+        return ObjectUpdate.ofValue(call, replica, name, sample, name.equals(JSON_PATCH), intent)
+                .run();
     }
 
     private record Open(

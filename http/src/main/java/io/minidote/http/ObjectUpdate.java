@@ -58,6 +58,7 @@ final class ObjectUpdate {
     private final ChangeSize size;
     private final List<Key<?, ?, ?>> keys;
     private final boolean minimal;
+    private final boolean reads;
     private final Intent updates;
 
     /// Tells requests with the same changes apart.
@@ -82,20 +83,23 @@ final class ObjectUpdate {
                 form,
                 form == Form.OBJECT ? "http object" : "http list",
                 changes,
+                false,
                 Change.all(changes, replica.valueLimit()));
     }
 
     /// An update whose operations depend on the value of its object.
     ///
     /// @param sample names the object, and has the data of the request
+    /// @param tests whether its success tells something about the value
     static ObjectUpdate ofValue(
             Call call,
             ReplicaRequests replica,
             String name,
             Change<?, ?, ?> sample,
+            boolean tests,
             Intent updates) {
         return new ObjectUpdate(
-                call, replica, Form.VALUE, "http " + name, List.of(sample), updates);
+                call, replica, Form.VALUE, "http " + name, List.of(sample), tests, updates);
     }
 
     private ObjectUpdate(
@@ -104,6 +108,7 @@ final class ObjectUpdate {
             Form form,
             String name,
             List<Change<?, ?, ?>> changes,
+            boolean tests,
             Intent updates) {
         this.name = name;
         this.updates = updates;
@@ -112,6 +117,7 @@ final class ObjectUpdate {
         this.form = form;
         this.changes = List.copyOf(changes);
         minimal = call.prefersMinimal();
+        reads = tests || !minimal;
         size = ChangeSize.of(changes);
         var tooLong = replica.valueLimit().refusal(size.longest());
         if (tooLong.isPresent()) {
@@ -141,7 +147,7 @@ final class ObjectUpdate {
     }
 
     private List<KeyUse> uses() {
-        return Gate.uses(keys, !minimal, true);
+        return Gate.uses(keys, reads, true);
     }
 
     /// Makes all updates or none, only once if the request has an id. Rights are checked where the

@@ -51,6 +51,12 @@ class UpdateRepliesTest {
 
     private static HttpResponse<String> post(
             String user, String path, String body, String... headers) throws Exception {
+        return send("POST", user, path, body, headers);
+    }
+
+    private static HttpResponse<String> send(
+            String method, String user, String path, String body, String... headers)
+            throws Exception {
         var whole = path.startsWith("/") ? path : "/v1/objects/0/" + path;
         var request =
                 HttpRequest.newBuilder(
@@ -60,7 +66,9 @@ class UpdateRepliesTest {
                                 "Basic "
                                         + Base64.getEncoder()
                                                 .encodeToString(Bytes.of(user + ":x").toArray()))
-                        .POST(HttpRequest.BodyPublishers.ofString(body.replace('\'', '"')));
+                        .method(
+                                method,
+                                HttpRequest.BodyPublishers.ofString(body.replace('\'', '"')));
         return client.send(
                 (headers.length == 0 ? request : request.headers(headers)).build(),
                 HttpResponse.BodyHandlers.ofString());
@@ -101,6 +109,25 @@ class UpdateRepliesTest {
         assertThat(post("shop", "counter_pn/shop:old", ONE, ID, "old").body())
                 .contains("\"value\":0");
         assertThat(post("shop", "string/secret", ONE, ID, "old").statusCode()).isEqualTo(403);
+    }
+
+    /// Its tests would tell the values.
+    @Test
+    void aJsonPatchNeedsTheRightToRead() throws Exception {
+        var minimal = new String[] {"Prefer", "return=minimal"};
+        var inbox = "/v1/documents/documents/inbox";
+        assertThat(send("PATCH", "shop", inbox, "{'a':1}", minimal).statusCode()).isEqualTo(200);
+        assertThat(send("PATCH", "shop", inbox, "{'a':1}").statusCode()).isEqualTo(403);
+        assertThat(send("GET", "shop", inbox, "").statusCode()).isEqualTo(403);
+        assertThat(
+                        send(
+                                        "PATCH",
+                                        "shop",
+                                        inbox,
+                                        "[{'op':'test','path':'/a','value':1}]",
+                                        minimal)
+                                .statusCode())
+                .isEqualTo(403);
     }
 
     @Test
