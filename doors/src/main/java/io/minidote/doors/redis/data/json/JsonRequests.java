@@ -27,21 +27,21 @@ final class JsonRequests {
     /// The work of a read that looks up or copies its matches. Only a search takes long.
     static final Fact.Work SEARCH =
             (command, context, request) -> {
-                var selectors = searchingSelectors(request);
+                var selectors = searchingSelectors(command, request);
                 return selectors == 0 ? 0 : visits(command, context, request, selectors);
             };
 
     /// The same for a read that visits the values in its matches.
     static final Fact.Work WALK =
             (command, context, request) ->
-                    visits(command, context, request, searchingSelectors(request));
+                    visits(command, context, request, searchingSelectors(command, request));
 
     private JsonRequests() {}
 
     /// An estimate from the signs of wildcards, descents, slices, unions and filters.
-    private static int searchingSelectors(Request request) {
+    private static int searchingSelectors(Command command, Request request) {
         var count = 0;
-        for (var i = 2; i < request.size(); i++) {
+        for (var i = command.keys().lastOf(request.size()) + 1; i < request.size(); i++) {
             var word = request.word(i);
             for (var at = 0; at < word.length(); at++) {
                 var sign = word.at(at);
