@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -81,6 +82,38 @@ class ImportTest extends ImportFixture {
         assertThat(node.contents()).containsOnlyKeys("0/kept");
         fails(node.imports("--flush", "--scan", source.url()), ExitCode.FAILED, listed);
         assertThat(node.contents()).containsOnlyKeys("0/kept");
+    }
+
+    /// No server here has the module, so the node's own export is the file.
+    @Test
+    void documentsComeFromFilesAndCommands() throws IOException {
+        var text = "{\"a\":[1.5,-9223372036854775808,\"" + "x".repeat(9_000) + "\"]}";
+        node.connection().call("JSON.SET", "d", "$", text);
+        node.run("PEXPIREAT d 4102444800000");
+        var file = folder.resolve("documents.rdb");
+        succeeds(Said.by("export", "--at", "" + node.port(), file.toString()));
+        assertThat(Files.readString(file, StandardCharsets.ISO_8859_1)).contains(text);
+        var commands = new StringBuilder();
+        for (var command :
+                List.of(
+                        "JSON.SET e . {\"n\":1}",
+                        "JSON.DEL e $.n",
+                        "JSON.SET e $ {\"n\":2,\"l\":[]} NX",
+                        "JSON.NUMINCRBY e $.n 0.5",
+                        "JSON.ARRAPPEND e .l 1 2",
+                        "JSON.MSET e $.x true f $ null")) {
+            var words = command.split(" ", -1);
+            commands.append("*%d\r\n".formatted(words.length));
+            for (var word : words) {
+                commands.append("$%d\r\n%s\r\n".formatted(word.length(), word));
+            }
+        }
+        Files.writeString(file, commands, StandardOpenOption.APPEND);
+        succeeds(node.imports("--flush", file));
+        assertThat(node.run("JSON.GET d").text()).isEqualTo(text);
+        assertThat(node.run("PEXPIRETIME d").number()).isEqualTo(4_102_444_800_000L);
+        assertThat(node.run("JSON.MGET e f .").texts())
+                .containsExactly("{\"n\":2.5,\"l\":[1,2],\"x\":true}", "null");
     }
 
     /// Redis 5 has the format of 6.2, and Valkey 7 and 8 have that of Redis 7.2.

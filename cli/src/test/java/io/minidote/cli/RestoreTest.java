@@ -213,6 +213,22 @@ class RestoreTest {
     }
 
     @Test
+    void aDocumentReturnsFromABackupAndFromItsDump() throws IOException {
+        ask(atA, "JSON.SET d $ {\"n\":1,\"l\":[9223372036854775807]}");
+        ask(atA, "JSON.NUMINCRBY d $.n 0.5");
+        ask(atA, "JSON.ARRINSERT d $.l 0 \"" + "x".repeat(3_000) + "\"");
+        var text = ask(atA, "JSON.GET d").text();
+        assertThat(text).startsWith("{\"n\":1.5,\"l\":[\"xxx");
+        var dump = ask(atA, "DUMP d").text();
+        succeeds("backup");
+        ask(atA, "JSON.CLEAR d");
+        succeeds("restore --flush");
+        atA.call("RESTORE", "e", "0", dump).text();
+        catchUp(atB, atA);
+        assertThat(ask(atB, "JSON.MGET d e .").texts()).containsExactly(text, text);
+    }
+
+    @Test
     void aKeyLargerThanAnyReplyIsSaved() throws IOException {
         var text = String.join(",", IntStream.range(0, 60_000).mapToObj(i -> "" + i).toList());
         writeFile(List.of(assignment("text", StringValue.TYPE, text)));

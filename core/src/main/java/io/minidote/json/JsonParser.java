@@ -74,7 +74,8 @@ final class JsonParser {
             return new JsonText(compact, deepest);
         }
         var distinct = new ByteWriter(compact.length());
-        writeDistinct(new TextValue(compact), distinct);
+        // A repeated name keeps its first place and gets its last value.
+        Texts.rewrite(new TextValue(compact), LinkedHashMap::new, distinct);
         return JsonText.of(new TextValue(distinct.toBytes()));
     }
 
@@ -208,32 +209,6 @@ final class JsonParser {
             hash = (hash + text.at(i)) * 0x9E37_79B1;
         }
         return hash;
-    }
-
-    /// A repeated name keeps its first place and gets its last value.
-    private static void writeDistinct(TextValue value, ByteWriter out) {
-        if (!Texts.isContainer(value.all(), value.from())) {
-            value.writeTo(out);
-            return;
-        }
-        var isObject = value.kind() == JsonValue.Kind.OBJECT;
-        var members = new LinkedHashMap<Bytes, TextValue>();
-        var each = value.children();
-        var count = 0;
-        out.writeByte(isObject ? '{' : '[');
-        while (each.next()) {
-            if (isObject) {
-                members.put(each.escapedName(), each.value());
-            } else {
-                Texts.writeStart(count++ > 0, null, out);
-                writeDistinct(each.value(), out);
-            }
-        }
-        for (var member : members.entrySet()) {
-            Texts.writeStart(count++ > 0, member.getKey(), out);
-            writeDistinct(member.getValue(), out);
-        }
-        out.writeByte(isObject ? '}' : ']');
     }
 
     private void string() {

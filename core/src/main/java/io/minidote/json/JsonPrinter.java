@@ -2,6 +2,7 @@ package io.minidote.json;
 
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
+import java.util.TreeMap;
 
 /// Lays out compact text as the options of `JSON.GET` do.
 ///
@@ -40,6 +41,13 @@ public record JsonPrinter(Bytes indent, Bytes newline, Bytes space) {
             }
             at = end;
         }
+        return out.toBytes();
+    }
+
+    /// Compact text with the members of each object in the order of their names.
+    public static Bytes sortMembers(Bytes text) {
+        var out = new ByteWriter(text.length());
+        Texts.rewrite(new TextValue(text), TreeMap::new, out);
         return out.toBytes();
     }
 

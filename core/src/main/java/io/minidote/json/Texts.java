@@ -2,6 +2,8 @@ package io.minidote.json;
 
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
+import java.util.Map;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the ends of values in compact text that is known to be valid.
@@ -123,6 +125,31 @@ public final class Texts {
             out.writeByte('"');
             out.writeByte(':');
         }
+    }
+
+    /// Writes a value. The members of each object pass through a new map, which orders them.
+    static void rewrite(TextValue value, Supplier<Map<Bytes, TextValue>> maps, ByteWriter out) {
+        if (!isContainer(value.all(), value.from())) {
+            value.writeTo(out);
+            return;
+        }
+        var isObject = value.kind() == JsonValue.Kind.OBJECT;
+        var members = maps.get();
+        var count = 0;
+        out.writeByte(isObject ? '{' : '[');
+        for (var each = value.children(); each.next(); ) {
+            if (isObject) {
+                members.put(each.escapedName(), each.value());
+            } else {
+                writeStart(count++ > 0, null, out);
+                rewrite(each.value(), maps, out);
+            }
+        }
+        for (var member : members.entrySet()) {
+            writeStart(count++ > 0, member.getKey(), out);
+            rewrite(member.getValue(), maps, out);
+        }
+        out.writeByte(isObject ? '}' : ']');
     }
 
     public static boolean isContainer(Bytes text, int at) {

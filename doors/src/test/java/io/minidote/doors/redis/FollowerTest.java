@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A real Redis or Valkey follows the replica `a`, while clients write at `a` and `b`.
 class FollowerTest extends OneDoor {
@@ -232,6 +233,24 @@ return all
         }
         assertThat(redis.ask("DEBUG", "RELOAD")).isEqualTo("+OK");
         assertSameData();
+    }
+
+    /// It would refuse a file with a document, and discard each transaction with a JSON command.
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aFollowerWithoutTheModuleGetsEverythingButDocuments(boolean isEarly) throws IOException {
+        a.ask("SET", "replaced", "text");
+        if (isEarly) {
+            a.ask("JSON.SET", "early", "$", "{}");
+        }
+        follow(isEarly ? Program.REDIS_SERVER : Program.VALKEY);
+        var script =
+                "redis.call('DEL', 'replaced') redis.call('JSON.SET', 'replaced', '$', '1')"
+                        + " return redis.call('SET', 'beside', 'kept')";
+        assertThat(a.ask("EVAL", script, "0")).isEqualTo("+OK");
+        catchUp();
+        assertThat(redis.ask("KEYS", "*")).isEqualTo("[\"beside\"]");
+        assertThat(a.ask("INFO", "replication")).contains("omitted=" + (isEarly ? 2 : 1));
     }
 
     @Test

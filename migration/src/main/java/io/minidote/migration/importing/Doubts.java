@@ -10,12 +10,15 @@ import java.util.regex.Pattern;
 final class Doubts {
 
     /// Results that depend on the order of the source's tables, on its library of mathematics, or
-    /// on a script. Redis before 7 may pass on scripts in place of their writes.
+    /// on a script. Redis before 7 may pass on scripts in place of their writes. Redis deletes a
+    /// JSON document with its last member, but Valkey does not.
     private static final Pattern UNCERTAIN =
-            Pattern.compile("SORT|GEORADIUS.*|GEOSEARCHSTORE|Z(UNION|INTER)STORE|EVAL(SHA)?");
+            Pattern.compile(
+                    "SORT|GEORADIUS.*|GEOSEARCHSTORE|Z(UNION|INTER)STORE|EVAL(SHA)?"
+                            + "|JSON\\.(DEL|FORGET|NUMPOWBY)");
 
     /// Commands with several keys, of which none depends on another.
-    private static final Pattern INDEPENDENT = Pattern.compile("DEL|UNLINK|MSET.*");
+    private static final Pattern INDEPENDENT = Pattern.compile("DEL|UNLINK|(JSON\\.)?MSET.*");
 
     private Doubts() {}
 

@@ -89,7 +89,8 @@ public interface Fact {
         LAST_ID,
         CLAIM,
         PLACE_OF_GROUP,
-        RANDOM_NUMBERS
+        RANDOM_NUMBERS,
+        NEW_DOCUMENT
     }
 
     /// The keys or prefixes beside [Keys] to which a user needs rights.

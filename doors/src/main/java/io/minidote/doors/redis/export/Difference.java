@@ -5,11 +5,15 @@ import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.script.FunctionLibraries;
 import io.minidote.doors.redis.types.Changes;
 import io.minidote.doors.redis.types.KeyCommands;
+import io.minidote.doors.redis.types.ModuleType;
 import io.minidote.doors.redis.types.Omissions;
 import io.minidote.doors.redis.types.Output;
 import io.minidote.doors.redis.types.RdbOutput.Dialect;
 import io.minidote.state.Location;
 import io.minidote.state.View;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Predicate;
 
 /// Writes the commands that turn the data of one view into that of a later one.
 final class Difference {
@@ -23,7 +27,19 @@ final class Difference {
 
     private final KeyCommands commands;
 
-    Difference(Output out, int databases, Omissions omissions, boolean isOld) {
+    private final Predicate<String> knows;
+
+    /// Whether the follower has the module of a type, once a key of that type was due.
+    private final Map<ModuleType, Boolean> modules = new HashMap<>();
+
+    /// @param knows asks the follower whether it has a command; not within a transaction
+    Difference(
+            Output out,
+            int databases,
+            Omissions omissions,
+            boolean isOld,
+            Predicate<String> knows) {
+        this.knows = knows;
         this.isOld = isOld;
         this.out = out;
         this.databases = databases;
@@ -33,6 +49,9 @@ final class Difference {
 
     void write(View before, Backlog.Cut cut) {
         var after = cut.view();
+        for (var at : cut.keys().keySet()) {
+            var _ = find(after, at, Omissions.IGNORED); // its probe must precede the transaction
+        }
         out.command("MULTI");
         cut.keys().forEach((at, changes) -> key(at, before, after, changes));
         if (cut.keys().keySet().stream()
@@ -66,7 +85,7 @@ final class Difference {
         RedisKey.forEach(
                 view,
                 at -> {
-                    var key = RedisKey.of(view, at, databases, Omissions.IGNORED);
+                    var key = find(view, at, omissions);
                     if (key.value() != null) {
                         commands.next(at, view, key.due());
                         key.value().complete(file, commands);
@@ -74,9 +93,21 @@ final class Difference {
                 });
     }
 
+    /// A key as the follower can hold it.
+    private RedisKey find(View view, Location at, Omissions omitted) {
+        var key = RedisKey.of(view, at, databases, omitted);
+        if (key.value() != null
+                && key.value().type() instanceof ModuleType type
+                && !modules.computeIfAbsent(type, _ -> knows.test(type.probe()))) {
+            omitted.add(at, "a value of the module type " + key.value().type().name);
+            return RedisKey.ABSENT;
+        }
+        return key;
+    }
+
     private void key(Location at, View before, View after, Changes changes) {
-        var old = RedisKey.of(before, at, databases, Omissions.IGNORED);
-        var now = RedisKey.of(after, at, databases, omissions);
+        var old = find(before, at, Omissions.IGNORED);
+        var now = find(after, at, omissions);
         commands.next(at, after, now.due());
         if (now.value() != null) {
             now.value().writeChange(old.value(), changes, commands);

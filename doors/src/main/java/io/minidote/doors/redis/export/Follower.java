@@ -77,6 +77,9 @@ final class Follower {
 
     private volatile long omitted;
 
+    /// The latest one.
+    private volatile Probe probe = new Probe();
+
     private Follower(Connection connection) {
         this.connection = connection;
     }
@@ -131,7 +134,7 @@ final class Follower {
     }
 
     void acknowledge(long offset) {
-        version.acknowledge(offset);
+        probe.acknowledge(offset);
         var isAwaited = acknowledged < awaited;
         acknowledged = Math.max(0, offset);
         if (isAwaited) {
@@ -196,10 +199,14 @@ final class Follower {
                 awaitAcknowledgement(0);
             }
             var out = new Output(this::send);
-            if (dialect == Dialect.OLDEST) {
-                awaitAcknowledgement(version.probe(out));
-            }
-            var difference = new Difference(out, door.databases(), this::omit, version.isOld());
+            var isOld = dialect == Dialect.OLDEST && !knows(FollowerVersion.COMMAND_OF_7, out);
+            var difference =
+                    new Difference(
+                            out,
+                            door.databases(),
+                            this::omit,
+                            isOld,
+                            command -> !acknowledges || knows(command, out));
             if (hasRest) {
                 difference.writeRest(view, dialect);
             }
@@ -211,6 +218,16 @@ final class Follower {
                 }
             }
         }
+    }
+
+    private boolean knows(String command, Output out) {
+        probe = new Probe();
+        try {
+            awaitAcknowledgement(probe.send(command, out));
+        } catch (IOException silent) {
+            throw new UncheckedIOException(silent.getMessage(), silent);
+        }
+        return !probe.isRefused();
     }
 
     private void awaitAcknowledgement(long offset) throws IOException {

@@ -81,7 +81,12 @@ public final class KeyChanges implements AutoCloseable {
                 });
         var omitted = new ArrayList<String>();
         try {
-            new Difference(out, RedisKey.ALL_BUCKETS, (_, part) -> omitted.add(part), false)
+            new Difference(
+                            out,
+                            RedisKey.ALL_BUCKETS,
+                            (_, part) -> omitted.add(part),
+                            false,
+                            _ -> true)
                     .write(before, new Backlog.Cut(view(), Map.of(at, parts)));
             out.flush();
         } catch (TooLong _) {

@@ -6,7 +6,6 @@ import io.minidote.base.ByteReader;
 import io.minidote.base.Bytes;
 import io.minidote.base.MalformedBytes;
 import io.minidote.crdt.Crdt;
-import io.minidote.crdt.DataType;
 import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.LastWriterWinsRegister;
@@ -227,18 +226,20 @@ public final class Ingest {
         var numbers = new ArrayList<Answer>();
         for (var key : request.from(4)) {
             RedisTypes.shown(writing.types(bucket, key))
-                    .ifPresent(type -> digest.add(read(writing, bucket, key, type)));
+                    .ifPresent(type -> add(digest, writing, new Key<>(bucket, key, type)));
             numbers.add(Answer.number(digest.end()));
             numbers.add(
                     Answer.number(
-                            read(writing, bucket, key, Expiry.TYPE).due().orElse(Item.NEVER)));
+                            writing.read(new Key<>(bucket, key, Expiry.TYPE))
+                                    .due()
+                                    .orElse(Item.NEVER)));
         }
         return new Answer.Many(numbers);
     }
 
-    private static <S extends Crdt<S, O, E>, O, E> S read(
-            Writing writing, Bytes bucket, Bytes key, DataType<S, O, E> type) {
-        return writing.read(new Key<>(bucket, key, type));
+    private static <S extends Crdt<S, O, E>, O, E> void add(
+            ValueDigest digest, Writing writing, Key<S, O, E> key) {
+        digest.add(key.type(), writing.read(key));
     }
 
     private static Answer clear(Writing writing, Request request) {

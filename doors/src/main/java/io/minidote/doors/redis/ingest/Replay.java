@@ -50,8 +50,17 @@ final class Replay {
             case CLAIM -> (writing, request) -> claim(writing, request, usual);
             case PLACE_OF_GROUP -> (writing, request) -> place(writing, request, usual);
             case RANDOM_NUMBERS -> (writing, request) -> script(writing, request, usual);
+            case NEW_DOCUMENT -> (writing, request) -> usual.answer(writing, withoutNx(request));
             case null -> usual;
         };
+    }
+
+    /// The source passes on only a JSON.SET that it has carried out. Redis deletes a document with
+    /// its last member, so it may lack a key that is `{}` here.
+    private static Request withoutNx(Request request) {
+        return request.size() == 5 && request.isKeyword(4, "NX")
+                ? request.with(request.from(0).subList(0, 4))
+                : request;
     }
 
     private static boolean hasIncr(Request request) {

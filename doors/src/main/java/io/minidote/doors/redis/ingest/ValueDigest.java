@@ -3,6 +3,7 @@ package io.minidote.doors.redis.ingest;
 import io.minidote.base.Bytes;
 import io.minidote.crdt.AddWinsSet;
 import io.minidote.crdt.Crdt;
+import io.minidote.crdt.DataType;
 import io.minidote.crdt.EntryStream;
 import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Field;
@@ -13,10 +14,13 @@ import io.minidote.crdt.ScoredSet;
 import io.minidote.crdt.Sequence;
 import io.minidote.crdt.StreamId;
 import io.minidote.crdt.StringValue;
+import io.minidote.crdt.pieces.Description;
 import io.minidote.crdt.pieces.Piece;
 import io.minidote.crdt.stream.StreamProducers;
 import io.minidote.doors.redis.data.RedisHyperLogLog;
 import io.minidote.doors.redis.rdb.RdbValue;
+import io.minidote.doors.redis.types.RedisTypes;
+import io.minidote.json.JsonPrinter;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -80,13 +84,14 @@ public final class ValueDigest {
                 case LAST_ID -> element("last", next(words, 2).getFirst());
                 case GROUP -> ofGroup("group", next(words, 3).subList(0, 2));
                 case PENDING -> ofGroup("pending", next(words, 5).subList(0, 3));
+                case DOCUMENT -> document(words.next());
                 case CONSUMER, SKIPPED -> words.next();
             }
         }
     }
 
-    /// Adds an object of this replica.
-    void add(Crdt<?, ?, ?> object) {
+    /// Adds an object of this replica. A type needs no case if its pieces are those of its payload.
+    public <S extends Crdt<S, O, E>, O, E> void add(DataType<S, O, E> type, S object) {
         switch (object) {
             case StringValue string -> string(string.value());
             case HyperLogLog log -> registers(log.registers());
@@ -114,7 +119,13 @@ public final class ValueDigest {
                                                             .orElse(0)
                                                     : 0));
             case EntryStream stream -> stream(stream);
-            default -> element("other");
+            default -> {
+                if (RedisTypes.of(type).isPresent()) {
+                    Description.of(type, object, this::add);
+                } else {
+                    element("other");
+                }
+            }
         }
     }
 
@@ -156,6 +167,11 @@ public final class ValueDigest {
                         .sorted()
                         .mapToObj(claim -> Bytes.of((long) claim))
                         .toArray(Bytes[]::new));
+    }
+
+    /// Redis changes the order of the members when it deletes one.
+    private void document(Bytes text) {
+        element("document", JsonPrinter.sortMembers(text));
     }
 
     private void listed(Bytes element) {

@@ -5,6 +5,7 @@ import io.minidote.crdt.AddWinsSet;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.EntryStream;
 import io.minidote.crdt.Field;
+import io.minidote.crdt.JsonDocument;
 import io.minidote.crdt.Pieces.Verb;
 import io.minidote.crdt.RecursiveResetMap;
 import io.minidote.crdt.ScoredSet;
@@ -47,7 +48,8 @@ public final class RdbValue {
         GROUP(EntryStream.TYPE, Verb.GROUPS),
         CONSUMER(EntryStream.TYPE, Verb.CONSUMERS),
         PENDING(EntryStream.TYPE, Verb.PENDING),
-        SKIPPED(StringValue.TYPE, Verb.SKIPPED);
+        SKIPPED(StringValue.TYPE, Verb.SKIPPED),
+        DOCUMENT(JsonDocument.TYPE, Verb.ASSIGN);
 
         public static final List<Kind> ALL = List.of(values());
 
@@ -116,7 +118,7 @@ public final class RdbValue {
         switch (type) {
             case 0 -> add(Kind.STRING, word());
             case 1, 2, 3, 4, 5, 22 -> elements(type, 0);
-            case 7 -> unfit = "Minidote lacks the module type " + skipModule(in);
+            case 7 -> module(in.number());
             case 9 -> addEach(Kind.HASH, unpack(Packing.ZIPMAP), 2);
             case 10 -> addEach(Kind.LIST, unpack(Packing.ZIPLIST), 1);
             case 11 -> addEach(Kind.SET, unpack(Packing.INTSET), 1);
@@ -207,6 +209,18 @@ public final class RdbValue {
         return Bytes.owning(ByteBuffer.allocate(Double.BYTES).putDouble(score).array());
     }
 
+    private void module(long id) throws IOException {
+        if (!RdbDocument.hasId(id)) {
+            unfit = "Minidote lacks the module type " + skipModule(id, in);
+            return;
+        }
+        try {
+            add(Kind.DOCUMENT, RdbDocument.read(in, id, sizes.word()));
+        } catch (RdbDocument.Unfit refused) {
+            unfit = refused.getMessage();
+        }
+    }
+
     // --- types that Minidote lacks
 
     private void skipArray() throws IOException {
@@ -225,7 +239,10 @@ public final class RdbValue {
 
     /// Skips the id of a module's type and its data. Returns the name of the type.
     static String skipModule(RdbInput in) throws IOException {
-        var id = in.number();
+        return skipModule(in.number(), in);
+    }
+
+    private static String skipModule(long id, RdbInput in) throws IOException {
         var name = new StringBuilder();
         for (var shift = 58; shift >= 10; shift -= 6) {
             name.append(MODULE_LETTERS.charAt((int) (id >>> shift) & 63));

@@ -6,19 +6,16 @@ import io.minidote.crdt.json.JsonEdit;
 import io.minidote.crdt.json.JsonEffect;
 import io.minidote.crdt.json.JsonOperation;
 import io.minidote.doors.redis.command.KeyEvent;
+import io.minidote.doors.redis.rdb.RdbDocument;
+import java.util.Objects;
 
 /// JSON documents, which Redis keeps in a type of its module ReJSON.
-public final class JsonKeys extends RedisType<JsonDocument, JsonOperation, JsonEffect> {
+public final class JsonKeys extends RedisType<JsonDocument, JsonOperation, JsonEffect>
+        implements ModuleType {
 
     public static final JsonKeys KIND = new JsonKeys();
 
     private static final int MODULE_IN_RDB = 7;
-
-    /// The nine letters of the name in six bits each, and version 3: one string of JSON.
-    private static final long MODULE_ID = 0x45E2_5238_DF91_2C03L;
-
-    private static final int STRING_OF_MODULE = 5;
-    private static final int END_OF_MODULE = 0;
 
     private JsonKeys() {
         super(JsonDocument.TYPE, "ReJSON-RL", "raw", 'd');
@@ -53,11 +50,26 @@ public final class JsonKeys extends RedisType<JsonDocument, JsonOperation, JsonE
 
     @Override
     public void writeRdb(JsonDocument document, RdbOutput out) {
+        if (out.dialect.isForFollower()) {
+            out.leaveRest(); // a server without the module would refuse the whole file
+            return;
+        }
         out.begin(MODULE_IN_RDB);
-        out.number(MODULE_ID);
-        out.number(STRING_OF_MODULE);
+        out.number(RdbDocument.TEXT_ID);
+        out.number(RdbDocument.STRING);
         out.string(document.value());
-        out.number(END_OF_MODULE);
+        out.number(RdbDocument.END);
+    }
+
+    @Override
+    public String probe() {
+        return "JSON.TYPE";
+    }
+
+    @Override
+    public void complete(JsonDocument document, RdbOutput.Dialect file, KeyCommands out) {
+        out.command("JSON.SET", "$", document.value());
+        out.writeExpiry(false);
     }
 
     @Override
@@ -66,14 +78,15 @@ public final class JsonKeys extends RedisType<JsonDocument, JsonOperation, JsonE
         out.command("JSON.SET", "$", document.value());
     }
 
+    /// The paths of effects are not those of clients, so the documents are compared.
     @Override
-    void note(JsonEffect effect, Dot dot, Changes changes) {
-        changes.addWhole();
-    }
+    void note(JsonEffect effect, Dot dot, Changes changes) {}
 
     @Override
     public boolean writeDifference(
             JsonDocument old, JsonDocument document, Changes changes, KeyCommands out) {
-        return false;
+        JsonDifference.write(
+                Objects.requireNonNull(old.root()), Objects.requireNonNull(document.root()), out);
+        return true;
     }
 }

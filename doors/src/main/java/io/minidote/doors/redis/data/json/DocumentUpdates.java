@@ -57,7 +57,8 @@ final class DocumentUpdates {
                             "set key path json [NX|XX]",
                             "Assigns a value in a document.",
                             ASSIGNS,
-                            DocumentUpdates::set),
+                            DocumentUpdates::set,
+                            Fact.Differs.NEW_DOCUMENT),
                     JSON.write(
                             "json.mset key path json [key path json …]",
                             Manner.ADDS,
@@ -120,8 +121,13 @@ final class DocumentUpdates {
     private DocumentUpdates() {}
 
     private static Command adding(
-            String usage, String summary, String concurrent, Command.Changing action) {
-        var name = usage.substring(0, usage.indexOf(' '));
+            String usage,
+            String summary,
+            String concurrent,
+            Command.Changing action,
+            Fact... more) {
+        var facts = new ArrayList<>(List.of(more));
+        facts.add(KeyEvent.named("json." + usage.substring(0, usage.indexOf(' '))));
         var assigns = concurrent.equals(ASSIGNS);
         return JSON.write(
                 "json." + usage,
@@ -130,7 +136,7 @@ final class DocumentUpdates {
                 summary,
                 concurrent,
                 changing(ofDocument(action)),
-                KeyEvent.named("json." + name));
+                facts.toArray(Fact[]::new));
     }
 
     private static Command taking(
