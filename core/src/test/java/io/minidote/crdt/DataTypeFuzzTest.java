@@ -85,7 +85,25 @@ class DataTypeFuzzTest extends FuzzTarget {
             var type = DataTypes.ALL.get(place).type();
             seeds.put(type.name() + "-of-two-replicas", seed(place, type));
         }
+        seeds.put("json-with-notes-and-hidden-entries", documents());
         return seeds;
+    }
+
+    private static byte[] documents() {
+        var sites = new JsonSites();
+        sites.a.run("assign [] {'l':[1,[2]],'n':1,'s':''}; insert ['l'] 1 3 4; increment ['n'] 1");
+        sites.a.run("assign ['l',0] {'x':1}; remove ['s']; assign ['t'] true; insert ['l'] 2 5");
+        sites.settle();
+        var out = new CausalWriter();
+        out.writeByte(DataTypes.number(JsonDocument.TYPE) - 1);
+        JsonDocument.TYPE.writeState(sites.a.state, out);
+        sites.a.run("assign ['l'] [7]; multiply ['n'] 0.5");
+        sites.b.run("assign ['l',0,'x'] 2; create ['u'] [1]; toggle ['t']; trim ['l'] 2 4");
+        var effect = sites.b.unsent.getLast().effect();
+        sites.exchange();
+        JsonDocument.TYPE.writeState(sites.a.state, out);
+        JsonDocument.TYPE.writeEffect(effect, out);
+        return out.toBytes().toArray();
     }
 
     private static <S extends Crdt<S, O, E>, O, E> byte[] seed(int place, DataType<S, O, E> type) {
