@@ -24,6 +24,8 @@ record Children(@Nullable Siblings pieces, @Nullable NameIndex index) implements
     /// An object with more leaves, or with the text of two full ones, gets an index.
     private static final int FEW_LEAVES = 12;
 
+    private static final int SHORT_NOTES = 48;
+
     /// A child, and the place where it was found.
     ///
     /// @param run null if the child is a leaf itself
@@ -314,9 +316,12 @@ record Children(@Nullable Siblings pieces, @Nullable NameIndex index) implements
         var names = index == null ? null : index.with(name, key.offset, true);
         var leaf = leafOf(key, name);
         var piece = pieces == null ? null : LeafTree.leaf(pieces, leaf);
-        if (piece instanceof TextRun run) {
+        if (pieces != null && piece instanceof TextRun run) {
             var slice = run.slice();
             var at = slice.countBefore(key, name);
+            if (at == run.count() && leaf == pieces.leaves() - 1) {
+                return append(run, leaf, node, names);
+            }
             var start = at == run.count() ? slice.to() + 1 : slice.at(at).start();
             var packer = begin(leaf);
             packer.add(slice.part(0, at, 0, start - 1));
@@ -328,6 +333,22 @@ record Children(@Nullable Siblings pieces, @Nullable NameIndex index) implements
         var packer = begin(at);
         packer.add(node);
         return end(packer, at, at, names);
+    }
+
+    /// The last run stays apart until it has some notes, so that most appends encode only a few.
+    private Children append(TextRun last, int leaf, JsonNode node, @Nullable NameIndex names) {
+        var isShort = last.noteBytes() <= SHORT_NOTES;
+        var packer = isShort ? new Packer() : begin(leaf);
+        packer.add(last);
+        if (!isShort) {
+            packer.flush();
+        }
+        packer.add(node);
+        return isShort
+                ? indexed(
+                        LeafTree.replace(pieces, leaf, leaf + 1, LeafTree.of(packer.pieces())),
+                        names)
+                : end(packer, leaf, leaf + 1, names);
     }
 
     /// Begins to replace the leaves from an index on. The leaf before them may join the new ones.

@@ -1,5 +1,6 @@
 package io.minidote.crdt.json;
 
+import io.minidote.base.FewElements;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
 import io.minidote.clock.Dot;
@@ -51,7 +52,7 @@ public record JsonEffect(List<Change> changes) {
 
     /// Whether it can add nothing to a state.
     public boolean removes() {
-        return changes.stream().allMatch(JsonEffect::removes);
+        return !FewElements.anyMatch(changes, change -> !removes(change));
     }
 
     static boolean removes(Change change) {

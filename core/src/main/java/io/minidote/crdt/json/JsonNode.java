@@ -121,7 +121,9 @@ final class JsonNode implements Siblings {
     }
 
     List<JsonNode> hiddenNodes() {
-        return LeafTree.list(hidden).stream().map(JsonNode.class::cast).toList();
+        return hidden == null
+                ? List.of()
+                : LeafTree.list(hidden).stream().map(JsonNode.class::cast).toList();
     }
 
     /// All children as nodes. Call [#attached] first.
@@ -241,6 +243,9 @@ final class JsonNode implements Siblings {
 
     JsonNode plus(JsonNode other, boolean exists, @Nullable Dot owner) {
         var value = other.value().withParts(other.children);
+        if (values.isEmpty()) {
+            return with(exists, List.of(value), edits, owner); // nearly always
+        }
         var all = new ArrayList<Assigned>(values.size() + 1);
         values.stream().filter(old -> !old.dot().equals(value.dot())).forEach(all::add);
         all.add(value);

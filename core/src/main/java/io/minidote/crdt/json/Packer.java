@@ -100,7 +100,8 @@ final class Packer {
         slices.add(slice);
     }
 
-    private void flush() {
+    /// Ends the current run.
+    void flush() {
         if (single != null) {
             pieces.add(single);
         } else if (!slices.isEmpty()) {

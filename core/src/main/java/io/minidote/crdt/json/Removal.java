@@ -1,6 +1,7 @@
 package io.minidote.crdt.json;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.FewElements;
 import io.minidote.clock.Dot;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,10 +35,7 @@ record Removal(Seen seen) {
     /// The same, but leaves the existence of an element to the caller.
     JsonNode values(JsonNode node, boolean exists, @Nullable Dot owner) {
         var rest = children(node, null);
-        var values =
-                rest.values.stream().anyMatch(value -> seen.has(value.dot()))
-                        ? rest.values.stream().filter(value -> !seen.has(value.dot())).toList()
-                        : rest.values;
+        var values = FewElements.without(rest.values, value -> seen.has(value.dot()));
         return rest.with(exists, values, rest.edits.without(seen), owner);
     }
 
