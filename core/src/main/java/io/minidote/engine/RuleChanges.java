@@ -145,6 +145,6 @@ final class RuleChanges {
     }
 
     private Response updated(boolean hasChanged) {
-        return new Response.Updated(context.membership().abridged(context.delivered()), hasChanged);
+        return new Response.Updated(context.replyClock(), hasChanged);
     }
 }

@@ -149,10 +149,6 @@ final class StrongHandler implements Writer.StrongPath {
         }
     }
 
-    private VectorClock clock() {
-        return context.membership().abridged(context.delivered());
-    }
-
     // --- requests
 
     /// The participant for a request, or null if `refuse` has got the reason.
@@ -185,7 +181,7 @@ final class StrongHandler implements Writer.StrongPath {
     void run(Input.Strong request) {
         var commands = request.commands();
         if (commands.isEmpty()) {
-            reply(request.id(), new Response.UpdatedEach(clock(), List.of()));
+            reply(request.id(), new Response.UpdatedEach(context.replyClock(), List.of()));
             return;
         }
         var results = new ArrayList<Object>(commands.size());
@@ -194,7 +190,9 @@ final class StrongHandler implements Writer.StrongPath {
                     count(result);
                     results.add(result);
                     if (results.size() == commands.size()) {
-                        reply(request.id(), new Response.UpdatedEach(clock(), results));
+                        reply(
+                                request.id(),
+                                new Response.UpdatedEach(context.replyClock(), results));
                     }
                 };
         var to = admit(request.id(), refusal -> commands.forEach(_ -> answer.accept(refusal)));
@@ -277,8 +275,8 @@ final class StrongHandler implements Writer.StrongPath {
                     returned.add(
                             new Input.Update(id, VectorClock.EMPTY, context.now, expects.again()));
             case Intent.Outcome.Expects expects ->
-                    reply(id, new Response.Updated(clock(), expects.otherwise()));
-            default -> reply(id, new Response.Updated(clock(), result));
+                    reply(id, new Response.Updated(context.replyClock(), expects.otherwise()));
+            default -> reply(id, new Response.Updated(context.replyClock(), result));
         }
     }
 

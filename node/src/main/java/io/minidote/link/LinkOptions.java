@@ -116,51 +116,15 @@ public record LinkOptions(
     }
 
     public LinkOptions advertising(Place place) {
-        return new LinkOptions(
-                self,
-                place,
-                peers,
-                join,
-                learnt,
-                maxPeers,
-                maxMessage,
-                queueBytes,
-                beat,
-                silence,
-                forgetAfter,
-                tls);
+        return with(place, join, learnt, tls);
     }
 
     public LinkOptions joining(List<Place> places) {
-        return new LinkOptions(
-                self,
-                advertise,
-                peers,
-                places,
-                learnt,
-                maxPeers,
-                maxMessage,
-                queueBytes,
-                beat,
-                silence,
-                forgetAfter,
-                tls);
+        return with(advertise, places, learnt, tls);
     }
 
     public LinkOptions knowing(List<PeerAddress> addresses) {
-        return new LinkOptions(
-                self,
-                advertise,
-                peers,
-                join,
-                addresses,
-                maxPeers,
-                maxMessage,
-                queueBytes,
-                beat,
-                silence,
-                forgetAfter,
-                tls);
+        return with(advertise, join, addresses, tls);
     }
 
     /// @param most how many peers are known at a time
@@ -199,6 +163,11 @@ public record LinkOptions(
     }
 
     public LinkOptions secured(TlsFiles files) {
+        return with(advertise, join, learnt, Optional.of(files));
+    }
+
+    private LinkOptions with(
+            Place advertise, List<Place> join, List<PeerAddress> learnt, Optional<TlsFiles> tls) {
         return new LinkOptions(
                 self,
                 advertise,
@@ -211,7 +180,7 @@ public record LinkOptions(
                 beat,
                 silence,
                 forgetAfter,
-                Optional.of(files));
+                tls);
     }
 
     private static void require(boolean condition, String message, Object... values) {

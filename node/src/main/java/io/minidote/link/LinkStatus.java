@@ -37,26 +37,6 @@ public record LinkStatus(
             long receivedBytes,
             LineStatus line) {
 
-        /// For a link that measures no line.
-        public Peer(
-                boolean connected,
-                long queuedBytes,
-                long sent,
-                long received,
-                long dropped,
-                long sentBytes,
-                long receivedBytes) {
-            this(
-                    connected,
-                    queuedBytes,
-                    sent,
-                    received,
-                    dropped,
-                    sentBytes,
-                    receivedBytes,
-                    LineStatus.NONE);
-        }
-
         Peer disconnected() {
             return new Peer(
                     false, queuedBytes, sent, received, dropped, sentBytes, receivedBytes, line);

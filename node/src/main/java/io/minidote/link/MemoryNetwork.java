@@ -275,7 +275,8 @@ public final class MemoryNetwork {
                     received.get(),
                     sendQueue.refused() + lost.get(),
                     sentBytes.get(),
-                    receivedBytes.get());
+                    receivedBytes.get(),
+                    LineStatus.NONE);
         }
 
         private @Nullable MemoryLink awaitOtherEnd() throws InterruptedException {

@@ -27,7 +27,6 @@ import java.util.TreeSet;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Supplier;
 
 /// Carries out the requests of operators, such as `status`, `forget n3` or `digest`, and puts the
@@ -77,34 +76,7 @@ public final class Administration {
 
     private void run(String word, List<String> more, Consumer<Answer> answer) {
         switch (word) {
-            case "status" ->
-                    report(
-                            word,
-                            more,
-                            report -> new StatusText(report).page(),
-                            StatusReport::json,
-                            answer);
-            case "members" ->
-                    report(
-                            word,
-                            more,
-                            report -> new StatusText(report).members(),
-                            StatusReport::membersJson,
-                            answer);
-            case "lost" ->
-                    report(
-                            word,
-                            more,
-                            report -> report.lost().text(),
-                            report -> report.lost().json(),
-                            answer);
-            case "verify" ->
-                    report(
-                            word,
-                            more,
-                            report -> report.comparison().text(),
-                            report -> ReportJson.write(report.comparison().values()),
-                            answer);
+            case "status", "members", "lost", "verify" -> report(word, more, answer);
             case "rebuild" -> rebuild(more, answer);
             case "digest" -> digest(more, answer);
             case "save" -> answer.accept(save(more));
@@ -123,12 +95,8 @@ public final class Administration {
         }
     }
 
-    private void report(
-            String word,
-            List<String> more,
-            Function<StatusReport, String> text,
-            Function<StatusReport, String> json,
-            Consumer<Answer> answer) {
+    private void report(String word, List<String> more, Consumer<Answer> answer) {
+
         if (!more.isEmpty() && !more.equals(List.of("--json"))) {
             throw refusal("%s takes nothing or --json, not '%s'", word, said(more));
         }
@@ -136,13 +104,24 @@ public final class Administration {
                 response -> {
                     if (response instanceof Response.Inspected(var status)) {
                         var report = Reports.status(node, status);
-                        answer.accept(
-                                new Answer.Told((more.isEmpty() ? text : json).apply(report)));
+                        answer.accept(new Answer.Told(text(word, !more.isEmpty(), report)));
                     } else {
                         answer.accept(failed(word, response));
                     }
                 },
                 word.equals("verify") ? Input.Verify::new : Input.Inspect::new);
+    }
+
+    private static String text(String word, boolean isJson, StatusReport report) {
+        return switch (word) {
+            case "status" -> isJson ? report.json() : new StatusText(report).page();
+            case "members" -> isJson ? report.membersJson() : new StatusText(report).members();
+            case "lost" -> isJson ? report.lost().json() : report.lost().text();
+            default ->
+                    isJson
+                            ? ReportJson.write(report.comparison().values())
+                            : report.comparison().text();
+        };
     }
 
     private void digest(List<String> words, Consumer<Answer> answer) {

@@ -107,12 +107,9 @@ public final class Configuration {
         var chosen = new TreeMap<>(inFile);
         readEnvironment(environment, chosen);
         flags.forEach((key, text) -> {
-            var setting = named(key, "flag --" + key.replace('.', '-'));
-            chosen.put(
-                    key,
-                    new Chosen(
-                            setting.parse(text, "flag " + setting.flag()),
-                            "flag " + setting.flag()));
+            var source = "flag --" + key.replace('.', '-');
+            var setting = named(key, source);
+            chosen.put(key, new Chosen(setting.parse(text, source), source));
         });
         ConfigurationFile.resolvePaths(file, inFile, chosen);
         var configuration = new Configuration(chosen);
@@ -136,15 +133,13 @@ public final class Configuration {
                             .findFirst();
             if (setting.isEmpty()) {
                 var variables = Setting.ALL.stream().map(Setting::variable).toList();
-                throw new WrongConfiguration(
-                        "there is no setting %s (environment); did you mean %s?"
-                                .formatted(variable, Suggestion.to(variable, variables)));
+                throw wrong(
+                        "there is no setting %s (environment); did you mean %s?",
+                        variable, Suggestion.to(variable, variables));
             }
-            chosen.put(
-                    setting.get().key(),
-                    new Chosen(
-                            setting.get().parse(entry.getValue(), "environment " + variable),
-                            "environment " + variable));
+            var source = "environment " + variable;
+            var value = setting.get().parse(entry.getValue(), source);
+            chosen.put(setting.get().key(), new Chosen(value, source));
         }
     }
 
@@ -152,9 +147,9 @@ public final class Configuration {
         var setting = Setting.named(key);
         if (setting.isEmpty()) {
             var keys = Setting.ALL.stream().map(Setting::key).toList();
-            throw new WrongConfiguration(
-                    "there is no setting %s (%s); did you mean %s?"
-                            .formatted(Excerpt.of(key), source, Suggestion.to(key, keys)));
+            throw wrong(
+                    "there is no setting %s (%s); did you mean %s?",
+                    Excerpt.of(key), source, Suggestion.to(key, keys));
         }
         return setting.get();
     }
@@ -258,9 +253,9 @@ public final class Configuration {
 
     private void demandPair(Setting<Optional<Path>> setting, Setting<Optional<Path>> other) {
         if (get(setting).isPresent() && get(other).isEmpty()) {
-            throw new WrongConfiguration(
-                    "%s is '%s' (%s), but %s is not set: the Redis port speaks TLS with both"
-                            .formatted(setting, text(setting), source(setting), other));
+            throw wrong(
+                    "%s, but %s is not set: the Redis port speaks TLS with both",
+                    quoted(setting), other);
         }
     }
 
@@ -314,78 +309,57 @@ public final class Configuration {
         demandPair(Setting.REDIS_TLS_CA, Setting.REDIS_TLS_CERTIFICATE);
         if (!get(Setting.REDIS_PASSWORD).isEmpty()
                 && get(Setting.REDIS_PASSWORD_FILE).isPresent()) {
-            throw new WrongConfiguration(
-                    "redis.password (%s) and redis.password-file (%s) are both set: keep one"
-                            .formatted(
-                                    source(Setting.REDIS_PASSWORD),
-                                    source(Setting.REDIS_PASSWORD_FILE)));
+            throw wrong(
+                    "redis.password (%s) and redis.password-file (%s) are both set: keep one",
+                    source(Setting.REDIS_PASSWORD), source(Setting.REDIS_PASSWORD_FILE));
         }
         if (linked()) {
             try {
                 link(List.of());
             } catch (IllegalArgumentException wrong) {
-                throw new WrongConfiguration(
-                        peers().isEmpty()
-                                ? String.valueOf(wrong.getMessage())
-                                : "nodes is '%s' (%s): %s"
-                                        .formatted(
-                                                text(Setting.NODES),
-                                                source(Setting.NODES),
-                                                wrong.getMessage()));
+                var about = peers().isEmpty() ? "" : quoted(Setting.NODES) + ": ";
+                throw new WrongConfiguration(about + wrong.getMessage());
             }
         }
         if (get(Setting.JOIN_EXPECT) > 0 && get(Setting.JOIN).isEmpty()) {
-            throw new WrongConfiguration(
-                    "join-expect is %s (%s), but join has no address where they could be found"
-                            .formatted(text(Setting.JOIN_EXPECT), source(Setting.JOIN_EXPECT)));
+            throw wrong(
+                    "join-expect is %s, but join has no address where they could be found",
+                    shown(Setting.JOIN_EXPECT));
         }
-        if (get(Setting.LOG_SEGMENT_BYTES) < 2 * get(Setting.LIMIT_TRANSACTION)) {
-            throw new WrongConfiguration(
-                    "log.segment.bytes is %s (%s), but must be at least twice limit.transaction, %s (%s)"
-                            .formatted(
-                                    text(Setting.LOG_SEGMENT_BYTES),
-                                    source(Setting.LOG_SEGMENT_BYTES),
-                                    text(Setting.LIMIT_TRANSACTION),
-                                    source(Setting.LIMIT_TRANSACTION)));
-        }
+        demandAtLeast(Setting.LOG_SEGMENT_BYTES, 2, Setting.LIMIT_TRANSACTION);
         var heap = Runtime.getRuntime().maxMemory();
         if (memory().max() + memory().reserve() > heap) {
-            throw new WrongConfiguration(
-                    "memory.max is %s (%s) and memory.reserve %s (%s), but the JVM's heap has only %s: give it more with -Xmx"
-                            .formatted(
-                                    text(Setting.MEMORY_MAX),
-                                    source(Setting.MEMORY_MAX),
-                                    text(Setting.MEMORY_RESERVE),
-                                    source(Setting.MEMORY_RESERVE),
-                                    SettingType.printBytes(heap)));
+            throw wrong(
+                    "memory.max is %s and memory.reserve %s, but the JVM's heap has only %s: give it more with -Xmx",
+                    shown(Setting.MEMORY_MAX),
+                    shown(Setting.MEMORY_RESERVE),
+                    SettingType.printBytes(heap));
         }
-        if (get(Setting.LIMIT_OUTPUT) < get(Setting.LIMIT_CLIENT_OUTPUT)) {
-            throw new WrongConfiguration(
-                    "limit.output is %s (%s), but must be at least limit.client-output, %s (%s)"
-                            .formatted(
-                                    text(Setting.LIMIT_OUTPUT),
-                                    source(Setting.LIMIT_OUTPUT),
-                                    text(Setting.LIMIT_CLIENT_OUTPUT),
-                                    source(Setting.LIMIT_CLIENT_OUTPUT)));
+        demandAtLeast(Setting.LIMIT_OUTPUT, 1, Setting.LIMIT_CLIENT_OUTPUT);
+        demandAtLeast(Setting.LIMIT_INPUT, 1, Setting.LIMIT_QUERY);
+        demandAtLeast(Setting.LIMIT_QUERY, 1, Setting.LIMIT_BULK);
+    }
+
+    /// @param factor 1 or 2
+    private void demandAtLeast(Setting<Long> setting, int factor, Setting<Long> other) {
+        if (get(setting) < factor * get(other)) {
+            throw wrong(
+                    "%s is %s, but must be at least %s%s, %s",
+                    setting, shown(setting), factor == 2 ? "twice " : "", other, shown(other));
         }
-        if (get(Setting.LIMIT_INPUT) < get(Setting.LIMIT_QUERY)) {
-            throw new WrongConfiguration(
-                    "limit.input is %s (%s), but must be at least limit.query, %s (%s)"
-                            .formatted(
-                                    text(Setting.LIMIT_INPUT),
-                                    source(Setting.LIMIT_INPUT),
-                                    text(Setting.LIMIT_QUERY),
-                                    source(Setting.LIMIT_QUERY)));
-        }
-        if (get(Setting.LIMIT_QUERY) < get(Setting.LIMIT_BULK)) {
-            throw new WrongConfiguration(
-                    "limit.query is %s (%s), but must be at least limit.bulk, %s (%s)"
-                            .formatted(
-                                    text(Setting.LIMIT_QUERY),
-                                    source(Setting.LIMIT_QUERY),
-                                    text(Setting.LIMIT_BULK),
-                                    source(Setting.LIMIT_BULK)));
-        }
+    }
+
+    /// The value of a setting with its source.
+    private String shown(Setting<?> setting) {
+        return "%s (%s)".formatted(text(setting), source(setting));
+    }
+
+    private String quoted(Setting<?> setting) {
+        return "%s is '%s' (%s)".formatted(setting, text(setting), source(setting));
+    }
+
+    private static WrongConfiguration wrong(String why, Object... values) {
+        return new WrongConfiguration(why.formatted(values));
     }
 
     private void demandTlsWholeOrNone() {
@@ -393,16 +367,10 @@ public final class Configuration {
         for (var set : all) {
             for (var unset : all) {
                 if (get(set).isPresent() && get(unset).isEmpty()) {
-                    throw new WrongConfiguration(
-                            "%s is '%s' (%s), but %s is not set: peers speak TLS with all three of %s"
-                                    .formatted(
-                                            set.key(),
-                                            text(set),
-                                            source(set),
-                                            unset.key(),
-                                            all.stream()
-                                                    .map(Setting::key)
-                                                    .collect(Collectors.joining(", "))));
+                    var keys = all.stream().map(Setting::key).collect(Collectors.joining(", "));
+                    throw wrong(
+                            "%s, but %s is not set: peers speak TLS with all three of %s",
+                            quoted(set), unset, keys);
                 }
             }
         }
@@ -413,23 +381,16 @@ public final class Configuration {
     private void demandPlace() {
         var nodes = get(Setting.NODES);
         if (!nodes.isEmpty() && self().isEmpty() && source(Setting.NODE_NAME).equals(DEFAULT)) {
-            throw new WrongConfiguration(
-                    "node.name is '%s' (%s), but nodes (%s) has %s: name this one"
-                            .formatted(
-                                    get(Setting.NODE_NAME),
-                                    source(Setting.NODE_NAME),
-                                    source(Setting.NODES),
-                                    nodes.stream()
-                                            .map(PeerAddress::name)
-                                            .collect(Collectors.joining(", "))));
+            throw wrong(
+                    "%s, but nodes (%s) has %s: name this one",
+                    quoted(Setting.NODE_NAME),
+                    source(Setting.NODES),
+                    nodes.stream().map(PeerAddress::name).collect(Collectors.joining(", ")));
         }
         if (!get(Setting.JOIN).isEmpty() && source(Setting.NODE_NAME).equals(DEFAULT)) {
-            throw new WrongConfiguration(
-                    "node.name is '%s' (%s), but join (%s) lets it join others: name this one"
-                            .formatted(
-                                    get(Setting.NODE_NAME),
-                                    source(Setting.NODE_NAME),
-                                    source(Setting.JOIN)));
+            throw wrong(
+                    "%s, but join (%s) lets it join others: name this one",
+                    quoted(Setting.NODE_NAME), source(Setting.JOIN));
         }
     }
 

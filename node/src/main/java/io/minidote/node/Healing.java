@@ -11,7 +11,6 @@ import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 
 /// The wait for peers whose links have just been healed: until they are reachable, and both sides
@@ -48,7 +47,7 @@ final class Healing {
     String await() {
         while (true) {
             var passed = Duration.ofNanos(System.nanoTime() - began);
-            switch (inspect()) {
+            switch (node.askAndWait(Input.Inspect::new)) {
                 case Response.Inspected(var status) ->
                         behind.removeIf(peer -> isTogether(peer, status, passed));
                 case Response.Stopped(var why) -> {
@@ -65,12 +64,6 @@ final class Healing {
             }
             LockSupport.parkNanos(LOOK_EVERY.toNanos());
         }
-    }
-
-    private Response inspect() {
-        var answer = new CompletableFuture<Response>();
-        node.ask(answer::complete, Input.Inspect::new);
-        return answer.join();
     }
 
     private boolean isTogether(String name, Status status, Duration passed) {

@@ -1,6 +1,6 @@
 package io.minidote.node;
 
-import static io.minidote.node.NodeLog.LOG;
+import static io.minidote.runtime.NodeLog.LOG;
 
 import io.minidote.base.Bytes;
 import io.minidote.base.Weighed;
@@ -408,6 +408,12 @@ public final class Node implements ReplicaAccess, AutoCloseable {
 
     void ask(Consumer<Response> answer, Function<CallId, Input.Request> request) {
         RequestQueue.ask(runtime, answer, request);
+    }
+
+    Response askAndWait(Function<CallId, Input.Request> request) {
+        var response = new CompletableFuture<Response>();
+        ask(response::complete, request);
+        return response.join();
     }
 
     // --- what operators ask

@@ -103,26 +103,19 @@ record SettingType<T>(String right, Function<String, T> parse, Function<T, Strin
             new SettingType<>(
                     "a list such as a@127.0.0.1:7801,b@127.0.0.1:7802",
                     SettingType::parseNodes,
-                    nodes ->
-                            nodes.stream()
-                                    .map(PeerAddress::toString)
-                                    .collect(Collectors.joining(",")));
+                    SettingType::printList);
 
     static final SettingType<List<Place>> PLACES =
             new SettingType<>(
                     "a list such as 10.0.0.1:7800,10.0.0.2:7800",
                     Place::parseList,
-                    places ->
-                            places.stream().map(Place::toString).collect(Collectors.joining(",")));
+                    SettingType::printList);
 
     static final SettingType<List<KeyPrefix>> KEY_PREFIXES =
             new SettingType<>(
                     "a list of databases and beginnings of keys, such as 0/sess:*,3/*",
                     KeyPrefix::parseList,
-                    prefixes ->
-                            prefixes.stream()
-                                    .map(KeyPrefix::toString)
-                                    .collect(Collectors.joining(",")));
+                    SettingType::printList);
 
     static final SettingType<List<String>> NAMES =
             list("names of nodes with commas between, such as n1,n2,n3", ReplicaId::isName);
@@ -131,10 +124,7 @@ record SettingType<T>(String right, Function<String, T> parse, Function<T, Strin
             new SettingType<>(
                     "a list of databases and patterns, such as 0/lock:*,2/jobs",
                     text -> WORDS.parse().apply(text).stream().map(PatternText::ofSetting).toList(),
-                    rules ->
-                            rules.stream()
-                                    .map(StrongRule::toString)
-                                    .collect(Collectors.joining(",")));
+                    SettingType::printList);
 
     static final SettingType<Optional<Place>> PLACE =
             new SettingType<>(
@@ -269,6 +259,10 @@ record SettingType<T>(String right, Function<String, T> parse, Function<T, Strin
                     return list;
                 },
                 list -> String.join(",", list));
+    }
+
+    private static String printList(List<?> values) {
+        return values.stream().map(Object::toString).collect(Collectors.joining(","));
     }
 
     private static boolean isHost(String text) {

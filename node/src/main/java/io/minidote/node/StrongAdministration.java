@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -74,7 +73,7 @@ final class StrongAdministration {
                                     rule));
         }
         var timeout = options.containsKey(TIMEOUT) ? duration(options.get(TIMEOUT)) : PATIENCE;
-        var deadline = deadline(timeout);
+        var deadline = node.age().plus(timeout);
         // A new cluster needs a moment to agree on its format level.
         await(deadline, status -> !status.upgrade().isReaching(StrongKeys.LEVEL));
         change(id -> new Input.ChangeRule(id, rule, true));
@@ -140,7 +139,7 @@ final class StrongAdministration {
     }
 
     private void removeByGroup(StrongRule rule) {
-        switch (ask(id -> new Input.RemoveRule(id, rule))) {
+        switch (node.askAndWait(id -> new Input.RemoveRule(id, rule))) {
             case Response.Updated _ -> {}
             case Response.NoQuorum(var why) ->
                     throw new Refusal(
@@ -183,7 +182,7 @@ final class StrongAdministration {
         var group = node.view().strong().group();
         var status =
                 await(
-                        deadline(PATIENCE),
+                        node.age().plus(PATIENCE),
                         it ->
                                 it.strong().hasQuorum()
                                         && it.strong()
@@ -251,12 +250,7 @@ final class StrongAdministration {
         return new Refusal("strong takes %s, not '%s'".formatted(USAGE, String.join(" ", words)));
     }
 
-    /// A deadline is an age of the node.
-    private Duration deadline(Duration timeout) {
-        return node.age().plus(timeout);
-    }
-
-    /// The first status that meets the condition, or the one at the deadline.
+    /// The first status that meets the condition, or the one at the deadline, an age of the node.
     private Status await(Duration deadline, Predicate<Status> condition) {
         var status = status();
         while (!condition.test(status) && node.age().compareTo(deadline) < 0) {
@@ -275,16 +269,10 @@ final class StrongAdministration {
     }
 
     private <T> T expect(Class<T> kind, Function<CallId, Input.Request> request) {
-        var response = ask(request);
+        var response = node.askAndWait(request);
         if (!kind.isInstance(response)) {
             throw new Refusal(Administration.failed("change of strong keys", response).why());
         }
         return kind.cast(response);
-    }
-
-    private Response ask(Function<CallId, Input.Request> request) {
-        var response = new CompletableFuture<Response>();
-        node.ask(response::complete, request);
-        return response.join();
     }
 }

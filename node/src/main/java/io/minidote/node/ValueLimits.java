@@ -1,6 +1,6 @@
 package io.minidote.node;
 
-import static io.minidote.node.NodeLog.LOG;
+import static io.minidote.runtime.NodeLog.LOG;
 
 import io.minidote.runtime.Readable;
 import java.util.Optional;

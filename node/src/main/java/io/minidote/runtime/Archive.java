@@ -1,5 +1,7 @@
 package io.minidote.runtime;
 
+import static io.minidote.runtime.NodeLog.LOG;
+
 import io.minidote.base.Bytes;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.VectorClock;
@@ -28,8 +30,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Limits the space on disk: writes snapshots, and prunes the part of the log that they contain and
 /// no member lacks.
@@ -42,8 +42,6 @@ import org.slf4j.LoggerFactory;
 /// The thread of the loop says when. Snapshots are written by a thread of its own, and [#prune] may
 /// be called by any.
 public final class Archive {
-
-    private static final Logger LOG = LoggerFactory.getLogger("io.minidote.node.Node");
 
     private final RuntimeOptions options;
     private final BiConsumer<Incarnation, Throwable> failed;

@@ -1,5 +1,7 @@
 package io.minidote.runtime;
 
+import static io.minidote.runtime.NodeLog.LOG;
+
 import io.minidote.replica.Action;
 import io.minidote.replica.Input;
 import io.minidote.replica.KeyChange;
@@ -18,8 +20,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// The clients' side of the loop: the view that they read, whether they are served, and the
 /// responses to their requests.
@@ -28,8 +28,6 @@ import org.slf4j.LoggerFactory;
 /// in the order of the replica's actions. The view comes first, so a client finds its update in the
 /// view when it gets the reply.
 public final class ClientGateway {
-
-    private static final Logger LOG = LoggerFactory.getLogger("io.minidote.node.Node");
 
     private volatile View view = View.EMPTY;
     private volatile Serving serving = new Serving.NotYet("starting");

@@ -1,17 +1,15 @@
 package io.minidote.runtime;
 
+import static io.minidote.runtime.NodeLog.LOG;
+
 import io.minidote.clock.ReplicaId;
 import io.minidote.replica.ClockComparison;
 import java.util.List;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Logs when the clock of a member is further off than `clock.max-drift`, and when that is over.
 ///
 /// For one thread.
 final class ClockAlarm {
-
-    private static final Logger LOG = LoggerFactory.getLogger("io.minidote.node.Node");
 
     private List<ReplicaId> far = List.of();
 

@@ -1,5 +1,7 @@
 package io.minidote.runtime;
 
+import static io.minidote.runtime.NodeLog.LOG;
+
 import io.minidote.clock.VectorClock;
 import io.minidote.replica.Response;
 import io.minidote.state.PointInTime;
@@ -15,8 +17,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Makes views of earlier moments, each on a thread of its own: other requests don't wait.
 ///
@@ -24,7 +24,6 @@ import org.slf4j.LoggerFactory;
 /// are in preparation, and none takes more memory than `limit.earlier-view`.
 public final class EarlierViews {
 
-    private static final Logger LOG = LoggerFactory.getLogger("io.minidote.node.Node");
     private static final Duration KEPT = Duration.ofSeconds(30);
 
     private record Kept(int incarnation, PointInTime then, Scope scope, View view) {}

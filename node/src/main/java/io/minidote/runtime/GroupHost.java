@@ -1,5 +1,7 @@
 package io.minidote.runtime;
 
+import static io.minidote.runtime.NodeLog.LOG;
+
 import io.minidote.base.Bytes;
 import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.PeerMessage;
@@ -15,14 +17,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Connects the consensus group of one incarnation to the node's link, disk and clock.
 ///
 /// Only the thread that takes a turn uses it.
 final class GroupHost implements Group.Host {
-    private static final Logger LOG = LoggerFactory.getLogger("io.minidote.node.Node");
 
     /// A member counts as waiting for this time after its last strong request.
     private static final long WAITING_MILLIS = 250;

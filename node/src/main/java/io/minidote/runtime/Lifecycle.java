@@ -1,5 +1,7 @@
 package io.minidote.runtime;
 
+import static io.minidote.runtime.NodeLog.LOG;
+
 import io.minidote.link.Link;
 import io.minidote.replica.Input;
 import io.minidote.replica.Response;
@@ -7,14 +9,10 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// The components of a running node that outlive a turn: their creation, the change of incarnation,
 /// and their end by a stop or a failure.
 final class Lifecycle {
-
-    private static final Logger LOG = LoggerFactory.getLogger("io.minidote.node.Node");
 
     static final String STOPPED = "the node has stopped";
 

@@ -1,5 +1,7 @@
 package io.minidote.runtime;
 
+import static io.minidote.runtime.NodeLog.LOG;
+
 import io.minidote.broadcast.Frame;
 import io.minidote.replica.Input;
 import io.minidote.storage.OperationLog;
@@ -15,8 +17,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Appends to the log, syncs it, and keeps disk space free for it.
 ///
@@ -24,8 +24,6 @@ import org.slf4j.LoggerFactory;
 /// ends with a sync. Housekeeping threads prepare the next segment, let the [Archive] delete old
 /// files, and sync every second with `log.sync = everysec`.
 public final class LogWriter {
-
-    private static final Logger LOG = LoggerFactory.getLogger("io.minidote.node.Node");
 
     /// The interval at which a turn checks a full disk again.
     private static final Duration RETRY_ROOM = Duration.ofSeconds(1);

@@ -1,18 +1,16 @@
 package io.minidote.runtime;
 
+import static io.minidote.runtime.NodeLog.LOG;
+
 import com.sun.management.HotSpotDiagnosticMXBean;
 import io.minidote.store.Chunks;
 import java.lang.management.BufferPoolMXBean;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Chunks outside the heap until the JVM refuses one, and in the heap from then on. Before each
 /// refusal the JVM collects garbage and waits for half a second, so it is not asked again.
 final class OutsideChunks implements Chunks {
-
-    private static final Logger LOG = LoggerFactory.getLogger("io.minidote.node.Node");
 
     private static final long LEFT = 64 << 20;
 

@@ -1,5 +1,7 @@
 package io.minidote.runtime;
 
+import static io.minidote.runtime.NodeLog.LOG;
+
 import io.minidote.clock.VectorClock;
 import io.minidote.replica.Input;
 import io.minidote.replica.ReplicaAccess.Serving;
@@ -10,13 +12,10 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Reads the replica's status now and then, for callers that want it at once.
 public final class StatusReader {
 
-    private static final Logger LOG = LoggerFactory.getLogger("io.minidote.node.Node");
     private static final Duration INSPECT_EVERY = Duration.ofMillis(500);
     private static final Duration INSPECT_OFTEN = Duration.ofMillis(50);
 

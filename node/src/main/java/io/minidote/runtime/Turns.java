@@ -1,5 +1,7 @@
 package io.minidote.runtime;
 
+import static io.minidote.runtime.NodeLog.LOG;
+
 import io.minidote.broadcast.Frame;
 import io.minidote.clock.ReplicaId;
 import io.minidote.comparison.ComparisonSettings;
@@ -19,8 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Steps the replica and carries out the actions that it returns.
 ///
@@ -36,7 +36,6 @@ import org.slf4j.LoggerFactory;
 /// Only one thread at a time takes a turn; [Loop] chooses it.
 final class Turns {
 
-    private static final Logger LOG = LoggerFactory.getLogger("io.minidote.node.Node");
     private static final int MOST_INPUTS = 512;
 
     /// Time for which a replica that starts with data waits for the other members if it hears none.

@@ -212,7 +212,8 @@ public abstract class LinkContract {
                                 0,
                                 30 - taken,
                                 0,
-                                0));
+                                0,
+                                LineStatus.NONE));
     }
 
     @Test

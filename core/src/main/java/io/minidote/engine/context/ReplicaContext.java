@@ -266,6 +266,11 @@ public final class ReplicaContext {
         return new Dot(self, delivered().get(self) + 1);
     }
 
+    /// The delivered events, as a reply names them.
+    public VectorClock replyClock() {
+        return membership().abridged(delivered());
+    }
+
     public Membership membership() {
         return state.membership();
     }

@@ -219,7 +219,7 @@ final class SharedTransaction implements TransactionBuilder.Sharing {
     /// @param response made from the clock of the reply
     void answer(CallId id, Function<VectorClock, Response> response) {
         if (open == null) {
-            context.reply(id, response.apply(clock()));
+            context.reply(id, response.apply(context.replyClock()));
         } else {
             used.close();
             open.answers().add(new Answer(id, response));
@@ -232,10 +232,6 @@ final class SharedTransaction implements TransactionBuilder.Sharing {
         } else {
             answer(id, clock -> new Response.Updated(clock, result));
         }
-    }
-
-    private VectorClock clock() {
-        return context.membership().abridged(context.delivered());
     }
 
     /// Commits the open transaction, if any, and answers its requests.
@@ -255,7 +251,7 @@ final class SharedTransaction implements TransactionBuilder.Sharing {
             out = new CausalWriter();
         }
         if (!at.answers().isEmpty()) {
-            var clock = clock();
+            var clock = context.replyClock();
             for (var answer : at.answers()) {
                 context.reply(answer.to(), answer.response().apply(clock));
             }

@@ -251,17 +251,7 @@ final class Inbound {
                         "it speaks version %d of the peer protocol, %s version %d"
                                 .formatted(version, self.name(), LinkFrame.VERSION));
             }
-            case LinkFrame.Welcome _,
-                    LinkFrame.Refusal _,
-                    LinkFrame.Known _,
-                    LinkFrame.Beat _,
-                    LinkFrame.Messages _,
-                    LinkFrame.PlainPiece _,
-                    LinkFrame.Piece _,
-                    LinkFrame.Ping _,
-                    LinkFrame.Receipt _,
-                    LinkFrame.Packed _ ->
-                    throw new Refused("expected a hello as the first frame, found another");
+            default -> throw new Refused("expected a hello as the first frame, found another");
         }
     }
 

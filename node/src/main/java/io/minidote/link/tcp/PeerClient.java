@@ -117,16 +117,7 @@ final class PeerClient extends TcpClient implements TlsSockets.Listener {
                         throw new Refused(
                                 "it speaks version %d of the peer protocol, %s version %d"
                                         .formatted(version, self.name(), LinkFrame.VERSION));
-                case LinkFrame.Hello _,
-                        LinkFrame.Beat _,
-                        LinkFrame.Messages _,
-                        LinkFrame.PlainPiece _,
-                        LinkFrame.Piece _,
-                        LinkFrame.Ping _,
-                        LinkFrame.Receipt _,
-                        LinkFrame.Packed _,
-                        LinkFrame.Known _ ->
-                        throw new IOException("expected a welcome from " + place);
+                default -> throw new IOException("expected a welcome from " + place);
             };
         } catch (TimeoutException silent) {
             throw new IOException("no answer from %s to our hello".formatted(place), silent);

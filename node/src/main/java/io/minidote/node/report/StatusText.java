@@ -1,13 +1,17 @@
 package io.minidote.node.report;
 
+import static io.minidote.runtime.Readable.bytes;
+import static io.minidote.runtime.Readable.count;
+import static io.minidote.runtime.Readable.time;
+
 import io.minidote.clock.ReplicaId;
+import io.minidote.clock.VectorClock;
 import io.minidote.eviction.EvictionPolicy;
 import io.minidote.membership.Member;
 import io.minidote.membership.Member.Standing;
 import io.minidote.replica.ReplicaAccess.Serving;
 import io.minidote.replica.Status;
 import io.minidote.runtime.LagTracker;
-import io.minidote.runtime.Readable;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -61,7 +65,7 @@ public final class StatusText {
                 };
         var writes = report.refusesRedisWrites() ? "; refuses writes of Redis clients" : "";
         return "%s %s%s; %s, up %s"
-                .formatted(replica.self(), serves, writes, cluster, Readable.time(report.up()));
+                .formatted(replica.self(), serves, writes, cluster, time(report.up()));
     }
 
     public String members() {
@@ -84,33 +88,26 @@ public final class StatusText {
             }
             var id = other.replica();
             var known = other.known();
+            var here = replica.persisted();
+            var heard = other.member().filter(_ -> !isSelf(other)).flatMap(Member::heardAgo);
             table.row(
                     id.map(ReplicaId::toString).orElse(other.name()),
                     other.state(),
                     linkWord(other),
-                    isSelf(other)
-                            ? ""
-                            : other.member()
-                                    .flatMap(Member::heardAgo)
-                                    .map(StatusText::ago)
-                                    .orElse(""),
-                    id.map(each -> Readable.count(replica.persisted().get(each))).orElse(""),
-                    id.map(each -> Readable.count(replica.stable().get(each))).orElse(""),
-                    known.map(peer ->
-                                    Readable.count(
-                                            MembersReport.lacking(
-                                                    peer.clock(), replica.persisted())))
-                            .orElse(""),
+                    heard.map(StatusText::ago).orElse(""),
+                    id.map(each -> count(here.get(each))).orElse(""),
+                    id.map(each -> count(replica.stable().get(each))).orElse(""),
+                    known.map(peer -> lacking(peer.clock(), here)).orElse(""),
                     other.lag().map(StatusText::lagWord).orElse(""),
-                    known.map(peer ->
-                                    Readable.count(
-                                            MembersReport.lacking(
-                                                    replica.persisted(), peer.clock())))
-                            .orElse(""),
-                    known.map(peer -> Readable.bytes(peer.unacknowledged())).orElse(""),
-                    other.link().map(counts -> Readable.bytes(counts.queuedBytes())).orElse(""));
+                    known.map(peer -> lacking(here, peer.clock())).orElse(""),
+                    known.map(peer -> bytes(peer.unacknowledged())).orElse(""),
+                    other.link().map(counts -> bytes(counts.queuedBytes())).orElse(""));
         }
         return table.toString();
+    }
+
+    private static String lacking(VectorClock one, VectorClock other) {
+        return count(MembersReport.lacking(one, other));
     }
 
     private boolean isSelf(MembersReport.Other other) {
@@ -132,13 +129,13 @@ public final class StatusText {
     }
 
     private static String ago(Duration time) {
-        return Readable.time(time) + " ago";
+        return time(time) + " ago";
     }
 
     private static String lagWord(LagTracker.Lag lag) {
         return lag.equals(LagTracker.Lag.NONE)
                 ? ""
-                : Readable.time(lag.time()) + (lag.orMore() ? " or more" : "");
+                : time(lag.time()) + (lag.orMore() ? " or more" : "");
     }
 
     private SequencedMap<String, String> facts() {
@@ -172,7 +169,7 @@ public final class StatusText {
         }
         var retired = replica.members().stream().filter(StatusText::isRetired).count();
         if (retired > 0) {
-            facts.put("retired", Readable.count(retired) + " replicas that were forgotten");
+            facts.put("retired", count(retired) + " replicas that were forgotten");
         }
         if (!replica.upgrade().members().isEmpty()) {
             facts.put("upgrade", upgradeText());
@@ -182,20 +179,19 @@ public final class StatusText {
                 "memory",
                 "%s of %s and %s in reserve%s"
                         .formatted(
-                                Readable.bytes(memory.used()),
-                                Readable.bytes(memory.max()),
-                                Readable.bytes(memory.reserve()),
+                                bytes(memory.used()),
+                                bytes(memory.max()),
+                                bytes(memory.reserve()),
                                 memory.refusedUpdates() + memory.droppedFrames() == 0
                                         ? ""
                                         : "; %s updates refused, %s transactions of peers dropped"
                                                 .formatted(
-                                                        Readable.count(memory.refusedUpdates()),
-                                                        Readable.count(memory.droppedFrames()))));
+                                                        count(memory.refusedUpdates()),
+                                                        count(memory.droppedFrames()))));
         if (memory.policy() != EvictionPolicy.NOEVICTION) {
             facts.put(
                     "eviction",
-                    "%s; %s keys evicted"
-                            .formatted(memory.policy(), Readable.count(memory.evictedKeys())));
+                    "%s; %s keys evicted".formatted(memory.policy(), count(memory.evictedKeys())));
         }
         if (memory.holdsBackPeers()) {
             facts.put(
@@ -206,10 +202,10 @@ public final class StatusText {
                 "log",
                 "%s transactions, %s since the start; %s on disk, from %s ago on, in %s%s"
                         .formatted(
-                                Readable.count(replica.appended()),
-                                Readable.bytes(report.appendedBytes()),
-                                Readable.bytes(report.disk().log()),
-                                Readable.time(report.disk().oldest()),
+                                count(replica.appended()),
+                                bytes(report.appendedBytes()),
+                                bytes(report.disk().log()),
+                                time(report.disk().oldest()),
                                 report.log(),
                                 report.diskFull()
                                         ? "; THE DISK IS FULL, updates are refused: "
@@ -221,33 +217,32 @@ public final class StatusText {
                                 "held back",
                                 "%s of the log, for %s, which has not confirmed %s updates"
                                         .formatted(
-                                                Readable.bytes(report.disk().heldBack()),
+                                                bytes(report.disk().heldBack()),
                                                 member.replica(),
-                                                Readable.count(member.behind()))));
+                                                count(member.behind()))));
         facts.put(
                 "snapshot",
                 report.disk()
                                 .savedAt()
-                                .map(at ->
-                                        Readable.time(Duration.between(at, Instant.now())) + " ago")
+                                .map(at -> ago(Duration.between(at, Instant.now())))
                                 .orElse("none since the start")
-                        + "; %s on disk".formatted(Readable.bytes(report.disk().snapshots())));
+                        + "; %s on disk".formatted(bytes(report.disk().snapshots())));
         facts.put(
                 "requests",
                 "%s queued, %s waiting for their clocks, %s interactive transactions open, %s request ids remembered, %s watches"
                         .formatted(
-                                Readable.count(report.queued()),
-                                Readable.count(replica.waitingRequests()),
-                                Readable.count(replica.openTransactions()),
-                                Readable.count(replica.remembered()),
-                                Readable.count(replica.watches())));
+                                count(report.queued()),
+                                count(replica.waitingRequests()),
+                                count(replica.openTransactions()),
+                                count(replica.remembered()),
+                                count(replica.watches())));
         facts.put(
                 "incoming",
                 "%s transactions (%s) wait for others, %s of messages not looked at"
                         .formatted(
-                                Readable.count(replica.waitingTransactions()),
-                                Readable.bytes(replica.waitingBytes()),
-                                Readable.bytes(report.inbox())));
+                                count(replica.waitingTransactions()),
+                                bytes(replica.waitingBytes()),
+                                bytes(report.inbox())));
         statesText().ifPresent(states -> facts.put("states", states));
         if (!report.aside().isEmpty()) {
             facts.put(
@@ -260,7 +255,7 @@ public final class StatusText {
             facts.put(
                     "conflicts",
                     "%s writes lost against concurrent ones: see minidote lost"
-                            .formatted(Readable.count(replica.lost().count())));
+                            .formatted(count(replica.lost().count())));
         }
         facts.put("trouble", troubleText());
         report.link()
@@ -289,16 +284,10 @@ public final class StatusText {
         if (states.bytesFetched() > 0) {
             words.add(
                     "%s fetched (%s)"
-                            .formatted(
-                                    Readable.count(states.fetched()),
-                                    Readable.bytes(states.bytesFetched())));
+                            .formatted(count(states.fetched()), bytes(states.bytesFetched())));
         }
         if (states.bytesGiven() > 0) {
-            words.add(
-                    "%s given (%s)"
-                            .formatted(
-                                    Readable.count(states.given()),
-                                    Readable.bytes(states.bytesGiven())));
+            words.add("%s given (%s)".formatted(count(states.given()), bytes(states.bytesGiven())));
         }
         return words.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", words));
     }
@@ -307,12 +296,12 @@ public final class StatusText {
         return "%s: %s changes done again, %s put aside%s%s"
                 .formatted(
                         each.of(),
-                        Readable.count(each.reissued()),
-                        Readable.count(each.putAside()),
+                        count(each.reissued()),
+                        count(each.putAside()),
                         each.pruned() == 0
                                 ? ""
                                 : ", PRUNED BEFORE ANYBODY HAD THEM: %s"
-                                        .formatted(Readable.count(each.pruned())),
+                                        .formatted(count(each.pruned())),
                         each.finished() ? "" : ", not finished");
     }
 
@@ -333,13 +322,10 @@ public final class StatusText {
                 report.waitedFor().stream()
                         .map(member ->
                                 "%s, which has not confirmed %s"
-                                        .formatted(
-                                                member.replica(), Readable.count(member.behind())))
+                                        .formatted(member.replica(), count(member.behind())))
                         .collect(Collectors.joining(", "));
         return "%s updates are not stable yet%s"
-                .formatted(
-                        Readable.count(unstable),
-                        blocking.isEmpty() ? "" : ": waiting for " + blocking);
+                .formatted(count(unstable), blocking.isEmpty() ? "" : ": waiting for " + blocking);
     }
 
     private static boolean isLeaving(Member member) {
@@ -354,7 +340,7 @@ public final class StatusText {
                 + member.cut()
                         .map(cut ->
                                 " ends with its update %s, which some members have not confirmed"
-                                        .formatted(Readable.count(cut)))
+                                        .formatted(count(cut)))
                         .orElseGet(() ->
                                 " is removed when these have reported how much they have of it: "
                                         + StatusReport.names(silent));
