@@ -1,5 +1,6 @@
 package io.minidote.broadcast;
 
+import java.util.Collections;
 import io.minidote.base.Durations;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
@@ -59,7 +60,7 @@ final class Puller {
     private int begun;
 
     /// The group of strong keys, and its leader. That sends the group's new transactions by itself.
-    private Map<ReplicaId, ReplicaId> leaders = Map.of();
+    private Map<ReplicaId, ReplicaId> leaders = Collections.emptyMap();
 
     private boolean isOn;
     private Instant now = Instant.MIN;
@@ -86,7 +87,7 @@ final class Puller {
     }
 
     void led(ReplicaId group, Optional<ReplicaId> leader) {
-        leaders = leader.map(it -> Map.of(group, it)).orElse(Map.of());
+        leaders = leader.map(it -> Collections.singletonMap(group, it)).orElse(Collections.emptyMap());
     }
 
     void removed() {
