@@ -1,10 +1,10 @@
 package io.minidote.broadcast;
 
-import java.util.Collections;
 import io.minidote.base.Durations;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -87,7 +87,9 @@ final class Puller {
     }
 
     void led(ReplicaId group, Optional<ReplicaId> leader) {
-        leaders = leader.map(it -> Collections.singletonMap(group, it)).orElse(Collections.emptyMap());
+        leaders =
+                leader.map(it -> Collections.singletonMap(group, it))
+                        .orElse(Collections.emptyMap());
     }
 
     void removed() {

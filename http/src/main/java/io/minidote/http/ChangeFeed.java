@@ -23,7 +23,7 @@ import java.util.function.Supplier;
 ///
 /// The replica's thread only adds events to a queue. If the queue is full because the client is too
 /// slow, the feed ends. The client reconnects and resumes from the last event that it received.
-final class ChangeFeed implements Feed, Watcher {
+final class ChangeFeed implements HttpFeed, Watcher {
 
     private static final int QUEUED = 1_000;
 

@@ -66,11 +66,11 @@ final class ChangeRoutes {
             if (resumed.isEmpty() || problem.type().status != ProblemType.BEHIND.status) {
                 throw problem;
             }
-            return (Feed) events -> events.send(ChangeFeed.tryAgain(problem));
+            return (HttpFeed) events -> events.send(ChangeFeed.tryAgain(problem));
         }
     }
 
-    private Feed follow(Call call, VectorClock from) {
+    private HttpFeed follow(Call call, VectorClock from) {
         var access = Access.of(Gate.WATCH, uses(call));
         var feed =
                 new ChangeFeed(

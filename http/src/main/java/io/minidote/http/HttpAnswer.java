@@ -1,4 +1,4 @@
 package io.minidote.http;
 
-/// The answer to a request: a [Reply], or a [Feed], which lasts until the client disconnects.
-sealed interface HttpAnswer permits Reply, Feed {}
+/// The answer to a request: a [Reply], or a [HttpFeed], which lasts until the client disconnects.
+sealed interface HttpAnswer permits Reply, HttpFeed {}

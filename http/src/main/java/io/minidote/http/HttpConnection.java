@@ -247,7 +247,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
                             answered.origin()
                                     .map(origin -> Dispatcher.visible(reply, origin))
                                     .orElse(reply));
-            case Feed feed -> {
+            case HttpFeed feed -> {
                 // Without this header, nginx holds events back until its buffer is full.
                 var head =
                         new Reply(200, "text/event-stream", new byte[0])
@@ -354,7 +354,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     }
 
     /// Sends events until there are no more. A disconnected client interrupts this thread.
-    private void stream(Feed feed, Reply head) {
+    private void stream(HttpFeed feed, Reply head) {
         var response = new DefaultHttpResponse(HttpVersion.HTTP_1_1, status(head));
         setHeaders(response, head);
         HttpUtil.setTransferEncodingChunked(response, true);

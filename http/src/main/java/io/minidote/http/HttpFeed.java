@@ -2,7 +2,7 @@ package io.minidote.http;
 
 /// An answer without a fixed end: server-sent events.
 @FunctionalInterface
-non-sealed interface Feed extends HttpAnswer {
+non-sealed interface HttpFeed extends HttpAnswer {
 
     /// Sends events until there are no more or the client has disconnected. Runs on a virtual
     /// thread of its own.
