@@ -62,6 +62,11 @@ public record Pieces<S, O>(BiConsumer<S, Sink> writer, Reader<O> reader) {
         /// Adds the pieces of an object in a map.
         <S extends Crdt<S, O, E>, O, E> void add(Field<S, O, E> field, S object);
 
+        /// Offers the operation that a piece would become, which saves a copy the words.
+        ///
+        /// @return false if the piece is needed
+        boolean offer(Object operation);
+
         /// Whether it takes the verbs that backups lack.
         boolean takesAllVerbs();
 

@@ -26,9 +26,12 @@ final class StreamPieces {
         var last = StreamId.ZERO;
         for (var entry : stream.range(StreamId.ZERO, StreamId.GREATEST, Integer.MAX_VALUE)) {
             last = entry.id().max(last.next().orElse(last));
-            var words = new ArrayList<>(entry.words());
-            words.addFirst(word(last));
-            sink.add(Verb.ENTRY, words);
+            var words = entry.words();
+if (!sink.offer(new StreamOperation.Restore(last, words))) {
+var all = new ArrayList<>(words);
+all.addFirst(word(last));
+sink.add(Verb.ENTRY, all);
+}
         }
         sink.add(Verb.LAST_ID, List.of(word(last.max(stream.lastId())), Bytes.of(stream.added())));
         for (var name : stream.groupNames()) {

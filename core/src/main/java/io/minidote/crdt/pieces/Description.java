@@ -1,5 +1,6 @@
 package io.minidote.crdt.pieces;
 
+import org.jspecify.annotations.Nullable;
 import io.minidote.base.Bytes;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
@@ -14,19 +15,22 @@ import java.util.function.Consumer;
 public final class Description implements Pieces.Sink {
 
     private final Consumer<Piece> pieces;
-    private final boolean isCopy;
+    
+/// Those of a copy; null for a backup.
+private final @Nullable List<Object> operations;
+
     private List<Field<?, ?, ?>> path = List.of();
     private boolean isRefused;
 
-    private Description(Consumer<Piece> pieces, boolean isCopy) {
+    private Description(Consumer<Piece> pieces, @Nullable List<Object> operations) {
         this.pieces = pieces;
-        this.isCopy = isCopy;
+        this.operations = operations;
     }
 
     /// The pieces of a backup.
     public static <S extends Crdt<S, O, E>, O, E> void of(
             DataType<S, O, E> type, S state, Consumer<Piece> pieces) {
-        new Description(pieces, false).add(new Field<>(Bytes.EMPTY, type), state);
+        new Description(pieces, null).add(new Field<>(Bytes.EMPTY, type), state);
     }
 
     /// The operations that give an empty object the value of `state` in one transaction. Empty if
@@ -36,16 +40,16 @@ public final class Description implements Pieces.Sink {
     @SuppressWarnings("unchecked") // each piece begins at the object of this type
     public static <S extends Crdt<S, O, E>, O, E> Optional<List<O>> copy(
             DataType<S, O, E> type, S state, int level) {
-        var operations = new ArrayList<O>();
+        var operations = new ArrayList<Object>();
         var target = new Pieces.Target(level, -1);
         var all =
                 new Description(
                         piece ->
                                 piece.changes(target)
-                                        .forEach(change -> operations.add((O) change.operation())),
-                        true);
+                                        .forEach(change -> operations.add(change.operation())),
+                        operations);
         all.add(new Field<>(Bytes.EMPTY, type), state);
-        return all.isRefused ? Optional.empty() : Optional.of(operations);
+        return all.isRefused ? Optional.empty() : Optional.of((List<O>) operations);
     }
 
     @Override
@@ -66,12 +70,17 @@ public final class Description implements Pieces.Sink {
     }
 
     @Override
+    public boolean offer(Object operation) {
+        return operations != null && operations.add(Piece.along(path, operation).operation());
+    }
+
+    @Override
     public boolean takesAllVerbs() {
-        return isCopy && path.size() == 1;
+        return operations != null && path.size() == 1;
     }
 
     @Override
     public void refuseCopy() {
-        isRefused = isCopy;
+        isRefused = operations != null;
     }
 }
