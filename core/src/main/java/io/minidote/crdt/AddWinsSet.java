@@ -10,13 +10,11 @@ import io.minidote.clock.DotSet;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
-import io.minidote.crdt.dots.Codes;
 import io.minidote.crdt.dots.DotMap;
 import io.minidote.crdt.dots.Stamp;
 import io.minidote.crdt.entries.Members;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -176,44 +174,30 @@ public final class AddWinsSet
         return members.toString();
     }
 
-    private static final class Type extends DeclaredType<AddWinsSet, Operation, Operation> {
-
-        private static final int ADD = 1;
-        private static final int REMOVE = 2;
-        private static final int RESET = 3;
+    private static final class Type extends SimpleType<AddWinsSet, Operation> {
 
         Type() {
             super(
                     "set_aw",
-                    0,
                     EMPTY,
                     Pieces.elements(AddWinsSet::value, Operation.Add::new),
                     Extent.packed(AddWinsSet::size, 3 * Extent.ELEMENT / 2),
-                    "a set in which an add wins over a concurrent remove");
-        }
-
-        @Override
-        public List<Syntax<Operation>> operations() {
-            return List.of(
-                    Syntax.elements("add", "adds elements", Operation.Add::new),
-                    Syntax.elements(
-                            "remove",
-                            "removes elements, except for adds it has not seen",
-                            Operation.Remove::new),
-                    Syntax.plain(
-                            "reset",
-                            "removes all elements, except for adds it has not seen",
-                            new Operation.Reset()));
-        }
-
-        @Override
-        public Optional<Operation> reset() {
-            return Optional.of(new Operation.Reset());
-        }
-
-        @Override
-        public boolean removes(Operation effect) {
-            return !(effect instanceof Operation.Add);
+                    "a set in which an add wins over a concurrent remove",
+                    List.of(
+                            elements(
+                                    "add",
+                                    "adds elements",
+                                    Operation.Add::new,
+                                    Operation.Add::elements),
+                            elements(
+                                    "remove",
+                                    "removes elements, except for adds it has not seen",
+                                    Operation.Remove::new,
+                                    Operation.Remove::elements),
+                            plain(
+                                    "reset",
+                                    "removes all elements, except for adds it has not seen",
+                                    new Operation.Reset())));
         }
 
         @Override
@@ -228,24 +212,6 @@ public final class AddWinsSet
                 }
             }
             return true;
-        }
-
-        @Override
-        public void writeEffect(Operation effect, CausalWriter out) {
-            switch (effect) {
-                case Operation.Add(var elements) -> Codes.writeElements(out, ADD, elements);
-                case Operation.Remove(var elements) -> Codes.writeElements(out, REMOVE, elements);
-                case Operation.Reset() -> out.writeByte(RESET);
-            }
-        }
-
-        @Override
-        public Operation readEffect(CausalReader in) {
-            return switch (Codes.readKind(in, RESET)) {
-                case ADD -> new Operation.Add(Codes.readElements(in));
-                case REMOVE -> new Operation.Remove(Codes.readElements(in));
-                default -> new Operation.Reset();
-            };
         }
 
         @Override

@@ -30,16 +30,7 @@ public interface DataType<S extends Crdt<S, O, E>, O, E> {
     List<Syntax<O>> operations();
 
     /// The operation that undoes all updates it has seen; empty if the type has none.
-    default Optional<O> reset() {
-        for (var syntax : operations()) {
-            if (syntax.name().equals("reset")
-                    && syntax.parse().apply(List.of())
-                            instanceof Syntax.Parsed.Operation<O>(var reset)) {
-                return Optional.of(reset);
-            }
-        }
-        return Optional.empty();
-    }
+    Optional<O> reset();
 
     /// Whether the bytes of its values are JSON text.
     default boolean hasJsonValues() {

@@ -1,5 +1,9 @@
 package io.minidote.crdt;
 
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
 /// The facts that every data type states. A subclass adds its operations and codecs.
 abstract class DeclaredType<S extends Crdt<S, O, E>, O, E> implements DataType<S, O, E> {
 
@@ -9,6 +13,7 @@ abstract class DeclaredType<S extends Crdt<S, O, E>, O, E> implements DataType<S
     private final Pieces<S, O> pieces;
     private final Extent<S> extent;
     private final String meaning;
+    private @Nullable Optional<O> reset;
 
     /// @param level the format level of the release that added the type
     DeclaredType(
@@ -49,6 +54,24 @@ abstract class DeclaredType<S extends Crdt<S, O, E>, O, E> implements DataType<S
     @Override
     public final Extent<S> extent() {
         return extent;
+    }
+
+    /// The operation of that name. Threads that race find the same.
+    @Override
+    public Optional<O> reset() {
+        var found = reset;
+        if (found == null) {
+            found = Optional.empty();
+            for (var syntax : operations()) {
+                if (syntax.name().equals("reset")
+                        && syntax.parse().apply(List.of())
+                                instanceof Syntax.Parsed.Operation<O>(var operation)) {
+                    found = Optional.of(operation);
+                }
+            }
+            reset = found;
+        }
+        return found;
     }
 
     @Override

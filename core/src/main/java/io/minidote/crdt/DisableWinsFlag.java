@@ -8,7 +8,6 @@ import io.minidote.clock.DotSet;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
-import io.minidote.crdt.dots.Codes;
 import io.minidote.crdt.dots.RemoveWinsDots;
 import io.minidote.crdt.dots.Stamp;
 import java.util.List;
@@ -90,61 +89,28 @@ public record DisableWinsFlag(RemoveWinsDots enabled)
         return enabled.awaitsStability().firsts();
     }
 
-    private static final class Type extends DeclaredType<DisableWinsFlag, Operation, Operation> {
-
-        private static final int ENABLE = 1;
-        private static final int DISABLE = 2;
-        private static final int RESET = 3;
+    private static final class Type extends SimpleType<DisableWinsFlag, Operation> {
 
         Type() {
             super(
                     "flag_dw",
-                    0,
                     EMPTY,
                     Pieces.flag(new Operation.Enable()),
                     Extent.scalar(),
-                    "a flag in which a disable wins over a concurrent enable");
-        }
-
-        @Override
-        public List<Syntax<Operation>> operations() {
-            return List.of(
-                    Syntax.plain(
-                            "enable",
-                            "sets the flag, unless there is a disable it has not seen",
-                            new Operation.Enable()),
-                    Syntax.plain(
-                            "disable",
-                            "clears the flag, also against enables that have not seen it",
-                            new Operation.Disable()),
-                    Syntax.plain(
-                            "reset",
-                            "undoes the enables and disables it has seen",
-                            new Operation.Reset()));
-        }
-
-        @Override
-        public boolean removes(Operation effect) {
-            return !(effect instanceof Operation.Enable);
-        }
-
-        @Override
-        public void writeEffect(Operation effect, CausalWriter out) {
-            out.writeByte(
-                    switch (effect) {
-                        case Operation.Enable() -> ENABLE;
-                        case Operation.Disable() -> DISABLE;
-                        case Operation.Reset() -> RESET;
-                    });
-        }
-
-        @Override
-        public Operation readEffect(CausalReader in) {
-            return switch (Codes.readKind(in, RESET)) {
-                case ENABLE -> new Operation.Enable();
-                case DISABLE -> new Operation.Disable();
-                default -> new Operation.Reset();
-            };
+                    "a flag in which a disable wins over a concurrent enable",
+                    List.of(
+                            plain(
+                                    "enable",
+                                    "sets the flag, unless there is a disable it has not seen",
+                                    new Operation.Enable()),
+                            plain(
+                                    "disable",
+                                    "clears the flag, also against enables that have not seen it",
+                                    new Operation.Disable()),
+                            plain(
+                                    "reset",
+                                    "undoes the enables and disables it has seen",
+                                    new Operation.Reset())));
         }
 
         @Override

@@ -8,7 +8,6 @@ import io.minidote.clock.DotSet;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
-import io.minidote.crdt.dots.Codes;
 import io.minidote.crdt.dots.Stamp;
 import java.util.List;
 import java.util.function.Predicate;
@@ -77,55 +76,22 @@ public record EnableWinsFlag(DotSet enabling)
         return !enabling.isEmpty();
     }
 
-    private static final class Type extends DeclaredType<EnableWinsFlag, Operation, Operation> {
-
-        private static final int ENABLE = 1;
-        private static final int DISABLE = 2;
-        private static final int RESET = 3;
+    private static final class Type extends SimpleType<EnableWinsFlag, Operation> {
 
         Type() {
             super(
                     "flag_ew",
-                    0,
                     EMPTY,
                     Pieces.flag(new Operation.Enable()),
                     Extent.scalar(),
-                    "a flag in which an enable wins over a concurrent disable");
-        }
-
-        @Override
-        public List<Syntax<Operation>> operations() {
-            return List.of(
-                    Syntax.plain("enable", "sets the flag", new Operation.Enable()),
-                    Syntax.plain(
-                            "disable",
-                            "clears the flag, except for enables it has not seen",
-                            new Operation.Disable()),
-                    Syntax.plain("reset", "does the same as disable", new Operation.Reset()));
-        }
-
-        @Override
-        public boolean removes(Operation effect) {
-            return !(effect instanceof Operation.Enable);
-        }
-
-        @Override
-        public void writeEffect(Operation effect, CausalWriter out) {
-            out.writeByte(
-                    switch (effect) {
-                        case Operation.Enable() -> ENABLE;
-                        case Operation.Disable() -> DISABLE;
-                        case Operation.Reset() -> RESET;
-                    });
-        }
-
-        @Override
-        public Operation readEffect(CausalReader in) {
-            return switch (Codes.readKind(in, RESET)) {
-                case ENABLE -> new Operation.Enable();
-                case DISABLE -> new Operation.Disable();
-                default -> new Operation.Reset();
-            };
+                    "a flag in which an enable wins over a concurrent disable",
+                    List.of(
+                            plain("enable", "sets the flag", new Operation.Enable()),
+                            plain(
+                                    "disable",
+                                    "clears the flag, except for enables it has not seen",
+                                    new Operation.Disable()),
+                            plain("reset", "does the same as disable", new Operation.Reset())));
         }
 
         @Override

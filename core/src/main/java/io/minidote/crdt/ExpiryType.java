@@ -63,11 +63,6 @@ final class ExpiryType extends DeclaredType<Expiry, Operation, Operation> {
     }
 
     @Override
-    public Optional<Operation> reset() {
-        return Optional.of(new Operation.Reset());
-    }
-
-    @Override
     public boolean removes(Operation effect) {
         return effect instanceof Operation.Reset || effect instanceof Operation.Leave;
     }

@@ -9,7 +9,6 @@ import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
-import io.minidote.crdt.dots.Codes;
 import io.minidote.crdt.dots.Stamp;
 import java.util.Collections;
 import java.util.List;
@@ -85,41 +84,21 @@ public record GrowOnlySet(PersistentSortedSet<Bytes> elements)
         return !elements.isEmpty();
     }
 
-    private static final class Type extends DeclaredType<GrowOnlySet, Operation, Operation> {
-
-        private static final int ADD = 1;
+    private static final class Type extends SimpleType<GrowOnlySet, Operation> {
 
         Type() {
             super(
                     "set_go",
-                    0,
                     EMPTY,
                     Pieces.elements(GrowOnlySet::value, Operation.Add::new),
                     Extent.shared(set -> set.elements.size()),
-                    "a set that only grows");
-        }
-
-        @Override
-        public List<Syntax<Operation>> operations() {
-            return List.of(Syntax.elements("add", "adds elements for ever", Operation.Add::new));
-        }
-
-        @Override
-        public boolean removes(Operation effect) {
-            return false;
-        }
-
-        @Override
-        public void writeEffect(Operation effect, CausalWriter out) {
-            switch (effect) {
-                case Operation.Add(var elements) -> Codes.writeElements(out, ADD, elements);
-            }
-        }
-
-        @Override
-        public Operation readEffect(CausalReader in) {
-            Codes.readKind(in, ADD);
-            return new Operation.Add(Codes.readElements(in));
+                    "a set that only grows",
+                    List.of(
+                            elements(
+                                    "add",
+                                    "adds elements for ever",
+                                    Operation.Add::new,
+                                    Operation.Add::elements)));
         }
 
         @Override

@@ -10,7 +10,6 @@ import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.dots.Beaten;
-import io.minidote.crdt.dots.Codes;
 import io.minidote.crdt.dots.DotFun;
 import io.minidote.crdt.dots.Stamp;
 import java.util.List;
@@ -119,54 +118,17 @@ public record LastWriterWinsRegister(DotFun<LastWriterWinsRegister.Assigned> ass
         return DotFun.beaten(assigned).firsts();
     }
 
-    private static final class Type
-            extends DeclaredType<LastWriterWinsRegister, Operation, Operation> {
-
-        private static final int ASSIGN = 1;
-        private static final int RESET = 2;
+    private static final class Type extends SimpleType<LastWriterWinsRegister, Operation> {
 
         Type() {
             super(
                     "register_lww",
-                    0,
                     EMPTY,
                     Pieces.word(LastWriterWinsRegister::value, Operation.Assign::new),
                     Extent.scalar(),
-                    "a register where the newest of several concurrent assignments wins");
-        }
-
-        @Override
-        public List<Syntax<Operation>> operations() {
-            return List.of(
-                    Syntax.bytes(
-                            "assign",
-                            "value",
-                            "replaces the values it has seen",
-                            Operation.Assign::new),
-                    Syntax.plain("reset", "removes the values it has seen", new Operation.Reset()));
-        }
-
-        @Override
-        public boolean removes(Operation effect) {
-            return effect instanceof Operation.Reset;
-        }
-
-        @Override
-        public void writeEffect(Operation effect, CausalWriter out) {
-            switch (effect) {
-                case Operation.Assign(var value) -> {
-                    out.writeByte(ASSIGN);
-                    out.writeBytes(value);
-                }
-                case Operation.Reset() -> out.writeByte(RESET);
-            }
-        }
-
-        @Override
-        public Operation readEffect(CausalReader in) {
-            return Codes.readKind(in, RESET) == ASSIGN
-                    ? new Operation.Assign(in.readBytes())
-                    : new Operation.Reset();
+                    "a register where the newest of several concurrent assignments wins",
+                    assignments(
+                            Operation.Assign::new, Operation.Assign::value, new Operation.Reset()));
         }
 
         @Override

@@ -8,7 +8,6 @@ import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
-import io.minidote.crdt.dots.Codes;
 import io.minidote.crdt.dots.DotFun;
 import io.minidote.crdt.dots.Stamp;
 import java.util.List;
@@ -81,19 +80,17 @@ public record MultiValueRegister(DotFun<Bytes> assigned)
         return !assigned.isEmpty();
     }
 
-    private static final class Type extends DeclaredType<MultiValueRegister, Operation, Operation> {
-
-        private static final int ASSIGN = 1;
-        private static final int RESET = 2;
+    private static final class Type extends SimpleType<MultiValueRegister, Operation> {
 
         Type() {
             super(
                     "register_mv",
-                    0,
                     EMPTY,
                     new Pieces<>(Type::pieces, Type::operations),
                     Extent.shared(register -> register.value().size()),
-                    "a register that keeps every one of several concurrent assignments");
+                    "a register that keeps every one of several concurrent assignments",
+                    assignments(
+                            Operation.Assign::new, Operation.Assign::value, new Operation.Reset()));
         }
 
         /// An assignment can restore only a single value.
@@ -109,40 +106,6 @@ public record MultiValueRegister(DotFun<Bytes> assigned)
                 Pieces.Verb verb, List<Bytes> words, Pieces.Target target) {
             Pieces.require(verb == Pieces.Verb.ASSIGN);
             return List.of(new Operation.Assign(words.getFirst()));
-        }
-
-        @Override
-        public List<Syntax<Operation>> operations() {
-            return List.of(
-                    Syntax.bytes(
-                            "assign",
-                            "value",
-                            "replaces the values it has seen",
-                            Operation.Assign::new),
-                    Syntax.plain("reset", "removes the values it has seen", new Operation.Reset()));
-        }
-
-        @Override
-        public boolean removes(Operation effect) {
-            return effect instanceof Operation.Reset;
-        }
-
-        @Override
-        public void writeEffect(Operation effect, CausalWriter out) {
-            switch (effect) {
-                case Operation.Assign(var value) -> {
-                    out.writeByte(ASSIGN);
-                    out.writeBytes(value);
-                }
-                case Operation.Reset() -> out.writeByte(RESET);
-            }
-        }
-
-        @Override
-        public Operation readEffect(CausalReader in) {
-            return Codes.readKind(in, RESET) == ASSIGN
-                    ? new Operation.Assign(in.readBytes())
-                    : new Operation.Reset();
         }
 
         @Override

@@ -6,7 +6,6 @@ import io.minidote.crdt.RecursiveResetMap.Effect;
 import io.minidote.crdt.RecursiveResetMap.Operation;
 import io.minidote.crdt.dots.Codes;
 import java.util.List;
-import java.util.Optional;
 
 /// The operations and the codec of a [RecursiveResetMap].
 final class RecursiveResetMapType extends DeclaredType<RecursiveResetMap, Operation, Effect> {
@@ -37,11 +36,6 @@ final class RecursiveResetMapType extends DeclaredType<RecursiveResetMap, Operat
                                 + " seen it",
                         Operation.Delete::new),
                 Syntax.plain("reset", "resets every object in it", new Operation.Reset()));
-    }
-
-    @Override
-    public Optional<Operation> reset() {
-        return Optional.of(new Operation.Reset());
     }
 
     @Override

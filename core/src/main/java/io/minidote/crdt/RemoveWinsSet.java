@@ -10,7 +10,6 @@ import io.minidote.clock.DotSet;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
-import io.minidote.crdt.dots.Codes;
 import io.minidote.crdt.dots.DotMap;
 import io.minidote.crdt.dots.RemoveWinsDots;
 import io.minidote.crdt.dots.Stamp;
@@ -163,60 +162,30 @@ public record RemoveWinsSet(
         return waits.firsts();
     }
 
-    private static final class Type extends DeclaredType<RemoveWinsSet, Operation, Operation> {
-
-        private static final int ADD = 1;
-        private static final int REMOVE = 2;
-        private static final int RESET = 3;
+    private static final class Type extends SimpleType<RemoveWinsSet, Operation> {
 
         Type() {
             super(
                     "set_rw",
-                    0,
                     EMPTY,
                     Pieces.elements(RemoveWinsSet::value, Operation.Add::new),
                     Extent.shared(set -> set.live.size()),
-                    "a set in which a remove wins over a concurrent add");
-        }
-
-        @Override
-        public List<Syntax<Operation>> operations() {
-            return List.of(
-                    Syntax.elements(
-                            "add",
-                            "adds elements, unless there is a remove it has not seen",
-                            Operation.Add::new),
-                    Syntax.elements(
-                            "remove",
-                            "removes elements, also against adds that have not seen it",
-                            Operation.Remove::new),
-                    Syntax.plain(
-                            "reset",
-                            "undoes the adds and removes it has seen",
-                            new Operation.Reset()));
-        }
-
-        @Override
-        public boolean removes(Operation effect) {
-            return !(effect instanceof Operation.Add);
-        }
-
-        @Override
-        public void writeEffect(Operation effect, CausalWriter out) {
-            switch (effect) {
-                case Operation.Add(var elements) -> Codes.writeElements(out, ADD, elements);
-                case Operation.Remove(var elements) -> Codes.writeElements(out, REMOVE, elements);
-                case Operation.Reset() -> out.writeByte(RESET);
-            }
-        }
-
-        @Override
-        public Operation readEffect(CausalReader in) {
-            return switch (Codes.readKind(in, RESET)) {
-                case ADD -> new Operation.Add(Codes.readElements(in));
-                case REMOVE -> new Operation.Remove(Codes.readElements(in));
-                default -> new Operation.Reset();
-            };
+                    "a set in which a remove wins over a concurrent add",
+                    List.of(
+                            elements(
+                                    "add",
+                                    "adds elements, unless there is a remove it has not seen",
+                                    Operation.Add::new,
+                                    Operation.Add::elements),
+                            elements(
+                                    "remove",
+                                    "removes elements, also against adds that have not seen it",
+                                    Operation.Remove::new,
+                                    Operation.Remove::elements),
+                            plain(
+                                    "reset",
+                                    "undoes the adds and removes it has seen",
+                                    new Operation.Reset())));
         }
 
         @Override

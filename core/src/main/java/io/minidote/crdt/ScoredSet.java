@@ -403,7 +403,7 @@ public final class ScoredSet implements Crdt<ScoredSet, ScoredSet.Operation, Sco
 
     @Override
     public EntryUndo<ScoredSet, Operation, Effect, ?> entryUndo() {
-        return new ScoreUndo();
+        return new ScoreEditor.Undo();
     }
 
     @Override

@@ -20,7 +20,6 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 
@@ -57,6 +56,13 @@ final class ScoredSetType extends DeclaredType<ScoredSet, Operation, Effect> {
 
     /// Each word is a score followed by its member.
     private static void pieces(ScoredSet set, Pieces.Sink sink) {
+        if (sink.takesAllVerbs()) {
+            var scores = new TreeMap<Bytes, Score>();
+            set.ranking().forEach(each -> scores.put(each.member(), new Score(each.score())));
+            if (sink.offer(new Operation.Add(scores))) {
+                return;
+            }
+        }
         var words = new ArrayList<Bytes>(set.size());
         set.ranking()
                 .forEach(scored -> {
@@ -116,11 +122,6 @@ final class ScoredSetType extends DeclaredType<ScoredSet, Operation, Effect> {
                         "reset",
                         "removes all members, except for adds and increases it has not seen",
                         new Operation.Reset()));
-    }
-
-    @Override
-    public Optional<Operation> reset() {
-        return Optional.of(new Operation.Reset());
     }
 
     private static Syntax<Operation> conditional(String name, String meaning, Condition condition) {

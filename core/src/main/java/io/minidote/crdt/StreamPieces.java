@@ -27,11 +27,11 @@ final class StreamPieces {
         for (var entry : stream.range(StreamId.ZERO, StreamId.GREATEST, Integer.MAX_VALUE)) {
             last = entry.id().max(last.next().orElse(last));
             var words = entry.words();
-if (!sink.offer(new StreamOperation.Restore(last, words))) {
-var all = new ArrayList<>(words);
-all.addFirst(word(last));
-sink.add(Verb.ENTRY, all);
-}
+            if (!sink.offer(new StreamOperation.Restore(last, words))) {
+                var all = new ArrayList<>(words);
+                all.addFirst(word(last));
+                sink.add(Verb.ENTRY, all);
+            }
         }
         sink.add(Verb.LAST_ID, List.of(word(last.max(stream.lastId())), Bytes.of(stream.added())));
         for (var name : stream.groupNames()) {

@@ -9,7 +9,6 @@ import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
-import io.minidote.crdt.dots.Codes;
 import io.minidote.crdt.dots.DotMap;
 import io.minidote.crdt.dots.Stamp;
 import java.util.ArrayList;
@@ -182,55 +181,30 @@ public record TwoPhaseSet(DotMap<Bytes> live, PersistentMap<Bytes, TwoPhaseSet.R
         return !live.isEmpty();
     }
 
-    private static final class Type extends DeclaredType<TwoPhaseSet, Operation, Operation> {
-
-        private static final int ADD = 1;
-        private static final int REMOVE = 2;
-        private static final int RESET = 3;
+    private static final class Type extends SimpleType<TwoPhaseSet, Operation> {
 
         Type() {
             super(
                     "set_2p",
-                    0,
                     EMPTY,
                     Pieces.elements(TwoPhaseSet::value, Operation.Add::new),
                     Extent.shared(set -> set.live.size()),
-                    "a set in which a removed element never comes back");
-        }
-
-        @Override
-        public List<Syntax<Operation>> operations() {
-            return List.of(
-                    Syntax.elements(
-                            "add", "adds elements; refused for removed ones", Operation.Add::new),
-                    Syntax.elements("remove", "removes elements for ever", Operation.Remove::new),
-                    Syntax.plain(
-                            "reset",
-                            "removes every element it has seen for ever",
-                            new Operation.Reset()));
-        }
-
-        @Override
-        public boolean removes(Operation effect) {
-            return !(effect instanceof Operation.Add);
-        }
-
-        @Override
-        public void writeEffect(Operation effect, CausalWriter out) {
-            switch (effect) {
-                case Operation.Add(var elements) -> Codes.writeElements(out, ADD, elements);
-                case Operation.Remove(var elements) -> Codes.writeElements(out, REMOVE, elements);
-                case Operation.Reset() -> out.writeByte(RESET);
-            }
-        }
-
-        @Override
-        public Operation readEffect(CausalReader in) {
-            return switch (Codes.readKind(in, RESET)) {
-                case ADD -> new Operation.Add(Codes.readElements(in));
-                case REMOVE -> new Operation.Remove(Codes.readElements(in));
-                default -> new Operation.Reset();
-            };
+                    "a set in which a removed element never comes back",
+                    List.of(
+                            elements(
+                                    "add",
+                                    "adds elements; refused for removed ones",
+                                    Operation.Add::new,
+                                    Operation.Add::elements),
+                            elements(
+                                    "remove",
+                                    "removes elements for ever",
+                                    Operation.Remove::new,
+                                    Operation.Remove::elements),
+                            plain(
+                                    "reset",
+                                    "removes every element it has seen for ever",
+                                    new Operation.Reset())));
         }
 
         @Override

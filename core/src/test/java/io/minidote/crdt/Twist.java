@@ -145,6 +145,11 @@ interface Twist<S extends Crdt<S, O, E>, O, E> {
         }
 
         @Override
+        public Optional<O> reset() {
+            return type.reset();
+        }
+
+        @Override
         public Pieces<Twisted<S, O, E>, O> pieces() {
             var pieces = type.pieces();
             return new Pieces<>(

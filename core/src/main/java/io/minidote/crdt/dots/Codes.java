@@ -37,8 +37,7 @@ public final class Codes {
         return kind;
     }
 
-    public static void writeElements(CausalWriter out, int kind, List<Bytes> elements) {
-        out.writeByte(kind);
+    public static void writeElements(CausalWriter out, List<Bytes> elements) {
         out.writeVarint(elements.size());
         elements.forEach(out::writeBytes);
     }

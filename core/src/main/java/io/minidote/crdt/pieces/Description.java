@@ -1,6 +1,5 @@
 package io.minidote.crdt.pieces;
 
-import org.jspecify.annotations.Nullable;
 import io.minidote.base.Bytes;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
@@ -10,14 +9,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// Lists the pieces of an object, and of the objects in it.
 public final class Description implements Pieces.Sink {
 
     private final Consumer<Piece> pieces;
-    
-/// Those of a copy; null for a backup.
-private final @Nullable List<Object> operations;
+
+    /// Those of a copy; null for a backup.
+    private final @Nullable List<Object> operations;
 
     private List<Field<?, ?, ?>> path = List.of();
     private boolean isRefused;

@@ -1,5 +1,8 @@
 package io.minidote.doors.redis.ingest;
 
+import static io.minidote.doors.redis.types.RedisType.PAGE;
+import static io.minidote.doors.redis.types.RedisType.walk;
+
 import io.minidote.base.Bytes;
 import io.minidote.crdt.AddWinsSet;
 import io.minidote.crdt.Crdt;
@@ -28,7 +31,6 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.LongUnaryOperator;
 import java.util.stream.Stream;
 
 /// A checksum of the value of a key, which is the same for a payload of Redis and for the object
@@ -40,8 +42,6 @@ public final class ValueDigest {
 
     /// The checksum of a key that does not exist.
     public static final long ABSENT = 0;
-
-    private static final int PAGE = 128;
 
     private final MessageDigest hash;
     private final long cutoff;
@@ -68,7 +68,7 @@ public final class ValueDigest {
         return ended;
     }
 
-    /// Adds a part of a payload.
+    /// Adds a piece of a payload.
     public void add(Piece piece) {
         var kind = RdbValue.Kind.of(piece);
         var words = piece.words().iterator();
@@ -127,13 +127,6 @@ public final class ValueDigest {
                 }
             }
         }
-    }
-
-    private static void walk(LongUnaryOperator step) {
-        var place = 0L;
-        do {
-            place = step.applyAsLong(place);
-        } while (place != 0);
     }
 
     private void stream(EntryStream stream) {

@@ -25,7 +25,7 @@ import java.util.function.Supplier;
 public abstract class RedisType<S extends Crdt<S, O, E>, O, E> {
 
     /// Number of elements that an export reads at a time.
-    static final int PAGE = 128;
+    public static final int PAGE = 128;
 
     private final DataType<S, O, E> type;
 
@@ -81,7 +81,7 @@ public abstract class RedisType<S extends Crdt<S, O, E>, O, E> {
         return true;
     }
 
-    static void walk(LongUnaryOperator step) {
+    public static void walk(LongUnaryOperator step) {
         var place = 0L;
         do {
             place = step.applyAsLong(place);

@@ -47,7 +47,8 @@ class TypeListsTest {
                 .containsExactly(
                         "Clearing.java", // the types that DEL can't empty
                         "RdbValue.java", // the encodings that Redis writes
-                        "Scans.java"); // HSCAN, SSCAN and ZSCAN
+                        "Scans.java", // HSCAN, SSCAN and ZSCAN
+                        "ValueDigest.java"); // the content of each kind in RdbValue
     }
 
     @Test
