@@ -63,24 +63,12 @@ public final class AclCommands {
                             "Deletes users at all replicas; their clients have to log in again.",
                             "a deletion wins over concurrent changes",
                             AclCommands::delete),
-                    SERVER.read(
+                    reading(
                             "acl|getuser username",
-                            Manner.MANAGES_USERS,
-                            Keys.NONE,
                             "Returns the rules of a user.",
                             AclCommands::get),
-                    SERVER.read(
-                            "acl|list",
-                            Manner.MANAGES_USERS,
-                            Keys.NONE,
-                            "Lists users with their rules.",
-                            listing(User::line)),
-                    SERVER.read(
-                            "acl|users",
-                            Manner.MANAGES_USERS,
-                            Keys.NONE,
-                            "Lists the names of users.",
-                            listing(User::name)),
+                    reading("acl|list", "Lists users with their rules.", listing(User::line)),
+                    reading("acl|users", "Lists the names of users.", listing(User::name)),
                     SERVER.talk(
                             "acl|whoami",
                             Manner.TELLS,
@@ -96,10 +84,8 @@ public final class AclCommands {
                             Manner.TELLS,
                             "Generates a password.",
                             AclCommands::generate),
-                    SERVER.read(
+                    reading(
                             "acl|dryrun username command [argument …]",
-                            Manner.MANAGES_USERS,
-                            Keys.NONE,
                             "Tells whether a user may run a command.",
                             AclCommands::dryRun),
                     SERVER.talk(
@@ -263,5 +249,9 @@ public final class AclCommands {
             var users = DoorContext.of(request).users().all(context).values();
             return new Answer.Many(Answer.bytes(users.stream().map(shown).toList()));
         };
+    }
+
+    private static Command reading(String usage, String summary, Command.Reading reading) {
+        return SERVER.read(usage, Manner.MANAGES_USERS, Keys.NONE, summary, reading);
     }
 }

@@ -49,21 +49,18 @@ public final class DiagnosticCommands {
     public static final List<Command> COMMANDS =
             List.of(
                     SERVER.container("slowlog", "Shows slow commands."),
-                    SERVER.talk(
+                    admin(
                             "slowlog|get [count]",
-                            Manner.ADMINISTERS,
                             "Returns the latest commands slower than slowlog-log-slower-than, "
                                     + "without their wait for the disk.",
                             DiagnosticCommands::slow),
-                    SERVER.talk(
+                    admin(
                             "slowlog|len",
-                            Manner.ADMINISTERS,
                             "Returns the number of entries, at most slowlog-max-len.",
                             (connection, _) ->
                                     Answer.number(connection.door().commandStats().slow().size())),
-                    SERVER.talk(
+                    admin(
                             "slowlog|reset",
-                            Manner.ADMINISTERS,
                             "Deletes the entries.",
                             (connection, _) -> {
                                 connection.door().commandStats().slow().clear();
@@ -71,35 +68,29 @@ public final class DiagnosticCommands {
                             }),
                     SERVER.help("slowlog"),
                     SERVER.container("latency", "Shows the latency of commands."),
-                    SERVER.talk(
+                    admin(
                             "latency|latest",
-                            Manner.ADMINISTERS,
                             "Returns the latest event above latency-monitor-threshold, and the "
                                     + "longest.",
                             (connection, _) -> latest(connection.door().commandStats().latency())),
-                    SERVER.talk(
+                    admin(
                             "latency|history event",
-                            Manner.ADMINISTERS,
                             "Returns the latest events of a kind: command, or fast-command.",
                             DiagnosticCommands::history),
-                    SERVER.talk(
+                    admin(
                             "latency|reset [event …]",
-                            Manner.ADMINISTERS,
                             "Deletes the entries.",
                             DiagnosticCommands::resetLatency),
-                    SERVER.talk(
+                    admin(
                             "latency|histogram [command …]",
-                            Manner.ADMINISTERS,
                             "Returns a histogram of each command's duration in microseconds.",
                             DiagnosticCommands::histogram),
-                    SERVER.talk(
+                    admin(
                             "latency|doctor",
-                            Manner.ADMINISTERS,
                             "Refused: " + NO_DRAWING + ".",
                             (_, _) -> Errors.notThere("latency|doctor", NO_DRAWING)),
-                    SERVER.talk(
+                    admin(
                             "latency|graph event",
-                            Manner.ADMINISTERS,
                             "Refused: " + NO_DRAWING + ".",
                             (_, _) -> Errors.notThere("latency|graph", NO_DRAWING)),
                     SERVER.help("latency"),
@@ -152,9 +143,8 @@ public final class DiagnosticCommands {
                             "Returns the types of the objects at a key, and their weights.",
                             DiagnosticCommands::object,
                             Trait.NO_USE),
-                    SERVER.talk(
+                    admin(
                             "debug|log message",
-                            Manner.ADMINISTERS,
                             "Writes a line to the server's log.",
                             (connection, request) -> {
                                 LOG.info(
@@ -163,9 +153,8 @@ public final class DiagnosticCommands {
                                         Errors.shortened(request.word(2)));
                                 return Answer.OK;
                             }),
-                    SERVER.talk(
+                    admin(
                             "debug|set-active-expire 0|1",
-                            Manner.ADMINISTERS,
                             "Refused except for 1: expired keys are always removed.",
                             (_, request) ->
                                     request.word(2).text().equals("1")
@@ -328,5 +317,9 @@ public final class DiagnosticCommands {
     private static Answer resetLatency(Connection connection, Request request) {
         var events = request.from(2).stream().map(Bytes::text).toList();
         return Answer.number(connection.door().commandStats().latency().reset(events));
+    }
+
+    private static Command admin(String usage, String summary, ConnectionGroup.Talking talking) {
+        return SERVER.talk(usage, Manner.ADMINISTERS, summary, talking);
     }
 }

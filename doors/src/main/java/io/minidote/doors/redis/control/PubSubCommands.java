@@ -46,32 +46,19 @@ public final class PubSubCommands {
                                     + " was sent, messages and data; concurrent ones in any order",
                             (writing, request) -> publish(writing, request, request.word(1)),
                             PUBLISHED),
-                    PUBSUB.flow(
-                            "subscribe channel …",
-                            Manner.SUBSCRIBES,
-                            "Subscribes to channels.",
-                            subscribing(Kind.CHANNELS),
-                            Trait.FOR_SUBSCRIBERS,
-                            channels(false)),
-                    PUBSUB.flow(
+                    subscribing("subscribe channel …", "Subscribes to channels.", Kind.CHANNELS),
+                    subscribing(
                             "psubscribe pattern …",
-                            Manner.SUBSCRIBES,
                             "Subscribes to channels whose names match patterns.",
-                            subscribing(Kind.PATTERNS),
-                            Trait.FOR_SUBSCRIBERS,
-                            channels(true)),
-                    PUBSUB.flow(
+                            Kind.PATTERNS),
+                    unsubscribing(
                             "unsubscribe [channel …]",
-                            Manner.SUBSCRIBES,
                             "Unsubscribes from channels, or from all.",
-                            unsubscribing(Kind.CHANNELS),
-                            Trait.FOR_SUBSCRIBERS),
-                    PUBSUB.flow(
+                            Kind.CHANNELS),
+                    unsubscribing(
                             "punsubscribe [pattern …]",
-                            Manner.SUBSCRIBES,
                             "Unsubscribes from patterns, or from all.",
-                            unsubscribing(Kind.PATTERNS),
-                            Trait.FOR_SUBSCRIBERS),
+                            Kind.PATTERNS),
                     PUBSUB.write(
                             "spublish shardchannel message",
                             Manner.PUBLISHES,
@@ -83,21 +70,14 @@ public final class PubSubCommands {
                                     publish(writing, request, Subscriptions.shard(request.word(1))),
                             PUBLISHED,
                             new Fact.Slot(Keys.ONE::slot)),
-                    PUBSUB.flow(
+                    subscribing(
                             "ssubscribe shardchannel …",
-                            Manner.SUBSCRIBES,
                             "Subscribes to the messages of SPUBLISH.",
-                            subscribing(Kind.SHARDS),
-                            Trait.FOR_SUBSCRIBERS,
-                            channels(false),
-                            new Fact.Slot(Keys.ALL::slot)),
-                    PUBSUB.flow(
+                            Kind.SHARDS),
+                    unsubscribing(
                             "sunsubscribe [shardchannel …]",
-                            Manner.SUBSCRIBES,
                             "Ends these subscriptions, or all.",
-                            unsubscribing(Kind.SHARDS),
-                            Trait.FOR_SUBSCRIBERS,
-                            new Fact.Slot(Keys.ALL::slot)),
+                            Kind.SHARDS),
                     PUBSUB.container("pubsub", "Shows subscriptions at all reachable replicas."),
                     PUBSUB.talk(
                             "pubsub|channels [pattern]",
@@ -136,12 +116,27 @@ public final class PubSubCommands {
 
     private PubSubCommands() {}
 
-    private static ConnectionStep subscribing(Kind kind) {
-        return hearing((own, request) -> own.subscribe(kind, request));
+    private static Command subscribing(String usage, String summary, Kind kind) {
+        var isPattern = kind == Kind.PATTERNS;
+        var channels =
+                new Fact.Channels(words ->
+                        words.stream()
+                                .skip(1)
+                                .map(word -> new ChannelUse(word, isPattern))
+                                .toList());
+        var step = hearing((own, request) -> own.subscribe(kind, request));
+        return new ConnectionGroup(of(kind), channels)
+                .flow(usage, Manner.SUBSCRIBES, summary, step);
     }
 
-    private static ConnectionStep unsubscribing(Kind kind) {
-        return hearing((own, request) -> own.unsubscribe(kind, request));
+    private static Command unsubscribing(String usage, String summary, Kind kind) {
+        var step = hearing((own, request) -> own.unsubscribe(kind, request));
+        return of(kind).flow(usage, Manner.SUBSCRIBES, summary, step);
+    }
+
+    private static ConnectionGroup of(Kind kind) {
+        var slot = new Fact.Slot((kind == Kind.SHARDS ? Keys.ALL : Keys.NONE)::slot);
+        return new ConnectionGroup(PUBSUB, Trait.FOR_SUBSCRIBERS, slot);
     }
 
     private static ConnectionStep hearing(BiFunction<ClientSubscriptions, Request, Answer> change) {
@@ -191,11 +186,6 @@ public final class PubSubCommands {
             numbers.add(Answer.number(counting.count(channel)));
         }
         return new Answer.Many(numbers);
-    }
-
-    private static Fact channels(boolean arePatterns) {
-        return new Fact.Channels(words ->
-                words.stream().skip(1).map(word -> new ChannelUse(word, arePatterns)).toList());
     }
 
     private static Subscriptions all(Connection connection) {

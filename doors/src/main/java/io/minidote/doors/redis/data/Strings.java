@@ -134,34 +134,13 @@ public final class Strings {
                             Strings::setAllIfNew,
                             Trait.SMALL,
                             Fact.keyByKey(2)),
-                    STRING.write(
-                            "incr key",
-                            Manner.ADDS_AT_ONCE,
-                            Keys.ONE.as(KeyAccess.CHANGED),
-                            "Adds 1.",
-                            ADDS_UP,
-                            (writing, request) -> add(writing, request, 1)),
-                    STRING.write(
+                    counting("incr key", "Adds 1.", (writing, request) -> add(writing, request, 1)),
+                    counting(
                             "decr key",
-                            Manner.ADDS_AT_ONCE,
-                            Keys.ONE.as(KeyAccess.CHANGED),
                             "Subtracts 1.",
-                            ADDS_UP,
                             (writing, request) -> add(writing, request, -1)),
-                    STRING.write(
-                            "incrby key n",
-                            Manner.ADDS_AT_ONCE,
-                            Keys.ONE.as(KeyAccess.CHANGED),
-                            "Adds n.",
-                            ADDS_UP,
-                            Strings::incrementBy),
-                    STRING.write(
-                            "decrby key n",
-                            Manner.ADDS_AT_ONCE,
-                            Keys.ONE.as(KeyAccess.CHANGED),
-                            "Subtracts n.",
-                            ADDS_UP,
-                            Strings::decrementBy),
+                    counting("incrby key n", "Adds n.", Strings::incrementBy),
+                    counting("decrby key n", "Subtracts n.", Strings::decrementBy),
                     STRING.write(
                             "incrbyfloat key number",
                             Manner.ADDS_AT_ONCE,
@@ -449,5 +428,10 @@ public final class Strings {
             return KeyAccess.CHANGED;
         }
         return ValueCondition.isAmong(words, 3) ? KeyAccess.UPDATED : KeyAccess.REPLACED;
+    }
+
+    private static Command counting(String usage, String summary, Command.Changing count) {
+        var keys = Keys.ONE.as(KeyAccess.CHANGED);
+        return STRING.write(usage, Manner.ADDS_AT_ONCE, keys, summary, ADDS_UP, count);
     }
 }

@@ -54,40 +54,30 @@ public final class Functions {
                             Trait.ONLY_READS),
                     MANAGING.container("function", "Manages libraries of functions."),
                     MANAGING.help("function"),
-                    MANAGING.write(
+                    Scripts.managing(
                             "function|load [REPLACE] code",
-                            Manner.LOADS_SCRIPTS,
-                            Keys.NONE,
                             "Loads a library at all replicas, and returns its name.",
                             "of two libraries with one name the newer counts",
                             Functions::load,
                             Fact.categories("write")),
-                    MANAGING.read(
+                    Scripts.showing(
                             "function|list [LIBRARYNAME pattern] [WITHCODE]",
-                            Manner.LOADS_SCRIPTS,
-                            Keys.NONE,
                             "Lists libraries and their functions.",
                             Functions::list),
-                    MANAGING.write(
+                    Scripts.managing(
                             "function|delete library",
-                            Manner.LOADS_SCRIPTS,
-                            Keys.NONE,
                             "Deletes a library at all replicas.",
                             "a library that is loaded at the same time stays",
                             Functions::delete,
                             Fact.categories("write")),
-                    MANAGING.write(
+                    Scripts.managing(
                             "function|flush [ASYNC|SYNC]",
-                            Manner.LOADS_SCRIPTS,
-                            Keys.NONE,
                             "Deletes all libraries at all replicas.",
                             "a library that is loaded at the same time stays",
                             Functions::flush,
                             Fact.categories("write")),
-                    MANAGING.read(
+                    Scripts.showing(
                             "function|dump",
-                            Manner.LOADS_SCRIPTS,
-                            Keys.NONE,
                             "Returns all libraries as bytes that Redis reads, too.",
                             (context, _) ->
                                     new Answer.Bulk(
@@ -95,18 +85,14 @@ public final class Functions {
                                                     List.copyOf(
                                                             FunctionLibraries.all(context)
                                                                     .values())))),
-                    MANAGING.write(
+                    Scripts.managing(
                             "function|restore payload [FLUSH|APPEND|REPLACE]",
-                            Manner.LOADS_SCRIPTS,
-                            Keys.NONE,
                             "Loads the libraries of FUNCTION DUMP, also of Redis's.",
                             "of two libraries with one name the newer counts",
                             Functions::restore,
                             Fact.categories("write")),
-                    MANAGING.read(
+                    Scripts.showing(
                             "function|stats",
-                            Manner.LOADS_SCRIPTS,
-                            Keys.NONE,
                             "Tells how many libraries and functions there are.",
                             (context, _) -> stats(context)),
                     Scripts.kill(

@@ -102,33 +102,25 @@ public final class Scripts {
                             Trait.ONLY_READS),
                     MANAGING.container("script", "Manages scripts."),
                     MANAGING.help("script"),
-                    MANAGING.write(
+                    managing(
                             "script|load script",
-                            Manner.LOADS_SCRIPTS,
-                            Keys.NONE,
                             "Loads a script at all replicas, and returns its SHA1.",
                             "a replica that has not heard of it yet answers NOSCRIPT",
                             Scripts::load,
                             Trait.ONLY_READS),
-                    MANAGING.read(
+                    showing(
                             "script|exists sha1 [sha1 …]",
-                            Manner.LOADS_SCRIPTS,
-                            Keys.NONE,
                             "Tells which scripts can be run by their SHA1.",
                             Scripts::exist),
-                    MANAGING.read(
+                    showing(
                             "script|show sha1",
-                            Manner.LOADS_SCRIPTS,
-                            Keys.NONE,
                             "Returns the text of a script.",
                             (context, request) ->
                                     text(context, request, request.word(2))
                                             .<Answer>map(Answer.Bulk::new)
                                             .orElse(NO_SCRIPT)),
-                    MANAGING.write(
+                    managing(
                             "script|flush [ASYNC|SYNC]",
-                            Manner.LOADS_SCRIPTS,
-                            Keys.NONE,
                             "Forgets all scripts at this replica; others keep those that they ran lately.",
                             "a script that is loaded at the same time stays",
                             Scripts::flush,
@@ -342,5 +334,15 @@ public final class Scripts {
                         : "ERR " + ScriptReplies.text(error);
         return new Answer.Failure(
                 "%s script: %s, on @%s:%d.".formatted(message, name, source, error.line()));
+    }
+
+    static Command showing(String usage, String summary, Command.Reading reading) {
+        return MANAGING.read(usage, Manner.LOADS_SCRIPTS, Keys.NONE, summary, reading);
+    }
+
+    static Command managing(
+            String usage, String summary, String concurrent, Command.Changing change, Fact fact) {
+        return MANAGING.write(
+                usage, Manner.LOADS_SCRIPTS, Keys.NONE, summary, concurrent, change, fact);
     }
 }
