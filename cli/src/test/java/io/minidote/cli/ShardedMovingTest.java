@@ -372,6 +372,23 @@ class ShardedMovingTest extends ImportFixture {
     }
 
     @Test
+    void aPipeCarriesTheDataOfAllShards() throws Exception {
+        var pipe = folder.resolve("pipe");
+        assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor()).isZero();
+        write(List.of(node), "SET @# x");
+        var expected = node.contents();
+        for (var ends : List.of(List.of(node, middle()), List.of(middle(), node))) {
+            var export =
+                    CompletableFuture.supplyAsync(
+                            () -> at(ends.getFirst(), "export", pipe),
+                            Thread.ofPlatform().daemon()::start);
+            succeeds(ends.getLast().imports("--flush", pipe));
+            succeeds(export.join());
+        }
+        assertThat(contents(shards)).isEqualTo(expected).isEqualTo(node.contents());
+    }
+
+    @Test
     void commandsThatSetKeysOfSeveralSlotsAreDivided() throws IOException {
         succeeds(
                 middle().imports(

@@ -108,6 +108,7 @@ final class CommandStream {
         comparison.step(
                 source,
                 position,
+                !link.hasInput(0),
                 () -> {
                     if (!position.equals(committed)) {
                         commit();

@@ -77,6 +77,10 @@ final class Comparison implements AutoCloseable {
     private boolean isSurveysTurn;
     private int keysAtOnce = FEWEST_KEYS;
     private long bytesBefore;
+
+    /// Waiting commands go first until this time, so that they get three quarters of it.
+    private long commandsUntil = System.nanoTime();
+
     private long notBefore = System.nanoTime();
 
     Comparison(Loader loader) {
@@ -136,8 +140,9 @@ final class Comparison implements AutoCloseable {
     /// Does a bounded part of the work, between two transactions of the source.
     ///
     /// @param position the end of the commands that the loader has
+    /// @param isIdle whether no further commands wait
     /// @param commit waits until the shards have these commands
-    void step(SourceServer source, Position position, Runnable commit) {
+    void step(SourceServer source, Position position, boolean isIdle, Runnable commit) {
         var open = load.findings.open();
         if (!open.isEmpty() && !open.equals(request)) {
             request = open;
@@ -148,8 +153,11 @@ final class Comparison implements AutoCloseable {
                             loader, hasLostDoubts ? Long.MAX_VALUE : ComparisonReport.sample(open));
         }
         try {
-            if (isReady()) {
+            if (isReady() && (isIdle || System.nanoTime() - commandsUntil >= 0)) {
+                var began = System.nanoTime();
                 begin(source);
+                var ended = System.nanoTime();
+                commandsUntil = ended + 3 * (ended - began);
             }
             if (reading != null) {
                 take(reading, position, commit);

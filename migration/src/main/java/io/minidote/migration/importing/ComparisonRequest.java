@@ -21,6 +21,11 @@ final class ComparisonRequest {
     /// Returns when the importer has copied the different keys again.
     static void run(List<TargetNode> nodes, long sample, Duration patience, Progress progress)
             throws InterruptedException {
+        if (!nodes.stream().allMatch(TargetNode::hasNotes)) {
+            progress.note(
+                    "warning: the keys are not compared, because a node runs an earlier release");
+            return;
+        }
         var wait = Collections.max(List.of(patience, LEAST_PATIENCE));
         var keys = sample;
         for (var node : nodes) {
@@ -32,13 +37,7 @@ final class ComparisonRequest {
             return;
         }
         var request = ComparisonReport.request(keys);
-        try {
-            nodes.getFirst().note(Ingest.Note.REQUEST, request);
-        } catch (ImportFailed refused) {
-            throw refused.reason() == ImportFailed.Reason.REFUSED
-                    ? Switchover.notSwitched(refused.getMessage() + "; " + WITHOUT)
-                    : refused;
-        }
+        nodes.getFirst().note(Ingest.Note.REQUEST, request);
         var report = await(nodes.getFirst(), request, wait, progress);
         if (report.state() == ComparisonReport.State.FAILED) {
             throw Switchover.notSwitched(
@@ -58,16 +57,7 @@ final class ComparisonRequest {
     /// Whether the import has left a replica without its last transactions: see [Reconnection].
     private static boolean hasFormerReplicas(TargetNode node, Duration patience)
             throws InterruptedException {
-        String former;
-        try {
-            former = node.note(Ingest.Note.FORMER);
-        } catch (ImportFailed refused) {
-            if (String.valueOf(refused.getMessage())
-                    .contains("unknown subcommand")) { // an earlier release
-                return false;
-            }
-            throw refused;
-        }
+        var former = node.note(Ingest.Note.FORMER);
         for (var replica : former.split(" ", -1)) {
             if (!replica.isEmpty() && !node.hasAllOf(replica, patience)) {
                 throw Switchover.notSwitched(

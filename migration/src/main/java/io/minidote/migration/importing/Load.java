@@ -1,5 +1,6 @@
 package io.minidote.migration.importing;
 
+import io.minidote.client.Reply;
 import io.minidote.client.RespConnection;
 import io.minidote.migration.importing.Position.Phase;
 import io.minidote.migration.load.Progress;
@@ -100,7 +101,11 @@ final class Load implements Import {
             var pipeline = pipelines.get(shard);
             pipeline.drain();
             try {
-                return question.ask(pipeline.node.connection());
+                var answer = question.ask(pipeline.node.connection());
+                if (answer instanceof Reply reply) {
+                    pipeline.node.requireRunning(reply);
+                }
+                return answer;
             } catch (IOException lost) {
                 throw pipeline.node.lost(lost);
             }

@@ -175,6 +175,7 @@ final class Pipeline {
     }
 
     private void accept(Sent sent, Reply reply) {
+        node.requireRunning(reply);
         if (reply.failsWith(Ingest.MOVED_ON)) {
             settle();
             throw node.state().token().isEmpty()

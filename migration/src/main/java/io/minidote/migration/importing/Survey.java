@@ -101,10 +101,9 @@ final class Survey {
                                         node ->
                                                 keys.next(
                                                         node,
-                                                        (_, error) ->
-                                                                new ImportFailed(
-                                                                        "the node answered: "
-                                                                                + error)))
+                                                        (_, error) -> {
+                                                            throw new IOException(error);
+                                                        }))
                                 .stream()
                                 .filter(name -> loader.owns(name.key()))
                                 .toList();

@@ -78,6 +78,17 @@ record TargetNode(RespConnection connection, SlotOwner shard) {
         return new State(state.get(0).text(), state.get(1).number(), state.get(2).text());
     }
 
+    /// False for a node of an earlier release, which can't compare keys either.
+    boolean hasNotes() {
+        try {
+            return !connection
+                    .call(INGEST, "NOTE", Ingest.Note.FORMER.name())
+                    .failsWith("ERR unknown subcommand");
+        } catch (IOException lost) {
+            throw lost(lost);
+        }
+    }
+
     String note(Ingest.Note note) {
         return call(INGEST, "NOTE", note.name()).text();
     }
@@ -153,6 +164,7 @@ record TargetNode(RespConnection connection, SlotOwner shard) {
         } catch (IOException lost) {
             throw lost(lost);
         }
+        requireRunning(reply);
         if (reply instanceof Reply.Failure(var error)) {
             throw new ImportFailed(
                     error.startsWith("ERR unknown command")
@@ -160,6 +172,13 @@ record TargetNode(RespConnection connection, SlotOwner shard) {
                             : "the node answered: " + error + shard.place());
         }
         return reply;
+    }
+
+    /// A node that stops answers its last requests before it closes their connections.
+    void requireRunning(Reply reply) {
+        if (reply instanceof Reply.Failure(var error) && error.startsWith("STOPPED")) {
+            throw lost(new IOException(error));
+        }
     }
 
     void flush() {
