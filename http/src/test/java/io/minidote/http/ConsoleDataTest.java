@@ -155,7 +155,7 @@ class ConsoleDataTest {
         browser.evaluate(
                 """
                 document.querySelectorAll('.new .stack .stack [name]').forEach(each => {
-                  each.value = { number: '7', score: '1.5', name: 'a b' }[each.name] ?? 'hello world';
+                  each.value = { number: '7', score: '1.5', name: 'a b', json: '{ "a": 1 }' }[each.name] ?? 'hello world';
                 })
                 """);
         browser.click(".new .main");
@@ -177,6 +177,7 @@ class ConsoleDataTest {
                         case "counter_pn", "counter_b" -> "7";
                         case "flag_ew", "flag_dw" -> "true";
                         case "hyperloglog" -> "1";
+                        case "json" -> "{'a':1}";
                         case "sorted_set" -> "[{'member':'hello world','score':1.5}]";
                         case "map_rr", "map_go" -> "{'a b':{'string':'hello world'}}";
                         case "stream" -> "[['ID','a b','hello world']]";
