@@ -4,7 +4,6 @@ import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
 import io.minidote.crdt.JsonDocument;
 import io.minidote.crdt.Key;
-import io.minidote.crdt.Prepared;
 import io.minidote.crdt.json.JsonEffect;
 import io.minidote.crdt.json.JsonOperation;
 import io.minidote.crdt.json.path.Budget;
@@ -16,19 +15,16 @@ import io.minidote.crdt.json.path.OpenDocument;
 import io.minidote.http.Route.Right;
 import io.minidote.json.JsonPlace;
 import io.minidote.json.JsonText;
-import io.minidote.json.JsonValue;
 import io.minidote.json.JsonValue.Kind;
 import io.minidote.replica.Change;
+import io.minidote.replica.DocumentInWriting;
 import io.minidote.replica.Intent;
-import io.minidote.replica.ValueLimit;
-import io.minidote.replica.Writing;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /// Requests whose bodies and replies are a JSON document itself, or a patch for it.
 final class DocumentRoutes {
@@ -198,7 +194,7 @@ final class DocumentRoutes {
                         writing.conditions().requireStrong();
                     }
                     try {
-                        steps.accept(new Open(writing, key, limit));
+                        steps.accept(new DocumentInWriting(writing, key, limit));
                         return new Intent.Outcome.Done(name);
                     } catch (DocumentError error) {
                         return new Intent.Outcome.Refused(error.why());
@@ -207,23 +203,6 @@ final class DocumentRoutes {
         var sample = new Change<>(key, new JsonOperation.Assign(JsonPlace.ROOT, body));
         return ObjectUpdate.ofValue(call, replica, name, sample, name.equals(JSON_PATCH), intent)
                 .run();
-    }
-
-    private record Open(
-            Writing writing, Key<JsonDocument, JsonOperation, JsonEffect> key, ValueLimit limit)
-            implements OpenDocument {
-        @Override
-        public @Nullable JsonValue root() {
-            return writing.read(key).root();
-        }
-
-        @Override
-        public void apply(JsonOperation operation) {
-            if (limit.update(writing, key, operation)
-                    instanceof Prepared.Refused<JsonEffect>(var why)) {
-                throw new DocumentError(why);
-            }
-        }
     }
 
     private static JsonText body(Call call, int heap) {

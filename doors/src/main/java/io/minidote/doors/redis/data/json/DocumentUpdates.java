@@ -8,10 +8,6 @@ import static io.minidote.doors.redis.types.JsonKeys.KIND;
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
 import io.minidote.crdt.JsonDocument;
-import io.minidote.crdt.Key;
-import io.minidote.crdt.Prepared;
-import io.minidote.crdt.json.JsonEffect;
-import io.minidote.crdt.json.JsonOperation;
 import io.minidote.crdt.json.path.Budget;
 import io.minidote.crdt.json.path.DocumentEditor;
 import io.minidote.crdt.json.path.DocumentEditor.When;
@@ -33,15 +29,14 @@ import io.minidote.doors.redis.types.RedisTypes;
 import io.minidote.json.Arithmetic;
 import io.minidote.json.JsonNumbers;
 import io.minidote.json.JsonText;
-import io.minidote.json.JsonValue;
 import io.minidote.json.JsonValue.Kind;
+import io.minidote.replica.DocumentInWriting;
 import io.minidote.replica.ValueLimit;
 import io.minidote.replica.Writing;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /// The commands that change documents.
 final class DocumentUpdates {
@@ -184,25 +179,8 @@ final class DocumentUpdates {
     }
 
     private static OpenDocument open(Writing writing, Request request, int key) {
-        return new Open(
+        return new DocumentInWriting(
                 writing, KIND.key(request, key), new ValueLimit(request.door().largestValue()));
-    }
-
-    private record Open(
-            Writing writing, Key<JsonDocument, JsonOperation, JsonEffect> key, ValueLimit limit)
-            implements OpenDocument {
-        @Override
-        public @Nullable JsonValue root() {
-            return writing.read(key).root();
-        }
-
-        @Override
-        public void apply(JsonOperation operation) {
-            if (limit.update(writing, key, operation)
-                    instanceof Prepared.Refused<JsonEffect>(var why)) {
-                throw new DocumentError(why);
-            }
-        }
     }
 
     private static Answer set(Writing writing, Request request) {
