@@ -76,11 +76,14 @@ class ReshardingClientsTest {
                 succeeds(Said.by("strong", "add", pattern, "--at", "" + two.port(0, 0)));
             }
             work(script, log, two.port(0, 0), two.port(0, 1));
+            var token = token(two, 2);
             move(two, three);
+            token += "," + token(three, 3);
             work(script, log, three.port(0, 1));
             awaitMaps(three, 3);
             two.stopAll();
             move(three, one);
+            assertThat(one.call(0, 1, "MINIDOTE.AFTER", token, "0").text()).isEqualTo("OK");
             work(script, log, one.port(0, 1));
             awaitMaps(one, 1);
             three.stopAll();
@@ -109,6 +112,14 @@ class ReshardingClientsTest {
 
     private ShardsInTest database(int shards) throws IOException {
         return ShardsInTest.serving(folder.resolve("of" + shards), shards, 2, Map.of());
+    }
+
+    private static String token(ShardsInTest database, int shards) throws IOException {
+        var parts = new ArrayList<String>();
+        while (parts.size() < shards) {
+            parts.add(database.call(parts.size(), 1, "MINIDOTE.CLOCK", "NODE").text());
+        }
+        return String.join(",", parts);
     }
 
     private static void succeeds(Said said) {

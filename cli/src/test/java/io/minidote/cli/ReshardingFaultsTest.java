@@ -187,6 +187,8 @@ class ReshardingFaultsTest {
                 step = hasArrived ? 2 : step + 1;
             }
             assertThat(steps).isGreaterThanOrEqualTo(16);
+            assertThat(Said.by("backup", "--at", "" + from.port(0, 0), folder + "/backup").err())
+                    .contains("has moved");
             assertThat(seen).containsAll(EnumSet.range(Phase.PREPARED, Phase.MOVED));
             for (var shard = 0; shard < 2; shard++) {
                 assertThat(to.call(shard, 0, "INCR", KEYS.get(shard)).number())

@@ -114,8 +114,6 @@ class ReshardingTest {
         from.start(0, 1, Map.of());
         to = new ShardsInTest(folder.resolve("new"), 2, 1, Map.of());
         to.start(0, 0, Map.of("http.port", "" + to.httpPort(0, 0)));
-        to.start(1, 0, Map.of());
-        to.awaitServing();
         from.awaitServing();
         try (var a = from.connect(0, 0);
                 var b = from.connect(0, 1);
@@ -133,6 +131,8 @@ class ReshardingTest {
             run(b, "MINIDOTE.COMMIT", "MINIDOTE.AFTER " + a.call("MINIDOTE.CLOCK").text());
 
             var follower = Moves.follows(from.port(0, 0), to.port(0, 0));
+            to.start(1, 0, Map.of()); // the first shard serves only then
+            to.awaitServing();
             eventually(() -> assertThat(newData()).isEqualTo(Moves.data(from.node(0, 1))));
             whileFilling = to.call(Moves.owner("s", 2), 0, "GET", "s");
             run(a, "MINIDOTE.UPDATE app counter_b stock decrement 2");

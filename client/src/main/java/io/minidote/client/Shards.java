@@ -23,7 +23,13 @@ public record Shards(List<Member> all) implements AutoCloseable {
         var first = target.connect().inBytes();
         var shards = new Shards(new ArrayList<>());
         try {
-            for (var owner : owners(first)) {
+            var owners = owners(first);
+            if (owners.stream().noneMatch(SlotOwner::isAsked)) {
+                throw new CommandFailed(
+                        ExitCode.FAILED,
+                        "this database has moved: name the new one by --at" + owners.getFirst().place());
+            }
+            for (var owner : owners) {
                 if (owner.isAsked()) {
                     shards.all.add(new Member(target, first.waiting(patience), owner));
                 } else if (!onlyOwn) {

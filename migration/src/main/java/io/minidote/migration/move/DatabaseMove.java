@@ -23,11 +23,28 @@ public record DatabaseMove(Access source, Access target, Consumer<String> note) 
 
     /// Copies the database, and follows it until the switch.
     public String follow(boolean flush) throws InterruptedException {
-        try (var pair = Pair.find(source, target)) {
+        try (var pair = awaitPair()) {
             new Following(pair, note).run(flush);
             return "the database has moved";
         } catch (Stopped stopped) {
-            throw stopped.with("the same command resumes the move");
+            throw stopped.with("nothing was switched, and --follow can be repeated");
+        }
+    }
+
+    private Pair awaitPair() throws Stopped, InterruptedException {
+        var deadline = new Deadline("", PATIENCE);
+        for (var isFirst = true; ; isFirst = false) {
+            try {
+                return Pair.find(source, target);
+            } catch (Stopped stopped) {
+                if (stopped.cause != Stopped.Cause.LOADING || deadline.isOver()) {
+                    throw stopped;
+                }
+                if (isFirst) {
+                    note.accept("waiting: " + stopped.getMessage());
+                }
+                Thread.sleep(Following.RETRY);
+            }
         }
     }
 

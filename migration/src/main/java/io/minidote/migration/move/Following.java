@@ -16,7 +16,7 @@ final class Following {
     /// The pause between two rounds, in which the changes of a key add up to one.
     private static final Duration GATHERING = Duration.ofMillis(20);
 
-    private static final Duration RETRY = Duration.ofMillis(200);
+    static final Duration RETRY = Duration.ofMillis(200);
     private static final Duration REPORT_EVERY = Duration.ofSeconds(1);
 
     /// Further gaps show that two importers read different members of a shard.
@@ -130,7 +130,7 @@ final class Following {
     private void recover(Stopped stopped) throws Stopped {
         switch (stopped.cause) {
             case OVERTAKEN -> {}
-            case LOST -> {
+            case LOST, LOADING -> {
                 if (System.nanoTime() - workedAt > PATIENCE.toNanos()) {
                     throw stopped;
                 }

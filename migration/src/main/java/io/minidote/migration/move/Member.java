@@ -84,7 +84,8 @@ final class Member implements AutoCloseable {
         }
         var cause =
                 switch (error.split(" ", 2)[0]) {
-                    case "LOADING", "BUSY", "STOPPED" -> Cause.LOST;
+                    case "BUSY", "STOPPED" -> Cause.LOST;
+                    case "LOADING" -> Cause.LOADING;
                     case "NOTFILLING", "ENDED" -> Cause.OVERTAKEN;
                     case "POSITION" -> Cause.GAP;
                     default -> Cause.REFUSED;

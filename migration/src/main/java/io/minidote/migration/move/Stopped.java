@@ -9,8 +9,10 @@ final class Stopped extends Exception {
     private static final long serialVersionUID = 1;
 
     enum Cause {
-        /// A node did not answer, or does not serve. The result of the request is unknown.
+        /// A node did not answer. The result of the request is unknown.
         LOST,
+        /// A node does not serve yet.
+        LOADING,
         /// Another command has changed the phase of a database.
         OVERTAKEN,
         /// A new shard lacks earlier batches.
