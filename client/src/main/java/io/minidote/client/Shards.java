@@ -27,7 +27,8 @@ public record Shards(List<Member> all) implements AutoCloseable {
             if (owners.stream().noneMatch(SlotOwner::isAsked)) {
                 throw new CommandFailed(
                         ExitCode.FAILED,
-                        "this database has moved: name the new one by --at" + owners.getFirst().place());
+                        "this database has moved: name the new one by --at"
+                                + owners.getFirst().place());
             }
             for (var owner : owners) {
                 if (owner.isAsked()) {

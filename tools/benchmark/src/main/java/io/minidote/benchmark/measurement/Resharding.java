@@ -48,10 +48,8 @@ public record Resharding() implements Measurement {
     @Override
     public List<Row> measure(Workbench bench) throws IOException, InterruptedException {
         var keys = bench.scale().keys();
-        try (var from = Database.start("old", bench, 2, 2);
-                var to = Database.start("new", bench, 3, 2)) {
-            from.cluster().awaitServing();
-            to.cluster().awaitServing();
+        try (var from = serving(bench, 2);
+                var to = serving(bench, 3)) {
             fill(from, keys);
             var writes = new FutureTask<>(() -> longestWrite(from, to));
             Thread.ofPlatform().daemon().start(writes);
@@ -80,6 +78,18 @@ public record Resharding() implements Measurement {
             }
         } catch (ExecutionException failed) {
             throw new IOException(failed.getMessage(), failed);
+        }
+    }
+
+    private static Database serving(Workbench bench, int shards)
+            throws IOException, InterruptedException {
+        var database = Database.start("moving", bench, shards, 2);
+        try {
+            database.cluster().awaitServing();
+            return database;
+        } catch (InterruptedException | RuntimeException failed) {
+            database.close();
+            throw failed;
         }
     }
 
