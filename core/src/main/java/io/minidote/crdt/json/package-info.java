@@ -3,7 +3,4 @@
 /// [Content] is the state, [JsonOperation] a change that a client asks for, and [JsonEffect] the
 /// result of its [Preparation]. [JsonNode] has the conflict rules. A part of a document that needs
 /// none of them at the moment is a [TextRun]: compact text with [Notes].
-@NullMarked
 package io.minidote.crdt.json;
-
-import org.jspecify.annotations.NullMarked;
