@@ -13,7 +13,6 @@ import io.minidote.crdt.Field;
 import io.minidote.crdt.GrowOnlySet;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.RecursiveResetMap;
-import io.minidote.crdt.Sequence;
 import io.minidote.crdt.StringValue;
 import io.minidote.crdt.dots.DotFun;
 import io.minidote.crdt.dots.Stamp;
@@ -36,7 +35,6 @@ import io.minidote.transaction.Effect;
 import io.minidote.transaction.RequestRecord;
 import io.minidote.transaction.Transaction;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -49,9 +47,6 @@ import org.jspecify.annotations.Nullable;
 /// The working state: everything that this replica has applied, persisted or not. Only the thread
 /// that steps the replica uses it; clients read a [View] of it once that is on disk.
 public final class WorkingState implements BaseState {
-
-    /// From this number on, effects on one sequence are applied together.
-    private static final int FEWEST_JOINED = 3;
 
     private ObjectsBuilder objects;
     private Stabilizer stabilizer = new Stabilizer();
@@ -376,9 +371,11 @@ public final class WorkingState implements BaseState {
             var location = Location.of(effects.get(next).key());
             var before = slot(location);
             var after = before;
-            var joined = before.hasDeletions() ? 0 : countOnSequence(effects, next);
-            if (joined >= FEWEST_JOINED) {
-                after = applyJoined(before, effects.subList(next, next + joined), stamps, changed);
+            var joined = JoinedEffects.count(before, effects, next);
+            if (joined > 0) {
+                after =
+                        JoinedEffects.apply(
+                                before, effects.subList(next, next + joined), stamps, changed);
                 next += joined;
             }
             for (; next < effects.size(); next++) {
@@ -391,33 +388,6 @@ public final class WorkingState implements BaseState {
             }
             put(location, before, after);
         }
-    }
-
-    /// The number of effects on one sequence, from an index on.
-    private static int countOnSequence(List<Effect<?, ?, ?>> effects, int from) {
-        var key = effects.get(from).key();
-        var end = from;
-        while (key.type() == Sequence.TYPE
-                && end < effects.size()
-                && effects.get(end).key().equals(key)) {
-            end++;
-        }
-        return end - from;
-    }
-
-    private static Slot applyJoined(
-            Slot slot,
-            List<Effect<?, ?, ?>> effects,
-            IntFunction<Stamp> stamps,
-            ChangeListener changed) {
-        var own = new ArrayList<Sequence.Effect>(effects.size());
-        var ownStamps = new ArrayList<Stamp>(effects.size());
-        for (var effect : effects) {
-            changed.add(effect.key(), false);
-            own.add((Sequence.Effect) effect.effect());
-            ownStamps.add(stamps.apply(effect.offset()));
-        }
-        return slot.with(Sequence.TYPE, slot.get(Sequence.TYPE).applyAll(own, ownStamps));
     }
 
     private <S extends Crdt<S, O, E>, O, E> Slot apply(
