@@ -6,8 +6,8 @@ import io.minidote.clock.VectorClock;
 import io.minidote.state.StrongKeys;
 import io.minidote.transaction.Announcement;
 import io.minidote.transaction.Transaction;
+import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -19,9 +19,9 @@ import java.util.Map;
 /// against the view that it shows just then.
 final class HeardInOrder extends Checker {
 
-    /// What each replica is to tell, by what there is to hear: no two messages say the same.
-    private final Map<ReplicaId, Map<List<Announcement>, Tagged<Transaction>>> due =
-            new HashMap<>();
+    /// The transactions whose messages each replica has to announce, in the order of its log. Two
+    /// evictions of one key have equal messages.
+    private final Map<ReplicaId, List<Tagged<Transaction>>> due = new HashMap<>();
 
     /// What everything followed that was heard at a replica since it started.
     private final Map<ReplicaId, VectorClock> followed = new HashMap<>();
@@ -43,26 +43,32 @@ final class HeardInOrder extends Checker {
             case Event.Appended(var at, var tagged) -> {
                 var announced = tagged.payload().announced();
                 if (!announced.isEmpty() && !StrongKeys.hasAnswers(tagged.payload())) {
-                    due.computeIfAbsent(at, _ -> new LinkedHashMap<>()).put(announced, tagged);
+                    due.computeIfAbsent(at, _ -> new ArrayList<>()).add(tagged);
                 }
             }
             case Event.Published(var at, var view) -> shown.put(at, view.clock());
             case Event.Announced(var at, var announcements) -> heard(at, announcements);
             case Event.Stepped(var at, _, _, _) ->
-                    due.getOrDefault(at, Map.of())
-                            .forEach((announced, tagged) ->
+                    due.getOrDefault(at, List.of())
+                            .forEach(tagged ->
                                     require(
                                             !shows(at, tagged),
                                             "%s shows %s, and has not told %s",
                                             at,
                                             tagged.first(),
-                                            announced));
+                                            tagged.payload().announced()));
             default -> {}
         }
     }
 
     private void heard(ReplicaId at, List<Announcement> announcements) {
-        var tagged = due.getOrDefault(at, new HashMap<>()).remove(announcements);
+        var waiting = due.getOrDefault(at, List.of());
+        var index =
+                waiting.stream()
+                        .map(it -> it.payload().announced())
+                        .toList()
+                        .indexOf(announcements);
+        var tagged = index < 0 ? null : waiting.remove(index);
         check(
                 tagged != null,
                 "%s tells %s, which has not happened since it started, or was told before",
