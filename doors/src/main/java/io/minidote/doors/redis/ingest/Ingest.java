@@ -93,8 +93,8 @@ public final class Ingest {
                             "Deletes some keys, expired ones included, and returns the next cursor. *slots* limits it to a bitmap of slots.",
                             (writing, request) -> atPosition(writing, request, Ingest::clear)),
                     row(
-                            "digest cutoff database key …",
-                            "Returns the checksum and the expiry of each key, without the fields that expire by the time *cutoff*.",
+                            "digest cutoff database name …",
+                            "Returns the checksum and the expiry of each named key, without the fields that expire by the time *cutoff*.",
                             Ingest::digest),
                     row(
                             "note REQUEST|REPORT|FORMER [text]",
