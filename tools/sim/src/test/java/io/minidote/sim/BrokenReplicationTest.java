@@ -479,7 +479,7 @@ class BrokenReplicationTest {
     void aLeavingMemberDoesNotWaitUntilOthersHaveItsUpdates() {
         checker("P10 identity")
                 .in(seed -> new SimulationOptions(seed, 5, 5_000))
-                .from(50)
+                .from(100)
                 .notices(
                         breaking(real ->
                                 new Broken(real) {

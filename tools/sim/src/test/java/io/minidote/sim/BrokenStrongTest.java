@@ -66,7 +66,7 @@ class BrokenStrongTest {
 
     @Test
     void everyCommittedEntryCounts() {
-        SEARCH.from(8)
+        SEARCH.from(9)
                 .notices(
                         new Subject.Maker() {
                             @Override

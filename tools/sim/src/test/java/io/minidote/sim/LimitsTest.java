@@ -34,23 +34,30 @@ class LimitsTest {
                                         id,
                                         atLeast,
                                         deadline,
-                                        writing -> intent.on(seated(writing, wrong)))
+                                        writing -> intent.on(seated(Writing.class, writing, wrong)))
                                 : input;
                     }
                 });
     }
 
-    private static Writing seated(Writing writing, UnaryOperator<Shareholder> wrong) {
-        return (Writing)
+    /// Changes the shareholder that a [Writing] or its conditions return.
+    private static <T> T seated(Class<T> type, T real, UnaryOperator<Shareholder> wrong) {
+        return type.cast(
                 Proxy.newProxyInstance(
-                        Writing.class.getClassLoader(),
-                        new Class<?>[] {Writing.class},
+                        type.getClassLoader(),
+                        new Class<?>[] {type},
                         (_, method, arguments) -> {
-                            var result = method.invoke(writing, arguments);
+                            var result = method.invoke(real, arguments);
+                            if (method.getReturnType() == Writing.Conditions.class) {
+                                return seated(
+                                        Writing.Conditions.class,
+                                        (Writing.Conditions) result,
+                                        wrong);
+                            }
                             return result instanceof Shareholder shareholder
                                     ? wrong.apply(shareholder)
                                     : result;
-                        });
+                        }));
     }
 
     /// That is the behaviour of `INCR` with a comparison.
