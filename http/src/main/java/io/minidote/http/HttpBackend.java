@@ -5,7 +5,6 @@ import io.minidote.doors.redis.RedisDoor;
 import io.minidote.doors.redis.statistics.DoorStatistics;
 import io.minidote.doors.users.Users;
 import io.minidote.node.Node;
-import io.minidote.replica.HeapBudget;
 import io.minidote.replica.ReplicaAccess;
 import java.time.Instant;
 import java.util.Map;

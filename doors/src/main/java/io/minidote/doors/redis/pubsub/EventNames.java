@@ -5,7 +5,6 @@ import static io.minidote.doors.redis.command.KeyEvent.NONE;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.Expiry;
 import io.minidote.doors.redis.command.Command;
-import io.minidote.doors.redis.command.KeyEvent;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.types.HashKeys;
 import io.minidote.doors.redis.types.RedisType;

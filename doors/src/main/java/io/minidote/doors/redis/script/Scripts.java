@@ -20,7 +20,6 @@ import io.minidote.lua.LuaString;
 import io.minidote.lua.LuaTable;
 import io.minidote.lua.ScriptStopped;
 import io.minidote.replica.Writing;
-import io.minidote.shard.Slots;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
