@@ -84,6 +84,7 @@ class ReleasedInterfacesTest {
     @ParameterizedTest
     @EnumSource
     void statusFieldsRemain(Released release) throws IOException {
+        call("SAVE"); // some fields appear only after a snapshot
         var fields = release.lines("status-fields.txt");
         await().atMost(SOON)
                 .untilAsserted(() ->
