@@ -232,6 +232,8 @@ final class GroupMember {
             nextPresence = now + PRESENCE_MILLIS;
             var others = new TreeSet<>(plan.reachable());
             others.addAll(heardAt.keySet());
+            // Only a greeting tells that a member is complete, and greetings are not relayed.
+            others.addAll(plan.relayed());
             others.remove(self);
             var bytes = own.bytes();
             others.forEach(other -> host.send(other, bytes));
