@@ -24,6 +24,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -57,7 +58,10 @@ class ReshardingClientsTest {
     @AfterEach
     void stop() {
         threads.shutdownNow();
-        clients.forEach(client -> client.shutdown(Duration.ZERO, Duration.ofSeconds(1)));
+        // Lettuce's shutdown may never end once the nodes are gone. Its threads are daemons.
+        for (var client : clients) {
+            var _ = client.shutdownAsync(0, 1, TimeUnit.SECONDS);
+        }
     }
 
     @Test
