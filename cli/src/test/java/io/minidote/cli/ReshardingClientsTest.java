@@ -4,6 +4,7 @@ import static io.minidote.cli.ShardsInTest.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.lettuce.core.RedisException;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.ScriptOutputType;
 import io.lettuce.core.SetArgs;
@@ -26,6 +27,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -208,21 +211,38 @@ class ReshardingClientsTest {
     }
 
     private boolean increment(RedisAdvancedClusterCommands<String, String> redis) {
-        COUNTERS.forEach(redis::incr);
+        COUNTERS.forEach(key -> send(() -> redis.incr(key)));
         increments.incrementAndGet();
         return true;
+    }
+
+    /// Lettuce refuses a command unsent while it closes its connection to a node that has left the
+    /// map. The totals would show a repetition of a command that had run.
+    private static <T> T send(Supplier<T> command) {
+        for (var left = 20; ; left--) {
+            try {
+                return command.get();
+            } catch (RedisException refused) {
+                if (left == 0 || !"Connection is closed".equals(refused.getMessage())) {
+                    throw refused;
+                }
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(50));
+            }
+        }
     }
 
     private boolean lock(RedisAdvancedClusterCommands<String, String> redis)
             throws InterruptedException {
         var token = UUID.randomUUID().toString();
-        if (redis.set(LOCK, token, SetArgs.Builder.nx().px(300_000)) == null) {
+        if (send(() -> redis.set(LOCK, token, SetArgs.Builder.nx().px(300_000))) == null) {
             return false;
         }
-        assertThat(redis.incr(LOCK + ":holders")).isOne();
-        redis.incr(LOCK + ":fence");
-        assertThat(redis.decr(LOCK + ":holders")).isZero();
-        Long released = redis.eval(RELEASE, ScriptOutputType.INTEGER, new String[] {LOCK}, token);
+        assertThat(send(() -> redis.incr(LOCK + ":holders"))).isOne();
+        send(() -> redis.incr(LOCK + ":fence"));
+        assertThat(send(() -> redis.decr(LOCK + ":holders"))).isZero();
+        Long released =
+                send(() ->
+                        redis.eval(RELEASE, ScriptOutputType.INTEGER, new String[] {LOCK}, token));
         assertThat(released).isOne();
         locks.incrementAndGet();
         Thread.sleep(100);
