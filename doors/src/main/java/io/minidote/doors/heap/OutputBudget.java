@@ -16,7 +16,7 @@ public final class OutputBudget {
     /// Maximum time of [#awaitRoom].
     private static final int PATIENCE_MILLIS = 1_000;
 
-    /// The bytes of a closed share, which stay negative whatever is added.
+    /// The bytes of a closed share, which stay negative after any addition.
     private static final long CLOSED = Long.MIN_VALUE / 2;
 
     private final long limit;
