@@ -29,6 +29,13 @@ final class Transmitter implements AutoCloseable {
     /// Small messages about strong keys may be ahead of the limited rate by this time.
     private static final long CREDIT_NANOS = SECOND / 5;
 
+    /// A frame has at most this many times the bytes that it may take on the line. The next data may
+    /// not compress at all.
+    private static final int GREATEST_GAIN = 8;
+
+    /// Shorter frames say little about the gain.
+    private static final int MEASURED_FROM = 1 << 10;
+
     /// The length before each frame.
     private static final int PREFIX = 4;
 
@@ -44,6 +51,9 @@ final class Transmitter implements AutoCloseable {
 
     /// Whether the latest ping asked for compression.
     private boolean hasAsked;
+
+    /// The factor by which compression has shortened the latest long frame.
+    private int gain = 1;
 
     private volatile boolean isAccepted;
     private volatile long unfinishedBytes;
@@ -128,13 +138,16 @@ final class Transmitter implements AutoCloseable {
                 : Lanes.Room.URGENT_MESSAGES;
     }
 
+    /// Window and rate count compressed bytes. Each frame costs a system call, and its compression
+    /// has a fixed cost too.
     private int frameSize() {
-        var size = LARGEST;
-        if (isExtended) {
-            size = Math.min(window.step(), window.isDistant() ? LARGEST_IF_DISTANT : LARGEST);
-        }
+        var largest = isExtended && window.isDistant() ? LARGEST_IF_DISTANT : LARGEST;
+        long size = isExtended ? window.step() : LARGEST;
         var rate = options.maxRate().bytesPerSecond();
-        return rate > 0 ? Math.clamp(rate / (SECOND / FRAME_NANOS), 1 << 10, size) : size;
+        if (rate > 0) {
+            size = Math.clamp(rate / (SECOND / FRAME_NANOS), 1 << 10, size);
+        }
+        return (int) Math.min(size * gain, largest);
     }
 
     /// @param messages the number of messages that end in this frame
@@ -153,6 +166,9 @@ final class Transmitter implements AutoCloseable {
     void say(LinkFrame frame, int sizeHint) throws Exception {
         var plain = frame.encode(sizeHint);
         var wire = hasAsked && isAccepted && plain.length >= SHORTEST_PACKED ? pack(plain) : plain;
+        if (plain.length >= MEASURED_FROM) {
+            gain = Math.clamp(plain.length / wire.length, 1, GREATEST_GAIN);
+        }
         var now = System.nanoTime();
         window.sent(PREFIX + wire.length, now);
         var rate = options.maxRate().bytesPerSecond();
