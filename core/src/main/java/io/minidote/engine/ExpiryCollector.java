@@ -212,9 +212,7 @@ final class ExpiryCollector {
                         expired.add(new Expired(location, Optional.empty()));
                     }
                 };
-        for (var location : index().leftovers().stableOnes(reached.stable(), most)) {
-            candidate.accept(location, context.state.slot(location));
-        }
+        index().leftovers().forEachStable(reached.stable(), most, candidate);
         index().keys().forEachUpTo(time, most - expired.size(), candidate);
         for (var location : index().maps().upTo(time, most)) {
             context.state

@@ -26,7 +26,7 @@ public final class ExpiryIndex {
     /// The maps by their earliest field that the newest view shows, which must be hidden.
     private final KeyExpiryIndex showing;
 
-    private final Leftovers leftovers = new Leftovers();
+    private final Leftovers leftovers;
 
     /// The time up to which the newest view hides expired fields.
     private long hidden = HybridTime.ZERO.millis();
@@ -35,6 +35,11 @@ public final class ExpiryIndex {
         keys = new KeyExpiryIndex(objects, ExpiryIndex::ofKey);
         maps = new KeyExpiryIndex(objects, slot -> ofFields(slot, NONE));
         showing = new KeyExpiryIndex(objects, slot -> ofFields(slot, hidden));
+        leftovers = new Leftovers(objects);
+    }
+
+    static boolean isLeftOver(Slot slot) {
+        return ofKey(slot) == LEFT_OVER;
     }
 
     private static long ofKey(Slot slot) {
