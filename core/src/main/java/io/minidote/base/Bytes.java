@@ -257,7 +257,7 @@ public final class Bytes implements Comparable<Bytes>, Weighed {
     public boolean equals(Object other) {
         return this == other
                 || other instanceof Bytes that
-                        && hashCode() == that.hashCode()
+                        && (hash == that.hash || hash == 0 || that.hash == 0)
                         && Arrays.equals(bytes, that.bytes);
     }
 

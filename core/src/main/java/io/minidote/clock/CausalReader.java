@@ -212,16 +212,17 @@ public final class CausalReader extends ByteReader {
             return List.of(read.apply(this)); // and most others
         }
         var values = new ArrayList<T>(Math.min(count, 16));
-        for (var i = 0; i < count; i++) {
+        values.add(read.apply(this));
+        var before = key.apply(values.getFirst());
+        for (var i = 1; i < count; i++) {
             var start = position();
             var value = read.apply(this);
-            if (i > 0 && key.apply(values.getLast()).compareTo(key.apply(value)) >= 0) {
-                throw malformed(
-                        start,
-                        what + " in ascending order",
-                        key.apply(values.getLast()) + " before " + key.apply(value));
+            var next = key.apply(value);
+            if (before.compareTo(next) >= 0) {
+                throw malformed(start, what + " in ascending order", before + " before " + next);
             }
             values.add(value);
+            before = next;
         }
         return values;
     }

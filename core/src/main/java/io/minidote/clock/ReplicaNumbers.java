@@ -13,11 +13,41 @@ public final class ReplicaNumbers {
     /// So many are looked through; beyond that an index is faster.
     private static final int FEW = 8;
 
-    private static final ReplicaId[] NONE = {};
+    /// Shared numbers have at most this many replicas, and as many successors.
+    private static final int MOST_SHARED = 5;
 
-    private volatile ReplicaId[] replicas = NONE;
+    private static final ReplicaId[] NO_REPLICAS = {};
+    private static final ReplicaNumbers[] NO_NUMBERS = {};
+
+    /// The beginning of shared numbers: see [#with]. It must not change.
+    public static final ReplicaNumbers NONE = new ReplicaNumbers();
+
+    private volatile ReplicaId[] replicas = NO_REPLICAS;
     private int size;
     private Map<ReplicaId, Integer> index = Collections.emptyMap(); // never iterated
+
+    /// The latest results of [#with]. A cache only: no result depends on it.
+    private volatile ReplicaNumbers[] longer = NO_NUMBERS;
+
+    /// These numbers with one more replica. Neither they nor the result may change. Nearly all
+    /// objects name the same few replicas, and so share their numbers.
+    public ReplicaNumbers with(ReplicaId replica) {
+        var known = longer;
+        for (var each : known) {
+            if (each.replicas[size].equals(replica)) {
+                return each;
+            }
+        }
+        var more = fork();
+        more.add(replica);
+        if (size < MOST_SHARED) {
+            var latest = new ReplicaNumbers[Math.min(known.length + 1, MOST_SHARED)];
+            latest[0] = more;
+            System.arraycopy(known, 0, latest, 1, latest.length - 1);
+            longer = latest;
+        }
+        return more;
+    }
 
     public int size() {
         return size;
@@ -41,10 +71,11 @@ public final class ReplicaNumbers {
         }
     }
 
+    /// The result must not change.
     public static ReplicaNumbers read(CausalReader in) {
-        var numbers = new ReplicaNumbers();
+        var numbers = NONE;
         for (var left = in.readVarint(); left > 0; left--) {
-            numbers.add(in.readReplica());
+            numbers = numbers.with(in.readReplica());
         }
         return numbers;
     }
@@ -54,8 +85,9 @@ public final class ReplicaNumbers {
         if (size > FEW) {
             return index.getOrDefault(replica, 0);
         }
+        var all = replicas;
         for (var i = 0; i < size; i++) {
-            if (replicas[i].equals(replica)) {
+            if (all[i].equals(replica)) {
                 return i + 1;
             }
         }

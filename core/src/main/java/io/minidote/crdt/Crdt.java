@@ -161,6 +161,13 @@ public interface Crdt<S extends Crdt<S, O, E>, O, E> extends Weighed {
         return (S) this;
     }
 
+    /// An equal state whose unstable metadata takes less memory. That takes time, so it is called
+    /// only when the metadata has waited for stability in vain.
+    @SuppressWarnings("unchecked") // S is this type
+    default S packed() {
+        return (S) this;
+    }
+
     /// Applies an effect that is stable at once. The result may lack metadata that [#stabilize]
     /// would drop.
     ///

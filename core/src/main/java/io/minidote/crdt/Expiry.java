@@ -370,10 +370,15 @@ public record Expiry(DotFun<Expiry.Life> lives)
     /// The life of an assignment that keeps the time to live is needed while there are older lives,
     /// because these count for the assignment only through it.
     private static boolean isBeaten(DotFun.Entry<Life> life, List<DotFun.Entry<Life>> all) {
-        return FewElements.anyMatch(all, other -> other != life && beats(other, life))
-                && !(life.value().keeps()
-                        && FewElements.anyMatch(
-                                all, other -> other.value().given() < life.value().given()));
+        var isBeaten = false;
+        for (var i = 0; i < all.size(); i++) {
+            var other = all.get(i);
+            if (life.value().keeps() && other.value().given() < life.value().given()) {
+                return false;
+            }
+            isBeaten |= other != life && beats(other, life);
+        }
+        return isBeaten;
     }
 
     /// Whether `one` counts in every case in which `other` does, and is then the stronger one.

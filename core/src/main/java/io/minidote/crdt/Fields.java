@@ -410,9 +410,12 @@ record Fields(
     }
 
     private static List<Beaten> in(Field<?, ?, ?> field, List<Beaten> beaten) {
-        return beaten.isEmpty()
-                ? beaten // nearly always
-                : beaten.stream().map(each -> each.in(field.key())).toList();
+        if (beaten.isEmpty()) {
+            return beaten; // nearly always
+        }
+        var inField = new ArrayList<>(beaten);
+        inField.replaceAll(each -> each.in(field.key()));
+        return inField;
     }
 
     Fields stabilize(VectorClock stable) {

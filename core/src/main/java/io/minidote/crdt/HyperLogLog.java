@@ -103,7 +103,7 @@ public record HyperLogLog(OriginTotals adds, Registers registers, Claims open)
                     new HyperLogLog(
                             adds.plus(Sums.ZERO, begins, stamp.dot()),
                             registers.with(added),
-                            open.with(added.claims(), stamp));
+                            open.with(added.allClaims(), stamp));
             case Effect.Reset(var seen) ->
                     of(adds.without(seen, stamp), Registers.NONE, open.without(stamp::saw));
         };
@@ -152,10 +152,16 @@ public record HyperLogLog(OriginTotals adds, Registers registers, Claims open)
     }
 
     @Override
+    public HyperLogLog packed() {
+        var packed = open.packed();
+        return packed == open ? this : new HyperLogLog(adds, registers, packed);
+    }
+
+    @Override
     public DotSet awaitsStability() {
         return open == Claims.NONE
                 ? adds.awaitsStability()
-                : open.waits().firsts().with(adds.awaitsStability()).firsts();
+                : open.firsts().with(adds.awaitsStability()).firsts();
     }
 
     @Override

@@ -11,6 +11,7 @@ import io.minidote.crdt.dots.Beaten;
 import io.minidote.crdt.dots.DotFun;
 import io.minidote.crdt.dots.Stamp;
 import io.minidote.crdt.entries.EntryUndo;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +22,6 @@ import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /// A map of objects of any type that can be reset, including maps. Removing a field resets the
 /// object in it.
@@ -105,11 +105,7 @@ public record RecursiveResetMap(Fields fields)
 
             /// The fields whose deletion wins over concurrent updates.
             public List<Bytes> deletions() {
-                return resets.stream()
-                        .map(Field.Effect::field)
-                        .filter(field -> field.type() == Deletions.TYPE)
-                        .map(Field::key)
-                        .toList();
+                return names(resets, field -> field.type() == Deletions.TYPE);
             }
         }
 
@@ -127,9 +123,9 @@ public record RecursiveResetMap(Fields fields)
             return switch (this) {
                 case Update(var effect) ->
                         isAboutString(effect.field()) ? List.of(effect.field().key()) : List.of();
-                case Assign(var all) -> all.stream().map(each -> each.field().key()).toList();
-                case Clear(var resets) -> new Remove(resets).strings();
-                case Remove(var resets) -> names(resets.stream().map(Field.Effect::field));
+                case Assign(var all) -> names(all, _ -> true);
+                case Clear(var resets) -> names(resets, RecursiveResetMap::isAboutString);
+                case Remove(var resets) -> names(resets, RecursiveResetMap::isAboutString);
             };
         }
     }
@@ -140,8 +136,19 @@ public record RecursiveResetMap(Fields fields)
                 || field.type() == Deletions.TYPE;
     }
 
-    private static List<Bytes> names(Stream<Field<?, ?, ?>> fields) {
-        return fields.filter(RecursiveResetMap::isAboutString).map(Field::key).distinct().toList();
+    /// The names of some fields, each once.
+    ///
+    /// @param effects in the order of their fields
+    private static List<Bytes> names(
+            List<Field.Effect<?, ?, ?>> effects, Predicate<Field<?, ?, ?>> wanted) {
+        var names = new ArrayList<Bytes>();
+        for (var i = 0; i < effects.size(); i++) {
+            var field = effects.get(i).field();
+            if (wanted.test(field) && (names.isEmpty() || !names.getLast().equals(field.key()))) {
+                names.add(field.key());
+            }
+        }
+        return names;
     }
 
     /// The object in a field; the type's empty object if there is none.
@@ -156,7 +163,11 @@ public record RecursiveResetMap(Fields fields)
 
     /// The strings with metadata that may be dropped once the events in `stable` are stable.
     public List<Bytes> stringsAwaiting(VectorClock stable) {
-        return names(fields.awaiting(stable).stream());
+        return fields.awaiting(stable).stream()
+                .filter(RecursiveResetMap::isAboutString)
+                .map(Field::key)
+                .distinct()
+                .toList();
     }
 
     // --- expiry
@@ -457,12 +468,17 @@ public record RecursiveResetMap(Fields fields)
 
     @Override
     public List<Beaten> beaten(Effect effect) {
-        return switch (effect) {
-            case Effect.Update(var update) -> fields.beaten(update);
-            case Effect.Assign(var all) when !awaitsStability().isEmpty() ->
-                    all.stream().flatMap(each -> fields.beaten(each).stream()).toList();
-            default -> List.of();
-        };
+        if (effect instanceof Effect.Update(var update)) {
+            return fields.beaten(update);
+        }
+        if (!(effect instanceof Effect.Assign(var all)) || awaitsStability().isEmpty()) {
+            return List.of();
+        }
+        var beaten = new ArrayList<Beaten>();
+        for (var i = 0; i < all.size(); i++) {
+            beaten.addAll(fields.beaten(all.get(i)));
+        }
+        return beaten;
     }
 
     @Override

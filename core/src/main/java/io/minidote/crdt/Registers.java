@@ -117,7 +117,8 @@ public final class Registers implements Weighed {
         return Arrays.stream(allClaims());
     }
 
-    private int[] allClaims() {
+    /// The array must not be changed.
+    int[] allClaims() {
         if (!hasRanks()) {
             return claims;
         }

@@ -489,12 +489,15 @@ public final class ScoredSet implements Crdt<ScoredSet, ScoredSet.Operation, Sco
         if (adjusted.assigned() instanceof DotFun.Entry<?> || adjusted.assigned().isEmpty()) {
             return List.of(); // nearly always
         }
-        var shown = ConcurrentScores.shown(adjusted);
-        return adjusted.assigned().entries().stream()
-                .filter(entry -> shown.isPresent() && entry.value() == shown.get())
-                .flatMap(entry -> Beaten.of(adjusted.assigned(), entry, ScoredSet::text).stream())
-                .map(each -> each.in(member))
-                .toList();
+        var shown = ConcurrentScores.shown(adjusted).orElse(null);
+        var beaten = new ArrayList<Beaten>();
+        for (var entry : adjusted.assigned().entries()) {
+            if (entry.value() == shown) {
+                beaten.addAll(Beaten.of(adjusted.assigned(), entry, ScoredSet::text));
+            }
+        }
+        beaten.replaceAll(each -> each.in(member));
+        return beaten;
     }
 
     private static Bytes text(Adjusted.Assigned<Given> assigned) {

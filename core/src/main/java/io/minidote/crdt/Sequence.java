@@ -519,6 +519,12 @@ public final class Sequence implements Crdt<Sequence, Sequence.Operation, Sequen
     }
 
     @Override
+    public Sequence packed() {
+        var packed = runs.packed();
+        return packed == runs ? this : of(packed);
+    }
+
+    @Override
     public DotSet awaitsStability() {
         return runs.awaitsStability();
     }

@@ -20,7 +20,8 @@ import java.util.Set;
 /// that a busy key is rewritten once for many updates.
 ///
 /// A key that stays unstable, as while a member is away, is _filed_ in [UnstableObjects] until its
-/// dot is stable or it changes again. Each unstable key is listed or filed.
+/// dot is stable or it changes again. Its metadata is [packed][Slot#packed] then. Each unstable key
+/// is listed or filed.
 ///
 /// The objects may thus keep metadata that the stable clock of their view covers. Digests drop it
 /// before they compare.
@@ -137,24 +138,29 @@ final class Stabilizer {
                 if (listsAgain && after.isUnstable()) {
                     latest.add(key);
                 } else {
-                    file(key, after);
+                    file(state, key, after);
                 }
             }
         }
     }
 
-    private void file(Location key, Slot slot) {
+    private void file(WorkingState state, Location key, Slot slot) {
+        var packed = slot.isUnstable() ? slot.packed() : slot;
+        if (packed != slot) {
+            state.put(key, slot, packed);
+            hasDropped = true;
+        }
         listed.remove(key);
-        if (slot.isUnstable()) {
-            filed.add(key, slot);
+        if (packed.isUnstable()) {
+            filed.add(key, packed);
         }
     }
 
     private void fileAll(WorkingState state) {
         while (!batches.isEmpty()) {
-            batches.remove().keys.forEach(key -> file(key, state.slot(key)));
+            batches.remove().keys.forEach(key -> file(state, key, state.slot(key)));
         }
-        latest.forEach(key -> file(key, state.slot(key)));
+        latest.forEach(key -> file(state, key, state.slot(key)));
         latest = new ArrayList<>();
     }
 

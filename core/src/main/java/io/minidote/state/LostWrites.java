@@ -2,6 +2,7 @@ package io.minidote.state;
 
 import io.minidote.base.Bytes;
 import io.minidote.base.Excerpt;
+import io.minidote.base.FewElements;
 import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
@@ -26,7 +27,6 @@ import java.util.function.Supplier;
 /// shows another value in its place, or deletes it, because of a write that had not seen it.
 ///
 /// This does not slow clients down: nearly every object has a single value, which cannot have lost.
-/// one.
 public final class LostWrites {
 
     /// Maximum number of writes listed.
@@ -89,7 +89,7 @@ public final class LostWrites {
     public <S extends Crdt<S, O, E>, O, E> void applied(
             Key<S, O, E> key, E effect, S before, S after) {
         var beaten = after.beaten(effect);
-        if (!beaten.isEmpty()) {
+        if (!beaten.isEmpty() && FewElements.anyMatch(beaten, each -> isOwn(each.dot()))) {
             note(key, before.beaten(effect), beaten);
         }
     }

@@ -39,6 +39,9 @@ public final class Slot implements Weighed {
     /// Set in [#indexes] once they are known.
     private static final int KNOWN = 16;
 
+    /// Set with them if an object other than the expiry exists. An update asks that four times.
+    private static final int EXISTS = 32;
+
     /// The weights of the entries in these indexes.
     private static final long UNSTABLE_WEIGHT = 160;
 
@@ -218,6 +221,10 @@ public final class Slot implements Weighed {
 
     /// Whether it [#shows] any object.
     public boolean showsAny(boolean over, HybridTime time) {
+        var known = indexes;
+        if (!over && (known & (KNOWN | EXPIRING_FIELDS)) == KNOWN) {
+            return (known & EXISTS) != 0;
+        }
         for (var i = 0; i < size(); i++) {
             if (shows(i, over, time)) {
                 return true;
@@ -300,6 +307,21 @@ public final class Slot implements Weighed {
         return after == before ? this : with(type, after);
     }
 
+    /// See [Crdt#packed].
+    public Slot packed() {
+        var packed = this;
+        for (var i = 0; i < size(); i++) {
+            packed = packed.packed(type(i));
+        }
+        return packed;
+    }
+
+    private <S extends Crdt<S, O, E>, O, E> Slot packed(DataType<S, O, E> type) {
+        var before = get(type);
+        var after = before.packed();
+        return after == before ? this : with(type, after);
+    }
+
     public boolean hasDeletions() {
         return has(Deletions.TYPE);
     }
@@ -311,7 +333,7 @@ public final class Slot implements Weighed {
 
     /// Whether it is in any index of the working state.
     public boolean isIndexed() {
-        return indexes() != KNOWN;
+        return (indexes() & ~EXISTS) != KNOWN;
     }
 
     private int indexes() {
@@ -319,7 +341,8 @@ public final class Slot implements Weighed {
         if (all == 0) {
             all = KNOWN;
             for (var i = 0; i < size(); i++) {
-                all |= indexes(state(i));
+                var state = state(i);
+                all |= indexes(state) | (state != expiry && state.exists() ? EXISTS : 0);
             }
             indexes = all;
         }

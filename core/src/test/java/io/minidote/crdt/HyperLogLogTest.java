@@ -14,6 +14,8 @@ import io.minidote.crdt.dots.OriginTotals;
 import io.minidote.crdt.dots.Stamp;
 import io.minidote.crdt.registers.Claims;
 import io.minidote.crdt.registers.Ranks;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -151,6 +153,39 @@ class HyperLogLogTest extends CrdtContract<HyperLogLog, Operation, Effect> {
         return state.apply(effect.effect(), new Stamp(dot, dot, seen, HybridTime.ZERO));
     }
 
+    /// The log of adds is read only at the end, so that resets and stability meet it unread.
+    @Test
+    void addsInTheLogHaveTheResultOfIndexedOnes() {
+        var origins = List.of(SELF, new ReplicaId("y", 1), new ReplicaId("z", 1));
+        for (var seed = 0; seed < 300; seed++) {
+            var random = new Random(seed);
+            var clocks = new ArrayList<>(Collections.nCopies(3, VectorClock.EMPTY));
+            var logged = HyperLogLog.EMPTY;
+            var indexed = HyperLogLog.EMPTY;
+            for (var step = 0; step < 40; step++) {
+                var at = random.nextInt(3);
+                var seen = clocks.get(at).join(clocks.get(random.nextInt(3)));
+                var dot = new Dot(origins.get(at), seen.get(origins.get(at)) + 1);
+                clocks.set(at, seen.with(dot));
+                var claim = Ranks.claim(random.nextInt(3), 1 + random.nextInt(4));
+                var effect =
+                        random.nextInt(12) == 0
+                                ? new Effect.Reset(List.of())
+                                : new Effect.Add(Registers.of(IntStream.of(claim)), false);
+                var stamp = new Stamp(dot, dot, seen, HybridTime.ZERO);
+                logged = logged.apply(effect, stamp);
+                indexed = indexed.apply(effect, stamp).packed();
+                if (random.nextInt(8) == 0) {
+                    var stable = clocks.get(0).meet(clocks.get(1)).meet(clocks.get(2));
+                    logged = logged.stabilize(stable);
+                    indexed = indexed.stabilize(stable);
+                }
+            }
+            assertThat(logged.closed()).as("seed %d", seed).isEqualTo(indexed.closed());
+            assertThat(logged).as("seed %d", seed).isEqualTo(indexed);
+        }
+    }
+
     /// While another member is away, nothing becomes stable, possibly for days.
     @Test
     void unstableAddsTakeBoundedMemory() {
@@ -158,7 +193,7 @@ class HyperLogLogTest extends CrdtContract<HyperLogLog, Operation, Effect> {
         for (var i = 1; i <= 400; i++) {
             state = with(state, i, new Operation.Add(elements(i * 1_000, (i + 1) * 1_000)));
         }
-        var open = state.open().live().size();
+        var open = state.open().size();
         assertThat(open).isBetween(Registers.COUNT, 3 * Registers.COUNT);
         assertThat(state.value()).isBetween(392_000L, 408_000L);
         var settled = state.stabilize(VectorClock.EMPTY.with(SELF, 400));

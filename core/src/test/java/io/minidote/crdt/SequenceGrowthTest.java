@@ -91,10 +91,18 @@ class SequenceGrowthTest {
         return threads.getCurrentThreadAllocatedBytes() - before;
     }
 
+    /// Packs the list now and then, as a replica does while a member is away.
+    private void repeatAndPack(int count, Runnable step) {
+        for (var done = 0; done < count; done += 500) {
+            repeat(500, step);
+            a.list = a.list.packed();
+        }
+    }
+
     private void assertFlat(Runnable step) {
-        var early = allocated(() -> repeat(STEPS / 4, step));
+        var early = allocated(() -> repeatAndPack(STEPS / 4, step));
         var weight = a.list.weight();
-        var late = allocated(() -> repeat(STEPS, step));
+        var late = allocated(() -> repeatAndPack(STEPS, step));
         assertThat(a.list.weight() - weight).isLessThanOrEqualTo(4L * STEPS);
         assertThat(late / 4).isLessThan(2 * early);
     }
@@ -107,14 +115,20 @@ class SequenceGrowthTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, -1})
-    void aTrimmedListKeepsLessThanOneLeafOfRemovedRunsUncompressed(int end) {
-        repeat(
-                300,
-                () -> {
-                    a.passes(end, 20);
-                    assertThat(a.list.runs().tree().children())
-                            .noneMatch(node -> node instanceof RunLeaf && node.shown == 0);
-                });
+    void removedRunsAreCompressedOnlyWhenTheListIsPacked(int end) {
+        repeat(300, () -> a.passes(end, 20));
+        assertThat(a.list.runs().tree().children()).allMatch(node -> node instanceof RunLeaf);
+        var packed = a.list.packed();
+        assertThat(packed).isEqualTo(a.list);
+        assertThat(packed.runs().tree().children())
+                .noneMatch(node -> node instanceof RunLeaf && node.shown == 0);
+        assertThat(packed.packed()).isSameAs(packed);
+    }
+
+    @Test
+    void aListThatNothingPacksCompressesManyRemovedRunsByItself() {
+        repeat(70_000, () -> a.passes(0, 20));
+        assertThat(a.list.weight()).isLessThan(6 * 70_000);
     }
 
     /// Some of the steps are concurrent, and remove the same element.

@@ -305,6 +305,9 @@ final class Trial<S extends Crdt<S, O, E>, O, E> {
         steps.add(() -> replica.id + " forgets up to " + stable);
         var before = replica.state;
         replica.state = before.stabilize(stable);
+        if (!replica.state.packed().equals(replica.state)) {
+            throw failure(replica.id + " has another state when it is packed");
+        }
         var forgot = !before.equals(replica.state);
         var awaited = before.awaitsStability();
         if (before.isUnstable() == awaited.isEmpty()) {

@@ -3,6 +3,7 @@ package io.minidote.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
+import io.minidote.crdt.HyperLogLog;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.Sequence;
 import io.minidote.engine.Cluster.Machine;
@@ -73,6 +74,24 @@ class StabilizationTest {
         push(0, 3);
         keepBusy(700);
         assertThat(unstable(3)).isZero();
+    }
+
+    @Test
+    void metadataThatWaitsForAnAbsentMemberIsPacked() {
+        cluster.isolate("b");
+        var visitors = new Key<>(Bytes.of("b"), Bytes.of("visitors"), HyperLogLog.TYPE);
+        for (var i = 0; i < 2_000; i++) {
+            push(0, 1);
+            a.update(new Change<>(list(0), new Sequence.Operation.Delete(1, 1)));
+            a.update(new Change<>(visitors, new HyperLogLog.Operation.Add(List.of(Bytes.of(1)))));
+        }
+        var queue = a.view.read(list(0));
+        var counted = a.view.read(visitors);
+        cluster.pass(2_000);
+        assertThat(a.view.read(list(0))).isEqualTo(queue);
+        assertThat(a.view.read(list(0)).weight()).isLessThan(queue.weight() / 4);
+        assertThat(a.view.read(visitors)).isEqualTo(counted);
+        assertThat(a.view.read(visitors).weight()).isLessThan(counted.weight() / 100);
     }
 
     @Test

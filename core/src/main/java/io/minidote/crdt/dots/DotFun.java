@@ -84,10 +84,7 @@ public sealed interface DotFun<V extends Weighed> extends Weighed {
 
     /// In ascending order of dots.
     default List<Entry<V>> entries() {
-        return switch (this) {
-            case Entry<V> entry -> List.of(entry);
-            case Several<V>(var entries) -> entries;
-        };
+        return this instanceof Entry<V> only ? List.of(only) : ((Several<V>) this).entries;
     }
 
     default boolean isEmpty() {
@@ -131,12 +128,22 @@ public sealed interface DotFun<V extends Weighed> extends Weighed {
 
     /// Silences the dots that an effect has seen.
     default DotFun<V> withoutSeen(Stamp stamp) {
+        if (this == Several.NONE) {
+            return this;
+        }
         if (this instanceof Entry<V> only) {
             return stamp.seen().get(only.replica()) >= only.counter() || stamp.saw(only.dot())
                     ? empty()
                     : this;
         }
-        return isEmpty() ? this : without(stamp::saw);
+        var entries = entries();
+        var left = new ArrayList<Entry<V>>(entries.size());
+        for (var i = 0; i < entries.size(); i++) {
+            if (!stamp.saw(entries.get(i).dot())) {
+                left.add(entries.get(i));
+            }
+        }
+        return left.size() == entries.size() ? this : of(left);
     }
 
     default DotFun<V> map(UnaryOperator<V> change) {

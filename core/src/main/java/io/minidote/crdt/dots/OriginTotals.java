@@ -210,10 +210,7 @@ public sealed interface OriginTotals extends Weighed {
 
     /// In ascending order of origins.
     default List<Entry> entries() {
-        return switch (this) {
-            case Entry entry -> List.of(entry);
-            case Several(var entries) -> entries;
-        };
+        return this instanceof Entry only ? List.of(only) : ((Several) this).entries;
     }
 
     default boolean isEmpty() {
@@ -230,7 +227,7 @@ public sealed interface OriginTotals extends Weighed {
 
     /// Whether some increment is not undone.
     default boolean live() {
-        return FewElements.anyMatch(entries(), Entry::live);
+        return this != NONE && FewElements.anyMatch(entries(), Entry::live);
     }
 
     /// Whether the next increment of `origin` begins a frame.

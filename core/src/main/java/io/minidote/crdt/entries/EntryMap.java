@@ -85,7 +85,7 @@ public final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed
         return new EntryMap<>(
                 form,
                 ByteTree.NARROW,
-                new ReplicaNumbers(),
+                ReplicaNumbers.NONE,
                 PersistentMap.empty(),
                 Waits.none(),
                 DotSet.EMPTY,
@@ -426,10 +426,10 @@ public final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed
             if (!isChanged) {
                 return base;
             }
-            var numbers =
-                    out == null || out.replicas() == base.numbers.size()
-                            ? base.numbers
-                            : out.numbers();
+            var numbers = base.numbers;
+            while (out != null && numbers.size() < out.replicas()) {
+                numbers = numbers.with(out.numbers().replica(numbers.size() + 1));
+            }
             var waits = this.waits == null ? base.waits : this.waits.build();
             var awaited = waits == base.waits ? base.awaited : waits.firsts();
             var map =

@@ -6,123 +6,177 @@ import io.minidote.clock.CausalWriter;
 import io.minidote.clock.Dot;
 import io.minidote.clock.DotSet;
 import io.minidote.clock.VectorClock;
-import io.minidote.crdt.dots.DotMap;
 import io.minidote.crdt.dots.Stamp;
-import io.minidote.crdt.dots.Waits;
-import java.util.Map;
-import java.util.TreeMap;
+import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
-/// The claims of adds on the registers of a `HyperLogLog`, each with its dots.
+/// The claims of adds on the registers of a `HyperLogLog`, each with its dots. An immutable value.
 ///
-/// A claim replaces those claims of its register that it has seen and that are not higher: a reset
-/// that undoes it has seen them, too. So a register has few claims, however many adds there were: a
-/// sequence with ever lower ranks, and the claims of concurrent adds.
-///
-/// @param live the dots of each claim
-/// @param waits the same dots in their order
-public record Claims(DotMap<Claims.Claim> live, Waits<Claims.Claim> waits) implements Weighed {
+/// Most adds become stable before anything reads their dots. So an add only joins a log, and enters
+/// the [ClaimIndex] when that is needed. A stable add can leave the log unread: the claims that it
+/// would replace are stable, too.
+public final class Claims implements Weighed {
 
-    public static final Claims NONE = new Claims(DotMap.empty(), Waits.none());
+    public static final Claims NONE = new Claims(ClaimIndex.NONE, null);
 
-    /// @param number the register and the rank: see [Ranks]
-    record Claim(int number) implements Comparable<Claim>, Weighed {
+    /// A heavier log is moved to the index, whose size is bounded.
+    private static final long HEAVIEST_LOG = 4 << 20;
 
-        @Override
-        public int compareTo(Claim other) {
-            return Integer.compare(number, other.number);
-        }
+    /// The entry, and its stamp with a dot and a time.
+    private static final long ADD_WEIGHT = 112;
 
-        /// Equal in every run of the JVM.
-        @Override
-        public int hashCode() {
-            return number;
-        }
+    /// An add, and the earlier ones of the log.
+    private static final class Add {
+        private final int[] claims;
+        private final Stamp stamp;
+        private final @Nullable Add before;
+        private final long weight;
 
-        @Override
-        public long weight() {
-            return Weighed.object(4);
+        Add(int[] claims, Stamp stamp, @Nullable Add before) {
+            this.claims = claims;
+            this.stamp = stamp;
+            this.before = before;
+            weight =
+                    ADD_WEIGHT
+                            + Weighed.array(4L * claims.length)
+                            + (before == null ? 0 : before.weight);
         }
     }
 
-    private static Claims of(DotMap<Claim> live) {
-        var all = new TreeMap<Claim, DotSet>();
-        live.forEach(all::put);
-        return NONE.with(all);
+    private final ClaimIndex base;
+    private final @Nullable Add log;
+
+    /// The base with the log, once it was needed. Threads that race compute the same.
+    private @Nullable ClaimIndex index;
+
+    private Claims(ClaimIndex base, @Nullable Add log) {
+        this.base = base;
+        this.log = log;
+        index = log == null ? base : null;
     }
 
-    /// @param changed the dots that speak for claims from now on
-    private Claims with(Map<Claim, DotSet> changed) {
-        var dots = live;
-        var order = waits;
-        for (var change : changed.entrySet()) {
-            order = order.with(change.getKey(), live.get(change.getKey()), change.getValue());
-            dots = dots.put(change.getKey(), change.getValue());
+    private static Claims of(ClaimIndex base, @Nullable Add log) {
+        return base == ClaimIndex.NONE && log == null ? NONE : new Claims(base, log);
+    }
+
+    /// @param claims in ascending order; the array must not change afterwards
+    public Claims with(int[] claims, Stamp stamp) {
+        if (claims.length == 0) {
+            return this;
         }
-        return dots.isEmpty() ? NONE : new Claims(dots, order);
+        var known = index;
+        var more =
+                known == null
+                        ? new Claims(base, new Add(claims, stamp, log))
+                        : new Claims(known, new Add(claims, stamp, null));
+        return more.log != null && more.log.weight > HEAVIEST_LOG ? more.packed() : more;
     }
 
-    public Claims with(IntStream claims, Stamp stamp) {
-        var changed = new TreeMap<Claim, DotSet>();
-        claims.forEach(number -> {
-            for (var lower = number - Ranks.rank(number) + 1; lower < number; lower++) {
-                var claim = new Claim(lower);
-                if (live.contains(claim)) {
-                    changed.put(claim, live.get(claim).without(stamp::saw));
-                }
+    private ArrayDeque<Add> adds() {
+        var adds = new ArrayDeque<Add>();
+        for (var add = log; add != null; add = add.before) {
+            adds.addFirst(add);
+        }
+        return adds;
+    }
+
+    private ClaimIndex index() {
+        var known = index;
+        if (known == null) {
+            known = base;
+            for (var add : adds()) {
+                known = known.with(add.claims, add.stamp);
             }
-            var claim = new Claim(number);
-            changed.put(claim, live.get(claim).without(stamp::saw).with(stamp.dot()));
-        });
-        return with(changed);
+            index = known;
+        }
+        return known;
+    }
+
+    /// The same claims without a log.
+    public Claims packed() {
+        return log == null ? this : of(index(), null);
     }
 
     /// Silences the dots that `saw` names.
     public Claims without(Predicate<Dot> saw) {
-        return of(live.without(saw));
+        return of(base.without(saw), logWithout(saw));
     }
 
     public Claims merge(VectorClock mine, Claims other, VectorClock theirs) {
-        return equals(other) ? this : of(live.merge(mine, other.live, theirs));
+        return equals(other) ? this : of(index().merge(mine, other.index(), theirs), null);
     }
 
     /// Drops the stable dots.
     public Claims stabilize(VectorClock stable) {
-        if (this == NONE) {
-            return this;
+        var known = index;
+        if (known != null) {
+            var rest = known.stabilize(stable);
+            return rest == known ? this : of(rest, null);
         }
-        var changed = new TreeMap<Claim, DotSet>();
-        waits.due(stable)
-                .forEach(claim -> changed.put(claim, live.get(claim).without(stable::contains)));
-        return changed.isEmpty() ? this : with(changed);
+        var rest = base.stabilize(stable);
+        var left = logWithout(stable::contains);
+        return rest == base && left == log ? this : of(rest, left);
     }
 
+    /// @param gone accepts with each dot all that its add has seen
+    private @Nullable Add logWithout(Predicate<Dot> gone) {
+        var adds = adds();
+        if (!adds.removeIf(add -> gone.test(add.stamp.dot()))) {
+            return log;
+        }
+        Add left = null;
+        for (var add : adds) {
+            left = new Add(add.claims, add.stamp, left);
+        }
+        return left;
+    }
+
+    /// The first dot of each replica.
+    public DotSet firsts() {
+        return index().waits().firsts();
+    }
+
+    /// The number of different claims.
+    public int size() {
+        return index().live().size();
+    }
+
+    /// The claims, perhaps with some that a higher one has replaced.
     public IntStream numbers() {
-        var numbers = IntStream.builder();
-        live.forEach((claim, _) -> numbers.add(claim.number));
-        return numbers.build();
+        return IntStream.concat(
+                base.numbers(), adds().stream().flatMapToInt(add -> Arrays.stream(add.claims)));
     }
 
     @Override
     public long weight() {
-        return this == NONE ? 0 : Weighed.object(8) + live.weight() + waits.weight();
+        return this == NONE
+                ? 0
+                : Weighed.object(12) + base.weight() + (log == null ? 0 : log.weight);
     }
 
     public void write(CausalWriter out) {
-        live.write(out, (writer, claim) -> writer.writeVarint(claim.number));
+        index().write(out);
     }
 
     public static Claims read(CausalReader in) {
-        return of(DotMap.read(in, Claims::readClaim));
+        return of(ClaimIndex.read(in), null);
     }
 
-    private static Claim readClaim(CausalReader in) {
-        var start = in.position();
-        var number = (int) in.readVarint(Integer.MAX_VALUE, "a claim");
-        if (!Ranks.isClaim(number)) {
-            throw in.malformed(start, Ranks.A_CLAIM, Integer.toString(number));
-        }
-        return new Claim(number);
+    @Override
+    public boolean equals(Object other) {
+        return this == other || other instanceof Claims that && index().equals(that.index());
+    }
+
+    @Override
+    public int hashCode() {
+        return index().hashCode();
+    }
+
+    @Override
+    public String toString() {
+        return index().toString();
     }
 }

@@ -103,7 +103,7 @@ public final class RangeRemoval {
                 Rope.add(children, child.height, remove(child, next));
                 next += child.size;
             }
-            return branch.withChildren(children, runs.changed() - rank, 0);
+            return branch.withChildren(children);
         }
         var left = new ArrayList<Run>();
         for (var run : node.runs()) {

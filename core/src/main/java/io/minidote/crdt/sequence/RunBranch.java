@@ -10,6 +10,7 @@ import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// A [RunNode] with children.
@@ -64,6 +65,9 @@ final class RunBranch extends RunNode {
 
     /// Of a branch of leaves, once a search has needed it.
     private @Nullable NameFilter filter;
+
+    /// True once [#packed] has found nothing to do. Threads that race find the same.
+    private boolean isPacked;
 
     private RunBranch(
             RunNode[] children,
@@ -145,30 +149,16 @@ final class RunBranch extends RunNode {
                 return with(i, ((RunBranch) all[i]).compacted());
             }
         }
-        return withChildren(Arrays.asList(all), -1, 0);
+        return withChildren(Arrays.asList(all));
     }
 
-    /// The replacement with other children. Leaves without visible elements are compressed.
-    ///
-    /// @param busy the rank of a run whose leaf stays as it is, because more changes are likely
-    /// @param margin number of runs on each side of it for which the same holds
-    @Nullable RunNode withChildren(List<RunNode> others, long busy, int margin) {
+    /// The replacement with other children.
+    @Nullable RunNode withChildren(List<RunNode> others) {
         var nodes = new ArrayList<RunNode>(others.size());
-        var rank = 0L;
         for (var node : others) {
-            add(
-                    nodes,
-                    height - 1,
-                    isIdle(node, busy - rank, margin) ? ((RunLeaf) node).compressed() : node);
-            rank += node.size;
+            add(nodes, height - 1, node);
         }
         return replacedBy(nodes);
-    }
-
-    private static boolean isIdle(RunNode node, long busy, int margin) {
-        return node instanceof RunLeaf leaf
-                && leaf.isCompressible()
-                && (busy < -margin || busy >= leaf.size + margin);
     }
 
     @Override
@@ -246,35 +236,23 @@ final class RunBranch extends RunNode {
         while (start + all[i].size <= sought) {
             start += all[i++].size;
         }
-        var made = all[i].splice(rank - start, count, added, numbers);
-        var changed = with(i, made);
-        var movesOn =
-                height == 1
-                        && made != null
-                        && (made.height > 0 || made.shown == 0 && all[i].shown > 0);
-        if (!movesOn) {
-            return changed;
-        }
-        // Pops and trims continue in the next leaf, and a full leaf takes no inserts.
-        var isSpent =
-                made instanceof RunLeaf
-                        && !leavesRoom(made.size, RunLeaf.MOST_RUNS)
-                        && shown > all[i].shown;
-        return compressIdle(
-                changed, isSpent ? -1 : rank, all[i] instanceof Tombstones ? Tombstones.OPENED : 0);
+        return with(i, all[i].splice(rank - start, count, added, numbers));
     }
 
-    private static @Nullable RunNode compressIdle(@Nullable RunNode node, long busy, int margin) {
-        if (node instanceof RunBranch branch) {
-            var rank = 0L;
-            for (var child : branch.children) {
-                if (isIdle(child, busy - rank, margin)) {
-                    return branch.withChildren(Arrays.asList(branch.children), busy, margin);
-                }
-                rank += child.size;
-            }
+    @Override
+    RunNode packed() {
+        if (isPacked || deferred != null || !RunBounds.hasRemovals(bounds)) {
+            return this;
         }
-        return node;
+        var nodes = new ArrayList<RunNode>(children.length);
+        var isChanged = false;
+        for (var child : children) {
+            var packed = child.packed();
+            isChanged |= packed != child;
+            nodes.add(packed);
+        }
+        isPacked = !isChanged;
+        return isChanged ? Objects.requireNonNull(withChildren(nodes)) : this;
     }
 
     @Override

@@ -83,12 +83,7 @@ public final class RunCodec {
     }
 
     static ReplicaNumbers numbering(ReplicaId replica, ReplicaNumbers numbers) {
-        if (numbers.find(replica) > 0) {
-            return numbers;
-        }
-        var more = numbers.fork();
-        more.add(replica);
-        return more;
+        return numbers.find(replica) > 0 ? numbers : numbers.with(replica);
     }
 
     /// @param numbers have all replicas of the runs

@@ -15,10 +15,9 @@ import org.jspecify.annotations.Nullable;
 /// concerns.
 public final class RunLeaf extends RunNode {
 
-    static final ReplicaNumbers NO_REPLICAS = new ReplicaNumbers();
-
     public static final RunLeaf EMPTY =
-            new RunLeaf(Bytes.EMPTY, 0, 0, RunBounds.none(NO_REPLICAS), NO_REPLICAS);
+            new RunLeaf(
+                    Bytes.EMPTY, 0, 0, RunBounds.none(ReplicaNumbers.NONE), ReplicaNumbers.NONE);
 
     static final int MOST_RUNS = 32;
 
@@ -124,12 +123,9 @@ public final class RunLeaf extends RunNode {
         return runs;
     }
 
-    boolean isCompressible() {
-        return shown == 0 && bounds[RunBounds.MOVED] == 0;
-    }
-
-    RunNode compressed() {
-        return Tombstones.of(runs(), numbers);
+    @Override
+    RunNode packed() {
+        return shown == 0 && bounds[RunBounds.MOVED] == 0 ? Tombstones.of(runs(), numbers) : this;
     }
 
     NameFilter filter() {

@@ -103,6 +103,11 @@ public abstract sealed class RunNode extends Rope<RunNode> permits RunBranch, Ru
 
     abstract @Nullable RunNode stabilizeContent(VectorClock stable, RunBounds.Known known);
 
+    /// The same runs, with [Tombstones] in place of the leaves that have no visible element.
+    RunNode packed() {
+        return this;
+    }
+
     /// The later of two numberings of one sequence.
     static ReplicaNumbers later(ReplicaNumbers one, ReplicaNumbers other) {
         return one.size() >= other.size() ? one : other;

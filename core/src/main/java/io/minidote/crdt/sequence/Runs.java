@@ -29,7 +29,11 @@ import org.jspecify.annotations.Nullable;
 public final class Runs implements Weighed {
 
     public static final Runs NONE =
-            new Runs(RunLeaf.EMPTY, ElementRope.EMPTY, RunLeaf.NO_REPLICAS, 0);
+            new Runs(RunLeaf.EMPTY, ElementRope.EMPTY, ReplicaNumbers.NONE, 0);
+
+    /// After this many more removed runs, a sequence is [#packed] unasked: nothing asks for that in
+    /// a map, or while a log is replayed.
+    private static final int MOST_UNPACKED = 1 << 16;
 
     /// A present or former position of an element: a run and an index in it.
     ///
@@ -367,7 +371,19 @@ public final class Runs implements Weighed {
         for (var i = 0; i < added.size(); i++) {
             more = RunCodec.numbering(added.get(i), more);
         }
-        return new Runs(tree.splice(rank, count, added, more), shown, more, rank);
+        var spliced = new Runs(tree.splice(rank, count, added, more), shown, more, rank);
+        return spliced.removedSteps() > removedSteps() ? spliced.packed() : spliced;
+    }
+
+    /// Counts about the removed runs, in steps of [#MOST_UNPACKED].
+    private long removedSteps() {
+        return Math.max(0, tree.size - tree.shown) / MOST_UNPACKED;
+    }
+
+    /// Compresses the removed runs. Usually they become stable before that is worth its time.
+    public Runs packed() {
+        var packed = tree.height == 0 ? tree : tree.packed();
+        return packed == tree ? this : new Runs(packed, elements, numbers, changed);
     }
 
     /// Compresses some of the runs whose removal was deferred. Inserts call this, so a list that is
@@ -417,17 +433,12 @@ public final class Runs implements Weighed {
         private final ElementRope.Builder elements = new ElementRope.Builder();
         private final List<RunNode> leaves = new ArrayList<>();
         private final List<Run> open = new ArrayList<>();
-        private ReplicaNumbers numbers = RunLeaf.NO_REPLICAS;
+        private ReplicaNumbers numbers = ReplicaNumbers.NONE;
 
         public void add(Run run) {
             if (open.size() == RunLeaf.MOST_RUNS) {
                 var made = RunLeaf.of(open, numbers);
-                Rope.add(
-                        leaves,
-                        0,
-                        made instanceof RunLeaf leaf && leaf.isCompressible()
-                                ? leaf.compressed()
-                                : made);
+                Rope.add(leaves, 0, made == null ? null : made.packed());
                 open.clear();
             }
             elements.addAll(run.elements());

@@ -22,7 +22,7 @@ final class Tombstones extends RunNode {
 
     /// This many runs on each side of a changed one stay uncompressed: they are likely to change
     /// next. The changed run lies in the middle of a leaf.
-    static final int OPENED = RunLeaf.MOST_RUNS * 3 / 2;
+    private static final int OPENED = RunLeaf.MOST_RUNS * 3 / 2;
 
     /// Blocks that were compressed on their own: each is a number of runs and their code.
     private final Bytes blocks;

@@ -230,6 +230,9 @@ public final class Evictor {
     public void apply(Tagged<Transaction> tagged, ChangeListener changed) {
         var known = fragments.size();
         for (var message : tagged.payload().announced()) {
+            if (!message.channel().equals(EvictedKeys.CHANNEL)) {
+                continue;
+            }
             var onlyExpiring = EvictedKeys.onlyExpiring(message);
             for (var key : EvictedKeys.read(message)) {
                 if (!onlyExpiring || context.state.slot(key).deadline() != Long.MAX_VALUE) {

@@ -29,8 +29,8 @@ final class Transmitter implements AutoCloseable {
     /// Small messages about strong keys may be ahead of the limited rate by this time.
     private static final long CREDIT_NANOS = SECOND / 5;
 
-    /// A frame has at most this many times the bytes that it may take on the line. The next data may
-    /// not compress at all.
+    /// A frame has at most this many times the bytes that it may take on the line. The next data
+    /// may not compress at all.
     private static final int GREATEST_GAIN = 8;
 
     /// Shorter frames say little about the gain.
