@@ -11,7 +11,7 @@ final class YoungGeneration {
 
     static final long LEAST = 32 << 20;
 
-    private static final double PRICE = 12;
+    private static final double PRICE = 5;
 
     /// The resident memory of a node without heap and data.
     private static final long BESIDE_HEAP = 120 << 20;
