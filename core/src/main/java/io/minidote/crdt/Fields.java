@@ -30,7 +30,6 @@ import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /// The objects in a map, by their fields. Each behaves as an object of its type does at a key.
 ///
@@ -58,7 +57,7 @@ record Fields(
     }
 
     @SuppressWarnings("unchecked") // a field is stored with an object of its type
-    private <S extends Crdt<S, O, E>, O, E> S find(Field<S, O, E> field) {
+    <S extends Crdt<S, O, E>, O, E> S find(Field<S, O, E> field) {
         return (S) objects.get(field);
     }
 
@@ -92,7 +91,7 @@ record Fields(
         return new Fields(objects, shown - over, strings - over, dues.hiding(millis));
     }
 
-    private boolean isHidden(Field<?, ?, ?> field) {
+    boolean isHidden(Field<?, ?, ?> field) {
         return dues.hides()
                 && (field.type() == StringValue.TYPE || field.type() == Expiry.TYPE)
                 && dues.hides(due(field.key()));
@@ -150,27 +149,6 @@ record Fields(
                 };
     }
 
-    List<Field.Effect<?, ?, ?>> prepareResets(Collection<Field<?, ?, ?>> fields, ReplicaId self) {
-        var resets = new ArrayList<Field.Effect<?, ?, ?>>();
-        for (var field : fields) {
-            if (prepareReset(field, self)
-                    instanceof Prepared.Effect<Field.Effect<?, ?, ?>>(var reset)) {
-                resets.add(reset);
-            }
-        }
-        return resets;
-    }
-
-    /// The effect that undoes all updates of a field that this replica has seen; empty if there are
-    /// none.
-    <S extends Crdt<S, O, E>, O, E> Prepared<Field.Effect<?, ?, ?>> prepareReset(
-            Field<S, O, E> field, ReplicaId self) {
-        return field.type()
-                .reset()
-                .map(reset -> effect(field, get(field).prepare(reset, self)))
-                .orElseGet(Prepared::nothing);
-    }
-
     <S extends Crdt<S, O, E>, O, E> Prepared<Field.Effect<?, ?, ?>> confirm(
             Field.Effect<S, O, E> effect, ReplicaId self) {
         var field = effect.field();
@@ -219,61 +197,6 @@ record Fields(
             editor.apply(effect, stamp);
         }
         return editor.build();
-    }
-
-    /// The fields that [#clear] would not empty without a reset, in ascending order.
-    List<Field<?, ?, ?>> beyondAssignments() {
-        var fields = new ArrayList<Field<?, ?, ?>>();
-        objects.forEachNamed((field, _) -> fields.add(field));
-        fields.sort(null);
-        return fields;
-    }
-
-    /// Applies resets, and removes from all strings the assignments and edits that their stamp has
-    /// seen. Only the remaining objects are written.
-    Fields clear(List<Field.Effect<?, ?, ?>> resets, Stamp stamp) {
-        if (resets.stream().anyMatch(reset -> reset.field().type() == Deletions.TYPE)) {
-            return apply(resets, stamp).clear(List.of(), stamp);
-        }
-        if (objects.isSparse()) {
-            var rest = apply(resets, stamp);
-            return rest.change(rest.living(), (_, object) -> withoutSeen(object, stamp));
-        }
-        var left = new TreeMap<Field<?, ?, ?>, Crdt<?, ?, ?>>();
-        objects.forEachLeftBy(
-                stamp,
-                (field, object) -> {
-                    if (FieldForm.ANY.dots(object) == null
-                            || !FieldForm.ANY.isNothing(field, withoutSeen(object, stamp))) {
-                        left.put(field, object);
-                    }
-                });
-        for (var reset : resets) {
-            if (!isDeleted(reset.field(), stamp)) {
-                left.compute(reset.field(), (_, object) -> applied(reset, object, stamp));
-            }
-        }
-        var editor = new FieldEditor(NONE);
-        left.forEach((field, object) -> {
-            var rest = withoutSeen(object, stamp);
-            if (!FieldForm.ANY.isNothing(field, rest)) {
-                editor.put(field, field.type().empty(), rest);
-            }
-        });
-        return editor.build();
-    }
-
-    /// @param object that of the effect's field; null if it has not been read
-    @SuppressWarnings("unchecked") // a field is stored with an object of its type
-    private <S extends Crdt<S, O, E>, O, E> S applied(
-            Field.Effect<S, O, E> effect, @Nullable Crdt<?, ?, ?> object, Stamp stamp) {
-        return (object == null ? find(effect.field()) : (S) object).apply(effect.effect(), stamp);
-    }
-
-    private static Crdt<?, ?, ?> withoutSeen(Crdt<?, ?, ?> object, Stamp stamp) {
-        return object instanceof StringValue string
-                ? string.apply(new StringValue.Effect.Reset(List.of()), stamp)
-                : object;
     }
 
     // --- deletions that win
@@ -416,10 +339,6 @@ record Fields(
         var inField = new ArrayList<>(beaten);
         inField.replaceAll(each -> each.in(field.key()));
         return inField;
-    }
-
-    Fields stabilize(VectorClock stable) {
-        return change(awaiting(stable), (_, object) -> object.stabilize(stable));
     }
 
     /// See [Crdt#withoutUndone].

@@ -103,7 +103,7 @@ public record GrowOnlyMap(Fields fields)
 
     @Override
     public GrowOnlyMap stabilize(VectorClock stable) {
-        return new GrowOnlyMap(fields.stabilize(stable));
+        return new GrowOnlyMap(new FieldResets(fields).stabilize(stable));
     }
 
     @Override

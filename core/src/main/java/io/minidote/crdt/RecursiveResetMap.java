@@ -299,7 +299,7 @@ public record RecursiveResetMap(Fields fields)
         if (!(removal instanceof Operation.Reset) || level < 2 || size() <= MOST_NAMED) {
             return prepare(operation, self);
         }
-        var resets = fields.prepareResets(fields.beyondAssignments(), self);
+        var resets = new FieldResets(fields).prepareClear(self);
         return Prepared.as(
                 new Effect.Clear(
                         operation instanceof Operation.Leave(_, var time)
@@ -357,7 +357,7 @@ public record RecursiveResetMap(Fields fields)
     }
 
     private Prepared<Effect> reset(Collection<Field<?, ?, ?>> gone, ReplicaId self) {
-        var resets = fields.prepareResets(gone, self);
+        var resets = new FieldResets(fields).prepareResets(gone, self);
         return resets.isEmpty() ? Prepared.nothing() : Prepared.as(new Effect.Remove(resets));
     }
 
@@ -420,7 +420,7 @@ public record RecursiveResetMap(Fields fields)
                     case Effect.Update(var update) -> fields.apply(List.of(update), stamp);
                     case Effect.Assign(var all) -> fields.apply(all, stamp);
                     case Effect.Remove(var resets) -> fields.apply(resets, stamp);
-                    case Effect.Clear(var resets) -> fields.clear(resets, stamp);
+                    case Effect.Clear(var resets) -> new FieldResets(fields).clear(resets, stamp);
                 });
     }
 
@@ -493,7 +493,7 @@ public record RecursiveResetMap(Fields fields)
 
     @Override
     public RecursiveResetMap stabilize(VectorClock stable) {
-        return new RecursiveResetMap(fields.stabilize(stable));
+        return new RecursiveResetMap(new FieldResets(fields).stabilize(stable));
     }
 
     @Override

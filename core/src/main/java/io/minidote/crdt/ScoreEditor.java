@@ -2,6 +2,7 @@ package io.minidote.crdt;
 
 import io.minidote.base.Bytes;
 import io.minidote.base.TreeEditor;
+import io.minidote.clock.VectorClock;
 import io.minidote.crdt.ScoredSet.Effect;
 import io.minidote.crdt.ScoredSet.Given;
 import io.minidote.crdt.ScoredSet.Operation;
@@ -23,6 +24,31 @@ final class ScoreEditor {
         this.base = base;
         members = base.members().edit();
         ranks = base.ranks().edit();
+    }
+
+    /// See [Crdt#stabilize].
+    static ScoredSet stabilize(ScoredSet set, VectorClock stable) {
+        if (set.members().isMostlyDue(stable)) {
+            var rest = new ScoreEditor(ScoredSet.EMPTY);
+            set.members()
+                    .forEach((member, score) ->
+                            rest.put(
+                                    member,
+                                    MemberScore.NONE,
+                                    MemberScore.of(stabilize(score.adjusted(), stable))));
+            return rest.build();
+        }
+        var left = new ScoreEditor(set);
+        for (var member : set.members().awaiting(stable)) {
+            left.change(member, one -> stabilize(one, stable));
+        }
+        return left.build();
+    }
+
+    private static Adjusted<Given> stabilize(Adjusted<Given> adjusted, VectorClock stable) {
+        var beaten = ConcurrentScores.beaten(adjusted);
+        var left = adjusted.assigned().without(dot -> stable.contains(dot) && beaten.contains(dot));
+        return adjusted.stabilize(left, stable);
     }
 
     void change(Bytes member, UnaryOperator<Adjusted<Given>> rule) {

@@ -506,12 +506,6 @@ public final class ScoredSet implements Crdt<ScoredSet, ScoredSet.Operation, Sco
                 number == (long) number ? Long.toString((long) number) : Double.toString(number));
     }
 
-    private static Adjusted<Given> stabilize(Adjusted<Given> adjusted, VectorClock stable) {
-        var beaten = ConcurrentScores.beaten(adjusted);
-        var left = adjusted.assigned().without(dot -> stable.contains(dot) && beaten.contains(dot));
-        return adjusted.stabilize(left, stable);
-    }
-
     @Override
     public Prepared<Operation> again(Effect effect, Predicate<Dot> saw, HybridTime time) {
         return switch (effect) {
@@ -573,11 +567,7 @@ public final class ScoredSet implements Crdt<ScoredSet, ScoredSet.Operation, Sco
 
     @Override
     public ScoredSet stabilize(VectorClock stable) {
-        var left = new ScoreEditor(this);
-        for (var member : members.awaiting(stable)) {
-            left.change(member, one -> stabilize(one, stable));
-        }
-        return left.build();
+        return ScoreEditor.stabilize(this, stable);
     }
 
     @Override

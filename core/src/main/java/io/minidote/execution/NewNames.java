@@ -106,8 +106,11 @@ public final class NewNames {
             RecursiveResetMap.Effect effect,
             RecursiveResetMap before,
             RecursiveResetMap after) {
-        if (effect instanceof RecursiveResetMap.Effect.Clear && !has(name(Location.of(key)))) {
-            vanishes(allFields(Location.of(key)));
+        if (effect instanceof RecursiveResetMap.Effect.Clear) {
+            if (!has(name(Location.of(key)))) {
+                vanishes(allFields(Location.of(key)));
+            }
+            return;
         }
         var replaces =
                 before.hasAsMany(after)

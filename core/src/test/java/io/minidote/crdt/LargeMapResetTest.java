@@ -119,6 +119,29 @@ class LargeMapResetTest {
         }
     }
 
+    @Test
+    void theTracesOfAStableResetLeaveTogether() {
+        var random = new Random(2);
+        for (var round = 0; round < 30; round++) {
+            for (var i = 0; i < 300; i++) {
+                update(A, string(i, new StringValue.Operation.Increment(1)));
+            }
+            disturb(random);
+            var stamp = next(A);
+            var reset = encode(new Operation.Reset(), 2);
+            disturb(random);
+            map = apply(reset, stamp);
+            clock = clock.with(stamp.dot());
+            var stable = clock;
+            disturb(random);
+            var fields = map.fields();
+            assertThat(fields.objects().isMostlyDue(stable)).isTrue();
+            map = map.stabilize(stable);
+            assertThat(map.fields())
+                    .isEqualTo(fields.change(fields.fields(), (_, each) -> each.stabilize(stable)));
+        }
+    }
+
     /// The last rounds have more concurrent updates than the index remembers.
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 50, 64, 100, 128, 400})

@@ -456,4 +456,26 @@ class ScoredSetTest extends CrdtContract<ScoredSet, Operation, Effect> {
         assertThat(Sums.toDouble(Sums.of(Double.MIN_VALUE))).isEqualTo(Double.MIN_VALUE);
         assertThat(Sums.toDouble(Sums.plus(Sums.of(1e308), Sums.of(1e308)))).isInfinite();
     }
+
+    @Test
+    void theTracesOfAStableResetLeaveTogether() {
+        var a = new ReplicaId("a", 1);
+        var late = new Dot(new ReplicaId("b", 1), 1);
+        var set = ScoredSet.EMPTY;
+        var clock = VectorClock.EMPTY;
+        for (var i = 1; i <= 301; i++) {
+            var operation =
+                    i <= 300 ? new Operation.Increase(Bytes.of(i), 1) : new Operation.Reset();
+            var effect = ((Prepared.Effect<ScoredSet.Effect>) set.prepare(operation, a)).effect();
+            var dot = new Dot(a, i);
+            set = set.apply(effect, new Stamp(dot, dot, clock, HybridTime.ZERO));
+            clock = clock.with(dot);
+        }
+        var concurrent = new ScoredSet.Effect.Increase(Bytes.of(7), 2, true);
+        var stamp = new Stamp(late, late, VectorClock.EMPTY, HybridTime.ZERO);
+        set = set.apply(concurrent, stamp);
+        assertThat(set.members().isMostlyDue(clock)).isTrue();
+        assertThat(set.stabilize(clock)).isEqualTo(ScoredSet.EMPTY.apply(concurrent, stamp));
+        assertThat(set.stabilize(clock).rank(Bytes.of(7))).hasValue(0);
+    }
 }

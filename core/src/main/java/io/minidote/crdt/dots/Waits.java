@@ -94,16 +94,25 @@ public record Waits<K extends Comparable<K> & Weighed>(PersistentSortedSet<Waits
     /// The elements with metadata that can be dropped now.
     public Set<K> due(VectorClock stable) {
         var due = new LinkedHashSet<K>();
-        forEachReplica((replica, from) -> {
-            var upTo = stable.get(replica);
-            var to =
-                    waits.count(wait -> {
-                        var order = wait.dot.replica().compareTo(replica);
-                        return order < 0 || order == 0 && wait.dot.counter() <= upTo;
-                    });
-            waits.slice(from, Math.max(from, to)).forEach(wait -> due.add(wait.key));
-        });
+        forEachReplica((replica, from) ->
+                waits.slice(from, dueUpTo(replica, stable)).forEach(wait -> due.add(wait.key)));
         return due;
+    }
+
+    /// The number of these elements; one with dots of several replicas counts for each.
+    public int countDue(VectorClock stable) {
+        var count = new int[1];
+        forEachReplica((replica, from) -> count[0] += dueUpTo(replica, stable) - from);
+        return count[0];
+    }
+
+    /// The index behind the stable dots of a replica.
+    private int dueUpTo(ReplicaId replica, VectorClock stable) {
+        var upTo = stable.get(replica);
+        return waits.count(wait -> {
+            var order = wait.dot.replica().compareTo(replica);
+            return order < 0 || order == 0 && wait.dot.counter() <= upTo;
+        });
     }
 
     /// The first dot of each replica that any element awaits.

@@ -238,6 +238,12 @@ public final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed
         return awaited.isEmpty() ? Collections.emptySet() : waits.due(stable);
     }
 
+    /// Whether most entries are traces, and most have such metadata, as after a reset. Then the
+    /// others are copied instead of changing these.
+    public boolean isMostlyDue(VectorClock stable) {
+        return isSparse() && waits.countDue(stable) > size() / 2;
+    }
+
     private EntryBound bound() {
         if (bound != null) {
             return bound;
