@@ -61,7 +61,7 @@ public final class NodeProcess {
                     "-XX:TrimNativeHeapInterval=",
                     "-XX:MaxInlineLevel=",
                     "-XX:InlineSmallCode=",
-                    "-XX:FreqInlineSize=",
+                    "-XX:FreqInlineSize=", "-XX:Loop", "-XX:CICompilerCount=", "-XX:Tier3DelayOn=", "-XX:Tier3LoadFeedback=", "-XX:Tier4LoadFeedback=",
                     "-Dio.netty.",
                     "-Xlog:",
                     "--enable-native-access");
@@ -148,7 +148,7 @@ public final class NodeProcess {
         var command = new ArrayList<String>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         for (var option : ManagementFactory.getRuntimeMXBean().getInputArguments()) {
-            if (HANDED_ON.stream().anyMatch(option::startsWith)) {
+            if (isHandedOn(option)) {
                 command.add(option);
             }
         }
@@ -160,6 +160,10 @@ public final class NodeProcess {
                 surroundings.classPath().orElseGet(() -> System.getProperty("java.class.path")));
         command.add(MAIN);
         return command;
+    }
+
+    static boolean isHandedOn(String option) {
+        return HANDED_ON.stream().anyMatch(option::startsWith);
     }
 
     public NodePlace place() {
