@@ -26,8 +26,8 @@ final class YoungGeneration {
 
     private int oldest;
 
-    /// A ring of the latest pauses in milliseconds. Their median counts: on a busy machine single
-    /// ones take far longer than their work.
+    /// A ring of the latest pauses in milliseconds. A short one counts: on a busy machine, as while
+    /// the compilers work, most take far longer than their work.
     private final double[] pauses = new double[9];
 
     private int oldestPause;
@@ -56,7 +56,7 @@ final class YoungGeneration {
     ///
     /// @param data the bytes of the old objects, and those outside the heap
     long size(long data) {
-        var pauseMillis = Arrays.stream(pauses).sorted().toArray()[pauses.length / 2];
+        var pauseMillis = Arrays.stream(pauses).sorted().toArray()[pauses.length / 4];
         var perMilli = Arrays.stream(rates).max().orElseThrow();
         var best = (long) Math.sqrt(PRICE * (BESIDE_HEAP + data) * pauseMillis * perMilli);
         return Math.min(most, Math.max(LEAST, best));
