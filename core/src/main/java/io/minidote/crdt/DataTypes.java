@@ -40,10 +40,6 @@ public final class DataTypes {
     /// The types by their numbers, because each update looks them up several times.
     private static final List<Optional<DataType<?, ?, ?>>> BY_NUMBER = byNumber();
 
-    /// The type with the number 1, and so on.
-    private static final DataType<?, ?, ?>[] TYPES =
-            ALL.stream().map(Entry::type).toArray(DataType<?, ?, ?>[]::new);
-
     /// Antidote has a counter without a reset and one with it. Here one type has both names.
     private static final String COUNTER_FAT = "counter_fat";
 
@@ -55,6 +51,7 @@ public final class DataTypes {
         for (var entry : ALL) {
             Invariant.check(entry.number() == types.size(), "%s is out of order", entry);
             types.add(Optional.of(entry.type()));
+            ((DeclaredType<?, ?, ?>) entry.type()).number = entry.number();
         }
         return List.copyOf(types);
     }
@@ -76,10 +73,8 @@ public final class DataTypes {
     }
 
     public static int number(DataType<?, ?, ?> type) {
-        for (var i = 0; i < TYPES.length; i++) {
-            if (TYPES[i] == type) {
-                return i + 1;
-            }
+        if (type instanceof DeclaredType<?, ?, ?> declared && declared.number > 0) {
+            return declared.number;
         }
         throw new IllegalArgumentException(type.name() + " is not in the catalogue");
     }

@@ -15,6 +15,9 @@ abstract class DeclaredType<S extends Crdt<S, O, E>, O, E> implements DataType<S
     private final String meaning;
     private @Nullable Optional<O> reset;
 
+    /// Set by [DataTypes], and read only there: each update asks for it several times.
+    int number;
+
     /// @param level the format level of the release that added the type
     DeclaredType(
             String name,
