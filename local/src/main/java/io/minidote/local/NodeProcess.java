@@ -61,7 +61,12 @@ public final class NodeProcess {
                     "-XX:TrimNativeHeapInterval=",
                     "-XX:MaxInlineLevel=",
                     "-XX:InlineSmallCode=",
-                    "-XX:FreqInlineSize=", "-XX:Loop", "-XX:CICompilerCount=", "-XX:Tier3DelayOn=", "-XX:Tier3LoadFeedback=", "-XX:Tier4LoadFeedback=",
+                    "-XX:FreqInlineSize=",
+                    "-XX:Loop",
+                    "-XX:CICompilerCount=",
+                    "-XX:Tier0",
+                    "-XX:Tier3",
+                    "-XX:Tier4",
                     "-Dio.netty.",
                     "-Xlog:",
                     "--enable-native-access");

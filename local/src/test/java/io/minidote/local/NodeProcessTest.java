@@ -26,6 +26,7 @@ class NodeProcessTest {
                         "-XX:MaxRAMPercentage=",
                         "-XX:OnOutOfMemoryError=",
                         "-XX:ActiveProcessorCount=",
+                        "-XX:TieredStopAtLevel=",
                         "-XX:AOTCacheOutput=");
     }
 }
