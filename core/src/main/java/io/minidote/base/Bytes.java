@@ -255,10 +255,15 @@ public final class Bytes implements Comparable<Bytes>, Weighed {
 
     @Override
     public boolean equals(Object other) {
-        return this == other
-                || other instanceof Bytes that
-                        && (hash == that.hash || hash == 0 || that.hash == 0)
-                        && Arrays.equals(bytes, that.bytes);
+        if (this == other) {
+            return true;
+        }
+        if (!(other instanceof Bytes that)) {
+            return false;
+        }
+        var mine = hash; // each read once: other threads may be setting them
+        var theirs = that.hash;
+        return (mine == theirs || mine == 0 || theirs == 0) && Arrays.equals(bytes, that.bytes);
     }
 
     @Override
