@@ -3,12 +3,14 @@ package io.minidote.cli.server;
 import com.sun.management.HotSpotDiagnosticMXBean;
 import com.sun.management.ThreadMXBean;
 import java.lang.management.BufferPoolMXBean;
+import java.lang.management.CompilationMXBean;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Keeps as much room in the heap as the node has allocated in the last ten seconds, up to the
 /// [YoungGeneration] and a share of the old objects.
@@ -51,6 +53,9 @@ final class HeapRoom {
         /// Their time.
         long pausedMillis();
 
+        /// The time of the compilers so far.
+        long compiledMillis();
+
         /// Sets the bounds of the free share, in percent, for the markings that others begin.
         void keepFree(int least, int most);
 
@@ -73,6 +78,7 @@ final class HeapRoom {
     private long lookedAt;
     private long collections;
     private long pausedMillis;
+    private long compiledMillis;
 
     private boolean isBusy;
 
@@ -139,10 +145,14 @@ final class HeapRoom {
     /// @param total the bytes that the node has allocated since its start
     /// @param millis the time since then
     void look(long total, long millis) throws InterruptedException {
+        // Busy compilers make pauses long for some seconds, and a larger heap would stay.
+        var compiled = heap.compiledMillis();
+        var isCompiling = compiled - compiledMillis > (millis - lookedAt) / 4;
+        compiledMillis = compiled;
         generation.look(
                 total - allocated,
                 millis - lookedAt,
-                heap.collections() - collections,
+                isCompiling ? 0 : heap.collections() - collections,
                 heap.pausedMillis() - pausedMillis);
         allocated = total;
         lookedAt = millis;
@@ -196,7 +206,8 @@ final class HeapRoom {
         largest = 0;
         isCompact = true;
         var hasShrunk = heap.size() < begin - 2 * LEAST_ROOM;
-        looksUntilShrinking = !hasShrunk ? 6 * LOOKS : isBusy ? LOOKS : SETTLING;
+        var isStuck = !hasShrunk && (!isBusy || isTooLarge(heap.size(), firstRoom));
+        looksUntilShrinking = isStuck ? 6 * LOOKS : isBusy ? LOOKS : SETTLING;
     }
 
     /// @return the room that the next marking leaves above the live objects
@@ -228,6 +239,8 @@ final class HeapRoom {
 
         private final HotSpotDiagnosticMXBean options =
                 ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
+        private final @Nullable CompilationMXBean compilers =
+                ManagementFactory.getCompilationMXBean();
         private final MemoryPoolMXBean old = pool("G1 Old Gen");
         private final MemoryPoolMXBean survivors = pool("G1 Survivor Space");
         private final List<BufferPoolMXBean> buffers =
@@ -292,6 +305,11 @@ final class HeapRoom {
         @Override
         public long pausedMillis() {
             return collector.getCollectionTime();
+        }
+
+        @Override
+        public long compiledMillis() {
+            return compilers == null ? 0 : compilers.getTotalCompilationTime();
         }
 
         @Override

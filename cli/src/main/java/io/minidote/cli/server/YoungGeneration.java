@@ -26,8 +26,8 @@ final class YoungGeneration {
 
     private int oldest;
 
-    /// A ring of the latest pauses in milliseconds. A short one counts: on a busy machine, as while
-    /// the compilers work, most take far longer than their work.
+    /// A ring of the latest pauses in milliseconds. A short one counts: on a busy machine many take
+    /// far longer than their work.
     private final double[] pauses = new double[9];
 
     private int oldestPause;

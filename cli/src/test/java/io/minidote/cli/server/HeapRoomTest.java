@@ -22,6 +22,12 @@ class HeapRoomTest {
         int markings;
         long collections;
         long pausedMillis;
+        long compiledMillis;
+
+        @Override
+        public long compiledMillis() {
+            return compiledMillis;
+        }
 
         @Override
         public long size() {
@@ -108,6 +114,15 @@ class HeapRoomTest {
 
         assertThat(heap.size).isEqualTo(64 * MIB);
         assertThat(heap.markings).isZero();
+    }
+
+    @Test
+    void longPausesBesideBusyCompilersDoNotMakeTheHeapGrow() throws InterruptedException {
+        for (var i = 0; i < 100; i++) {
+            heap.compiledMillis += millisOfALook;
+            look(1, BUSY);
+        }
+        assertThat(heap.size).isEqualTo(64 * MIB);
     }
 
     @Test
