@@ -242,7 +242,7 @@ class BadInputTest {
                 // With the value in its reply, the writer would hold as much as a feed.
                 var got =
                         web.post(0, "/v1/objects/0/string/fed", large, "Prefer", "return=minimal");
-                assertThat(got.status()).isBetween(200, 204);
+                assertThat(got.status()).isEqualTo(200);
             }
             await().atMost(Duration.ofSeconds(30)).until(() -> feeds.get() == 0);
         } finally {

@@ -25,14 +25,11 @@ public final class WaitsEditor<K extends Comparable<K> & Weighed> {
 
     /// See [Waits#with].
     public void change(K key, DotSet before, DotSet after) {
-        add(key, before, false);
-        add(key, after, true);
-    }
-
-    private void add(K key, DotSet dots, boolean adds) {
-        var firsts = dots.firsts().list();
-        for (var i = 0; i < firsts.size(); i++) {
-            changes.add(new Change<>(new Wait<>(firsts.get(i), key), adds));
+        for (var entry : Waits.of(key, before)) {
+            changes.add(new Change<>(entry, false));
+        }
+        for (var entry : Waits.of(key, after)) {
+            changes.add(new Change<>(entry, true));
         }
     }
 
