@@ -361,6 +361,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         var thread = Thread.currentThread();
         channel.closeFuture().addListener(_ -> thread.interrupt());
         channel.eventLoop().execute(this::beginFeed);
+        untaken.markResumable();
         untaken.waits(HEAD);
         var _ = write(response, HEAD);
         door.statistics().feeds.incrementAndGet();

@@ -239,10 +239,7 @@ class BadInputTest {
             await().atMost(Duration.ofMinutes(1)).until(() -> feeds.get() == 300);
             var large = "{\"assign\": \"" + "x".repeat(900_000) + "\"}";
             for (var i = 0; i < 8; i++) {
-                // With the value in its reply, the writer would hold as much as a feed.
-                var got =
-                        web.post(0, "/v1/objects/0/string/fed", large, "Prefer", "return=minimal");
-                assertThat(got.status()).isEqualTo(200);
+                assertThat(web.post(0, "/v1/objects/0/string/fed", large).status()).isEqualTo(200);
             }
             await().atMost(Duration.ofSeconds(30)).until(() -> feeds.get() == 0);
         } finally {

@@ -47,10 +47,15 @@ class UnreadOutputTest {
 
     @AfterEach
     void close() throws IOException {
+        closeSockets();
+        web.close();
+    }
+
+    private void closeSockets() throws IOException {
         for (var socket : sockets) {
             socket.close();
         }
-        web.close();
+        sockets.clear();
     }
 
     /// A client that reads nothing, with little room for what it does not read.
@@ -141,6 +146,22 @@ class UnreadOutputTest {
         awaitClosed(VALUE + (64 << 10));
         await().atMost(Duration.ofSeconds(30)).until(() -> keys.size() == 8);
         reader.interrupt();
+    }
+
+    /// The events of an update are queued while its reply waits for the event loop.
+    @Test
+    void writerGetsItsReplyAlthoughItsUpdateFillsTheLimit() throws IOException {
+        var feeds = web.door(0).statistics().feeds;
+        for (var round = 0; round < 30; round++) {
+            for (var i = 0; i < 30; i++) {
+                lazy("/v1/changes/0?prefix=fed&values=true");
+            }
+            await().pollInterval(Duration.ofMillis(5)).until(() -> feeds.get() == 30);
+            assign("fed");
+            closeSockets();
+            await().pollInterval(Duration.ofMillis(5)).until(() -> feeds.get() == 0);
+        }
+        assertThat(closed()).isPositive();
     }
 
     @Test

@@ -198,8 +198,8 @@ interface LimitSettings {
                     "limit.http-output",
                     SettingType.bytes(MIB, MOST),
                     256 * MIB,
-                    "maximum size of replies and feeds queued for all HTTP clients; beyond it the"
-                            + " clients that have taken nothing for longest are disconnected");
+                    "maximum size of replies and feeds queued for all HTTP clients; beyond it"
+                            + " the clients that have taken nothing for longest are disconnected, feeds 5 s before others");
 
     Setting<Integer> LIMIT_ARGUMENTS =
             new Setting<>(

@@ -3,6 +3,7 @@ package io.minidote.doors.heap;
 import java.util.Comparator;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntConsumer;
 import java.util.function.LongConsumer;
@@ -15,6 +16,10 @@ public final class OutputBudget {
 
     /// Maximum time of [#awaitRoom].
     private static final int PATIENCE_MILLIS = 1_000;
+
+    /// Longer than a busy server needs to offer a reply to the socket. Until then, a client that
+    /// reads cannot be told from one that does not.
+    private static final long RESUMABLE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /// The bytes of a closed share, which stay negative after any addition.
     private static final long CLOSED = Long.MIN_VALUE / 2;
@@ -80,9 +85,7 @@ public final class OutputBudget {
         var now = nanos.getAsLong();
         var all =
                 shares.stream()
-                        .map(share ->
-                                new Untaken(
-                                        share, share.untaken.get(), (now - share.movedAt) / pause))
+                        .map(share -> new Untaken(share, share.untaken.get(), share.pauses(now)))
                         .filter(each -> each.bytes() > 0)
                         .toList();
         var rest = all.stream().mapToLong(Untaken::bytes).sum();
@@ -116,12 +119,25 @@ public final class OutputBudget {
         /// to wait.
         private volatile long movedAt = nanos.getAsLong();
 
+        /// Nanoseconds that are added to the time for which the client has taken nothing.
+        private volatile long penalty;
+
         private Share(LongConsumer drop) {
             this.drop = drop;
         }
 
         public long bytes() {
             return Math.max(0, untaken.get());
+        }
+
+        private long pauses(long now) {
+            return (now - movedAt + penalty) / pause;
+        }
+
+        /// Marks a client that loses nothing if it is dropped. It is dropped before the others,
+        /// unless they have taken nothing for 5 seconds longer.
+        public void markResumable() {
+            penalty = RESUMABLE_NANOS;
         }
 
         public void enter() {

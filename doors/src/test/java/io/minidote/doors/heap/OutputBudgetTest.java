@@ -61,6 +61,20 @@ class OutputBudgetTest {
     }
 
     @Test
+    void aFeedIsDroppedBeforeAnOlderReplyUnlessThatHasWaitedLong() {
+        var reply = client("reply");
+        reply.waits(60);
+        for (var name : List.of("early feed", "late feed")) {
+            pass(3);
+            var feed = client(name);
+            feed.markResumable();
+            feed.waits(60);
+            feed.close();
+        }
+        assertThat(dropped).containsExactly("early feed", "reply");
+    }
+
+    @Test
     void aClosedShareCountsNothing() {
         var closed = client("closed");
         client("open").waits(10);
