@@ -7,7 +7,6 @@ import io.minidote.clock.Dot;
 import io.minidote.clock.DotSet;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.dots.Stamp;
-import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -20,49 +19,32 @@ import org.jspecify.annotations.Nullable;
 /// would replace are stable, too.
 public final class Claims implements Weighed {
 
-    public static final Claims NONE = new Claims(ClaimIndex.NONE, null);
+    public static final Claims NONE = new Claims(ClaimIndex.NONE, AddLog.EMPTY);
 
     /// A heavier log is moved to the index, whose size is bounded.
-    private static final long HEAVIEST_LOG = 4 << 20;
-
-    /// The entry, and its stamp with a dot and a time.
-    private static final long ADD_WEIGHT = 112;
-
-    /// An add, and the earlier ones of the log.
-    private static final class Add {
-        private final int[] claims;
-        private final Stamp stamp;
-        private final @Nullable Add before;
-        private final long weight;
-
-        Add(int[] claims, Stamp stamp, @Nullable Add before) {
-            this.claims = claims;
-            this.stamp = stamp;
-            this.before = before;
-            weight =
-                    ADD_WEIGHT
-                            + Weighed.array(4L * claims.length)
-                            + (before == null ? 0 : before.weight);
-        }
-    }
+    private static final long HEAVIEST_LOG = 2 << 20;
 
     private final ClaimIndex base;
-    private final @Nullable Add log;
+    private final AddLog log;
 
     /// The base with the log, once it was needed. Threads that race compute the same.
     private @Nullable ClaimIndex index;
 
-    private Claims(ClaimIndex base, @Nullable Add log) {
+    private Claims(ClaimIndex base, AddLog log) {
         this.base = base;
         this.log = log;
-        index = log == null ? base : null;
+        index = log == AddLog.EMPTY ? base : null;
     }
 
-    private static Claims of(ClaimIndex base, @Nullable Add log) {
-        return base == ClaimIndex.NONE && log == null ? NONE : new Claims(base, log);
+    private static Claims of(ClaimIndex base, AddLog log) {
+        return base == ClaimIndex.NONE && log == AddLog.EMPTY ? NONE : new Claims(base, log);
     }
 
-    /// @param claims in ascending order; the array must not change afterwards
+    private static Claims of(ClaimIndex base) {
+        return of(base, AddLog.EMPTY);
+    }
+
+    /// @param claims in ascending order
     public Claims with(int[] claims, Stamp stamp) {
         if (claims.length == 0) {
             return this;
@@ -70,26 +52,17 @@ public final class Claims implements Weighed {
         var known = index;
         var more =
                 known == null
-                        ? new Claims(base, new Add(claims, stamp, log))
-                        : new Claims(known, new Add(claims, stamp, null));
-        return more.log != null && more.log.weight > HEAVIEST_LOG ? more.packed() : more;
-    }
-
-    private ArrayDeque<Add> adds() {
-        var adds = new ArrayDeque<Add>();
-        for (var add = log; add != null; add = add.before) {
-            adds.addFirst(add);
-        }
-        return adds;
+                        ? new Claims(base, log.with(claims, stamp))
+                        : new Claims(known, AddLog.EMPTY.with(claims, stamp));
+        return more.log.weight() > HEAVIEST_LOG ? more.packed() : more;
     }
 
     private ClaimIndex index() {
         var known = index;
         if (known == null) {
-            known = base;
-            for (var add : adds()) {
-                known = known.with(add.claims, add.stamp);
-            }
+            var made = new ClaimIndex[] {base};
+            log.forEach((claims, stamp) -> made[0] = made[0].with(claims, stamp));
+            known = made[0];
             index = known;
         }
         return known;
@@ -97,16 +70,16 @@ public final class Claims implements Weighed {
 
     /// The same claims without a log.
     public Claims packed() {
-        return log == null ? this : of(index(), null);
+        return log == AddLog.EMPTY ? this : of(index());
     }
 
-    /// Silences the dots that `saw` names.
+    /// Silences the dots that `saw` names. With each dot, it must name all that its add has seen.
     public Claims without(Predicate<Dot> saw) {
-        return of(base.without(saw), logWithout(saw));
+        return of(base.without(saw), log.without(saw));
     }
 
     public Claims merge(VectorClock mine, Claims other, VectorClock theirs) {
-        return equals(other) ? this : of(index().merge(mine, other.index(), theirs), null);
+        return equals(other) ? this : of(index().merge(mine, other.index(), theirs));
     }
 
     /// Drops the stable dots.
@@ -114,24 +87,11 @@ public final class Claims implements Weighed {
         var known = index;
         if (known != null) {
             var rest = known.stabilize(stable);
-            return rest == known ? this : of(rest, null);
+            return rest == known ? this : of(rest);
         }
         var rest = base.stabilize(stable);
-        var left = logWithout(stable::contains);
+        var left = log.without(stable::contains);
         return rest == base && left == log ? this : of(rest, left);
-    }
-
-    /// @param gone accepts with each dot all that its add has seen
-    private @Nullable Add logWithout(Predicate<Dot> gone) {
-        var adds = adds();
-        if (!adds.removeIf(add -> gone.test(add.stamp.dot()))) {
-            return log;
-        }
-        Add left = null;
-        for (var add : adds) {
-            left = new Add(add.claims, add.stamp, left);
-        }
-        return left;
     }
 
     /// The first dot of each replica.
@@ -146,15 +106,14 @@ public final class Claims implements Weighed {
 
     /// The claims, perhaps with some that a higher one has replaced.
     public IntStream numbers() {
-        return IntStream.concat(
-                base.numbers(), adds().stream().flatMapToInt(add -> Arrays.stream(add.claims)));
+        var logged = IntStream.builder();
+        log.forEach((claims, _) -> Arrays.stream(claims).forEach(logged));
+        return IntStream.concat(base.numbers(), logged.build());
     }
 
     @Override
     public long weight() {
-        return this == NONE
-                ? 0
-                : Weighed.object(12) + base.weight() + (log == null ? 0 : log.weight);
+        return this == NONE ? 0 : Weighed.object(12) + base.weight() + log.weight();
     }
 
     public void write(CausalWriter out) {
@@ -162,7 +121,7 @@ public final class Claims implements Weighed {
     }
 
     public static Claims read(CausalReader in) {
-        return of(ClaimIndex.read(in), null);
+        return of(ClaimIndex.read(in));
     }
 
     @Override

@@ -1,0 +1,151 @@
+package io.minidote.crdt.registers;
+
+import io.minidote.base.Weighed;
+import io.minidote.clock.Dot;
+import io.minidote.clock.HybridTime;
+import io.minidote.clock.ReplicaId;
+import io.minidote.clock.VectorClock;
+import io.minidote.crdt.dots.Stamp;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// Adds with their claims and stamps, in the order of their arrival. An immutable value.
+///
+/// Adds are kept as numbers in pages. As objects, they would live just long enough to be copied by
+/// several collections.
+final class AddLog implements Weighed {
+
+    static final AddLog EMPTY = new AddLog(List.of(), new long[0], null);
+
+    /// An add copies the latest page, unless that has this many numbers.
+    private static final int FULL = 64;
+
+    // The numbers of an add. A counter for each replica of the page follows, and then the claims.
+    private static final int LENGTH = 0;
+    private static final int ORIGIN = 1;
+    private static final int COUNTER = 2;
+    private static final int FIRST = 3;
+    private static final int SEEN = 4;
+
+    /// The replicas of all stamps in the page.
+    private final List<ReplicaId> replicas;
+
+    private final long[] page;
+    private final @Nullable AddLog before;
+    private final long weight;
+
+    private AddLog(List<ReplicaId> replicas, long[] page, @Nullable AddLog before) {
+        this.replicas = replicas;
+        this.page = page;
+        this.before = before;
+        weight =
+                before == null
+                        ? 0
+                        : before.weight + Weighed.object(20) + Weighed.array(8L * page.length);
+    }
+
+    AddLog with(int[] claims, Stamp stamp) {
+        var fits = fits(stamp);
+        var named = fits ? replicas : stamp.seen().with(stamp.dot()).replicas();
+        var at = fits && page.length < FULL ? page.length : 0;
+        var length = SEEN + named.size() + claims.length;
+        var more = at == 0 ? new long[length] : Arrays.copyOf(page, at + length);
+        more[at + LENGTH] = length;
+        more[at + ORIGIN] = named.indexOf(stamp.dot().replica());
+        more[at + COUNTER] = stamp.dot().counter();
+        more[at + FIRST] = stamp.first().counter();
+        var next = at + SEEN;
+        for (var i = 0; i < named.size(); i++) {
+            more[next++] = stamp.seen().get(named.get(i));
+        }
+        for (var claim : claims) {
+            more[next++] = claim;
+        }
+        return new AddLog(named, more, at == 0 ? this : before);
+    }
+
+    /// Whether the latest page has all replicas of a stamp.
+    private boolean fits(Stamp stamp) {
+        var common = 0;
+        for (var i = 0; i < replicas.size(); i++) {
+            common += Long.signum(stamp.seen().get(replicas.get(i)));
+        }
+        return common == stamp.seen().size() && replicas.contains(stamp.dot().replica());
+    }
+
+    /// The logs that end with each page, the earliest first.
+    private ArrayDeque<AddLog> pages() {
+        var pages = new ArrayDeque<AddLog>();
+        for (var log = this; log.before != null; log = log.before) {
+            pages.addFirst(log);
+        }
+        return pages;
+    }
+
+    private int after(int add) {
+        return add + (int) page[add + LENGTH];
+    }
+
+    private Dot dot(int add, int counter) {
+        return new Dot(replicas.get((int) page[add + ORIGIN]), page[add + counter]);
+    }
+
+    /// Passes the claims and the stamp of each add to `action`. The stamps have no time.
+    void forEach(BiConsumer<int[], Stamp> action) {
+        for (var log : pages()) {
+            for (var add = 0; add < log.page.length; add = log.after(add)) {
+                action.accept(log.claims(add), log.stamp(add));
+            }
+        }
+    }
+
+    private int[] claims(int add) {
+        var claims = new int[after(add) - (add + SEEN + replicas.size())];
+        Arrays.setAll(claims, i -> (int) page[after(add) - claims.length + i]);
+        return claims;
+    }
+
+    private Stamp stamp(int add) {
+        var seen = VectorClock.EMPTY;
+        for (var i = 0; i < replicas.size(); i++) {
+            var counter = page[add + SEEN + i];
+            seen = counter == 0 ? seen : seen.with(replicas.get(i), counter);
+        }
+        return new Stamp(dot(add, COUNTER), dot(add, FIRST), seen, HybridTime.ZERO);
+    }
+
+    /// The log without the adds whose dots `gone` accepts; this one if there are none.
+    AddLog without(Predicate<Dot> gone) {
+        var left = EMPTY;
+        for (var log : pages()) {
+            var rest = log.pageWithout(gone);
+            if (rest.length == log.page.length && left == log.before) {
+                left = log;
+            } else if (rest.length > 0) {
+                left = new AddLog(log.replicas, rest, left);
+            }
+        }
+        return left;
+    }
+
+    private long[] pageWithout(Predicate<Dot> gone) {
+        var rest = new long[page.length];
+        var length = 0;
+        for (var add = 0; add < page.length; add = after(add)) {
+            if (!gone.test(dot(add, COUNTER))) {
+                System.arraycopy(page, add, rest, length, after(add) - add);
+                length += after(add) - add;
+            }
+        }
+        return length == page.length ? page : Arrays.copyOf(rest, length);
+    }
+
+    @Override
+    public long weight() {
+        return weight;
+    }
+}
