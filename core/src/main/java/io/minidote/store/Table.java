@@ -59,11 +59,13 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
 
     private int size;
 
-    /// The weight of the newest version's content.
-    private long weight;
+    /// The weight of the newest version's records, and that of its values that stay objects.
+    private long recordWeight;
+
+    private long objectWeight;
 
     private int greatestSize;
-    private long greatestWeight;
+    private long greatestRecordWeight;
 
     /// The table that this one has replaced, until its memory is collected.
     private WeakReference<Table<V>> predecessor = new WeakReference<>(null);
@@ -118,14 +120,15 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
     }
 
     /// A table never returns chunks. So one that has lost most of its keys is replaced by a copy.
+    /// Values that stay objects take no chunks, and are not copied.
     ///
     /// @return the view itself, or that of the copy
     TableView<V> fitted(Object editor, TableView<V> view) {
         var chunk = (long) layout.chunkBytes();
         if (!isOwned(editor, view)
-                || greatestWeight < WORTH_CHUNKS * chunk
+                || greatestRecordWeight < WORTH_CHUNKS * chunk
                 || size > Math.min(greatestSize / 4, MOST_COPIED_KEYS)
-                || weight > Math.min(greatestWeight / 4, MOST_COPIED_CHUNKS * chunk)) {
+                || recordWeight > Math.min(greatestRecordWeight / 4, MOST_COPIED_CHUNKS * chunk)) {
             return view;
         }
         var copy = of(view, owner, form, layout);
@@ -202,7 +205,7 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
             return;
         }
         if (header.form() == Records.BOXED) {
-            weight += value.weight() - reader.boxed(newest, boxes.newest()).weight();
+            objectWeight += value.weight() - reader.boxed(newest, boxes.newest()).weight();
             boxes.set(records.number(newest), value);
         } else {
             reader.noteUnmarked(place);
@@ -235,13 +238,13 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
         // A record that has replaced another one is still named in the list of retired ones.
         var isUnknown = !hasViews && newest != 0 && header.previous() == 0;
         var record = records.create(version, isUnknown ? 0 : newest, key, mark, value);
-        weight += Blocks.bytes(Records.kind(key.length(), value.length()));
+        recordWeight += Blocks.bytes(Records.kind(key.length(), value.length()));
         if (newest == 0) {
-            weight += SLOT;
+            recordWeight += SLOT;
             size++;
         } else {
             var kind = header.kind();
-            weight -= Blocks.bytes(kind);
+            recordWeight -= Blocks.bytes(kind);
             if (isUnknown) {
                 records.blocks.free(newest, kind);
             } else {
@@ -283,7 +286,7 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
             loader.load();
             size += loader.count();
             changes += loader.count();
-            weight += loader.bytes() + (long) SLOT * loader.count();
+            recordWeight += loader.bytes() + (long) SLOT * loader.count();
             isLocated = false;
             return;
         }
@@ -330,7 +333,8 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
 
     /// Replaces the newest record of the located place.
     private void replace(int record) {
-        weight += weight(record) - weight(newest);
+        weigh(record, 1);
+        weigh(newest, -1);
         size += reader.count(record, boxes.newest()) - reader.count(newest, boxes.newest());
         if (newest != 0) {
             retired.add(newest, record, version);
@@ -347,14 +351,17 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
         isLocated = false;
     }
 
-    private long weight(int record) {
-        var own = record == 0 ? 0 : SLOT + Blocks.bytes(records.kind(record));
-        return switch (record == 0 ? Records.GONE : records.form(record)) {
-            case Records.GONE -> 0;
-            case Records.BYTES -> own;
-            case Records.BOXED -> own + reader.boxed(record, boxes.newest()).weight();
-            default -> own + reader.several(record, boxes.newest()).weight();
-        };
+    /// @param sign 1 to add a record to the weights, -1 to subtract it
+    private void weigh(int record, int sign) {
+        var form = record == 0 ? Records.GONE : records.form(record);
+        if (form != Records.GONE) {
+            recordWeight += sign * ((long) SLOT + Blocks.bytes(records.kind(record)));
+        }
+        if (form == Records.BOXED) {
+            objectWeight += sign * reader.boxed(record, boxes.newest()).weight();
+        } else if (form == Records.SEVERAL) {
+            objectWeight += sign * reader.several(record, boxes.newest()).weight();
+        }
     }
 
     @Override
@@ -364,20 +371,20 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
 
     @Override
     public long weight() {
-        return weight;
+        return recordWeight + objectWeight;
     }
 
     @Override
     public TableView<V> build() {
         hasViews = true;
         if (changes > 0) {
-            built = new TableView<>(this, version, boxes.build(), size, weight);
+            built = new TableView<>(this, version, boxes.build(), size, weight());
             views.add(built, version);
             version++;
             retired.reclaim(2 * changes + 64, version);
             greatestSize = Math.max(greatestSize, size);
-            greatestWeight = Math.max(greatestWeight, weight);
-            if (retired.keptBytes() > MUCH + weight / 4
+            greatestRecordWeight = Math.max(greatestRecordWeight, recordWeight);
+            if (retired.keptBytes() > MUCH + weight() / 4
                     || retired.suspectsPins()
                     || !predecessor.refersTo(null)) {
                 layout.wantsCollection().run();

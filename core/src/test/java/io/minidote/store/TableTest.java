@@ -78,6 +78,20 @@ class TableTest extends KeyMapContract {
     }
 
     @Test
+    void aLargeObjectDoesNotKeepTheChunksOfRemovedKeys() {
+        var first = table(Layout.TINY);
+        IntStream.range(0, 5_000).forEach(i -> first.put(Bytes.of(i), Bytes.of("value " + i)));
+        first.put(Bytes.of("large"), Bytes.of("o".repeat(1 << 20)));
+        var _ = first.build();
+        IntStream.range(0, 5_000).forEach(i -> first.remove(Bytes.of(i)));
+
+        var view = KeyMap.arrange(first.build(), OWNER, FORM, Layout.TINY);
+
+        assertThat(((Table<Bytes>) view.edit(OWNER)).taken()).isLessThan(first.taken() / 2);
+        assertThat(view.weight()).isEqualTo(first.weight());
+    }
+
+    @Test
     void missingKeysCanBeFetched() {
         var table = table(Layout.TINY);
         table.put(Bytes.of("a"), Bytes.of("1"));
