@@ -32,7 +32,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedSet;
-import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
 import java.util.stream.LongStream;
 
 /// Removes expired content, once no replica can extend its life.
@@ -206,14 +206,18 @@ final class ExpiryCollector {
     private List<Expired> expired(long time) {
         var most = context.settings.expiring().keys();
         var expired = new ArrayList<Expired>();
-        BiConsumer<Location, Slot> candidate =
-                (location, slot) -> {
-                    if (isKnown(location, slot, reached.stable())) {
-                        expired.add(new Expired(location, Optional.empty()));
-                    }
-                };
-        index().leftovers().forEachStable(reached.stable(), most, candidate);
-        index().keys().forEachUpTo(time, most - expired.size(), candidate);
+        BiPredicate<Location, Slot> accepts =
+                (location, slot) ->
+                        isKnown(location, slot, reached.stable())
+                                && expired.add(new Expired(location, Optional.empty()));
+        index().leftovers().offerStable(reached.stable(), most, accepts);
+        index().keys()
+                .forEachUpTo(
+                        time,
+                        most - expired.size(),
+                        (location, slot) -> {
+                            var _ = accepts.test(location, slot);
+                        });
         for (var location : index().maps().upTo(time, most)) {
             context.state
                     .get(location.map())

@@ -7,12 +7,13 @@ import io.minidote.clock.VectorClock;
 import io.minidote.state.Location;
 import io.minidote.state.ObjectsBuilder;
 import io.minidote.state.Slot;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.TreeMap;
-import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -117,35 +118,60 @@ public final class Leftovers {
         return number == LongMap.NONE || isKnown(number, stable);
     }
 
-    /// Passes the earliest keys that are empty at every replica with the events in `stable` to
-    /// `action`, which must not change objects.
-    public void forEachStable(VectorClock stable, int most, BiConsumer<Location, Slot> action) {
-        var left = most;
-        for (var each : pages.entrySet()) {
-            var page = each.getValue();
-            for (var i = 0; i < PAGE; i++) {
-                var bucket = page.buckets[i];
-                if (bucket == null) {
-                    continue;
-                }
-                if (left-- == 0 || !isKnown(each.getKey() + i, stable)) {
-                    return;
-                }
-                show(bucket, page.names[i], action);
-            }
+    /// Offers the earliest keys that are empty at every replica with the events in `stable` to
+    /// `accepts`, which must not change objects.
+    ///
+    /// A refused key gets a new number. A lock that is taken and released in one transaction stays
+    /// empty here, and would be read at every call, ahead of all other keys.
+    public void offerStable(VectorClock stable, int most, BiPredicate<Location, Slot> accepts) {
+        var refused = new ArrayList<Location>();
+        for (var name : fetchStable(stable, most)) {
+            objects.get()
+                    .forEachAt(
+                            name.bucket(),
+                            (int) name.hash(),
+                            (key, slot) -> {
+                                var location = new Location(name.bucket(), key);
+                                if (name(name.bucket(), key) == name.hash()
+                                        && ExpiryIndex.isLeftOver(slot)
+                                        && !accepts.test(location, slot)) {
+                                    refused.add(location);
+                                }
+                            });
+        }
+        for (var location : refused) {
+            remove(location);
+            put(location);
         }
     }
 
-    private void show(Bytes bucket, long name, BiConsumer<Location, Slot> action) {
-        objects.get()
-                .forEachAt(
-                        bucket,
-                        (int) name,
-                        (key, slot) -> {
-                            if (name(bucket, key) == name && ExpiryIndex.isLeftOver(slot)) {
-                                action.accept(new Location(bucket, key), slot);
-                            }
-                        });
+    private record Name(Bytes bucket, long hash) {}
+
+    /// The earliest names whose spans are stable. Loads their records.
+    private List<Name> fetchStable(VectorClock stable, int most) {
+        var names = new ArrayList<Name>();
+        var end = 0L;
+        for (var span : spans.entrySet()) {
+            if (!stable.covers(span.getValue())) {
+                break;
+            }
+            end = span.getKey();
+        }
+        for (var each : pages.entrySet()) {
+            if (each.getKey() >= end || names.size() == most) {
+                break;
+            }
+            var page = each.getValue();
+            for (var i = 0; i < Math.min(PAGE, end - each.getKey()) && names.size() < most; i++) {
+                var bucket = page.buckets[i];
+                if (bucket != null) {
+                    names.add(new Name(bucket, page.names[i]));
+                    objects.get().expect(bucket, (int) page.names[i]);
+                }
+            }
+        }
+        objects.get().fetch();
+        return names;
     }
 
     private boolean isKnown(long number, VectorClock stable) {

@@ -7,11 +7,11 @@ import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
+import io.minidote.crdt.Crdt;
 import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Field;
+import io.minidote.crdt.Key;
 import io.minidote.crdt.Prepared;
-import io.minidote.crdt.RecursiveResetMap;
-import io.minidote.crdt.RecursiveResetMap.Effect;
 import io.minidote.crdt.RecursiveResetMap.Operation;
 import io.minidote.crdt.StringValue;
 import io.minidote.crdt.dots.Stamp;
@@ -20,6 +20,7 @@ import io.minidote.state.DedupWindow;
 import io.minidote.state.Location;
 import io.minidote.state.View;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
@@ -80,6 +81,27 @@ class ExpiryIndexTest {
         assertThat(index.nextHidden()).isEmpty();
     }
 
+    @Test
+    void aRefusedLeftoverWaitsForAnotherSpanAndDoesNotHoldUpTheOthers() {
+        KEYS.forEach(key -> update(key.expiry(), new Expiry.Operation.ExpireAt(LATEST)));
+        var first = VectorClock.EMPTY.with(SELF, events);
+        var second = first.with(SELF, events + 1);
+        index.leftovers().begin(first);
+
+        assertThat(refuse(VectorClock.EMPTY, 5)).isEmpty();
+        assertThat(refuse(first, 5)).isEqualTo(KEYS.subList(0, 5));
+        index.leftovers().begin(second);
+        assertThat(refuse(first, 50)).isEqualTo(KEYS.subList(5, 12));
+        assertThat(refuse(first, 50)).isEmpty();
+        assertThat(refuse(second, 50)).isEqualTo(KEYS.subList(0, 5));
+    }
+
+    private List<Location> refuse(VectorClock stable, int most) {
+        var offered = new ArrayList<Location>();
+        index.leftovers().offerStable(stable, most, (location, _) -> !offered.add(location));
+        return offered;
+    }
+
     private void hide(long millis) {
         hidden = millis;
         index.hide(HybridTime.at(Instant.ofEpochMilli(millis)), state);
@@ -92,8 +114,12 @@ class ExpiryIndexTest {
     }
 
     private void update(Location key, Operation operation) {
-        var map = state.get(key.map());
-        if (map.prepare(operation, SELF) instanceof Prepared.Effect<Effect>(var effect)) {
+        update(key.map(), operation);
+    }
+
+    private <S extends Crdt<S, O, E>, O, E> void update(Key<S, O, E> key, O operation) {
+        var before = state.get(key);
+        if (before.prepare(operation, SELF) instanceof Prepared.Effect<E>(var effect)) {
             var dot = new Dot(SELF, ++events);
             var stamp =
                     new Stamp(
@@ -101,8 +127,7 @@ class ExpiryIndexTest {
                             dot,
                             VectorClock.EMPTY.with(SELF, events - 1),
                             new HybridTime(events));
-            RecursiveResetMap changed = map.apply(effect, stamp);
-            state.put(key.map(), changed);
+            state.put(key, before.apply(effect, stamp));
         }
     }
 }
