@@ -77,6 +77,12 @@ class UnreadOutputTest {
         assertThat(web.post(0, "/v1/objects/0/string/" + key, large).status()).isEqualTo(200);
     }
 
+    private void awaitFeeds(int count) {
+        await().atMost(Duration.ofMinutes(1))
+                .pollInterval(Duration.ofMillis(5))
+                .until(() -> web.door(0).statistics().feeds.get() == count);
+    }
+
     private long closed() {
         return web.door(0).statistics().closedForOutput.sum();
     }
@@ -134,12 +140,11 @@ class UnreadOutputTest {
         var path = "/v1/changes/0?prefix=fed&values=true";
         var keys = new ConcurrentSkipListSet<String>();
         var reader = Thread.ofVirtual().start(() -> follow(path, keys));
-        var feeds = web.door(0).statistics().feeds;
-        await().atMost(Duration.ofMinutes(1)).until(() -> feeds.get() == 1);
+        awaitFeeds(1);
         for (var i = 0; i < 60; i++) {
             lazy(path);
         }
-        await().atMost(Duration.ofMinutes(1)).until(() -> feeds.get() == 61);
+        awaitFeeds(61);
         for (var i = 10; i < 18; i++) {
             assign("fed" + i);
         }
@@ -151,15 +156,14 @@ class UnreadOutputTest {
     /// The events of an update are queued while its reply waits for the event loop.
     @Test
     void writerGetsItsReplyAlthoughItsUpdateFillsTheLimit() throws IOException {
-        var feeds = web.door(0).statistics().feeds;
         for (var round = 0; round < 30; round++) {
             for (var i = 0; i < 30; i++) {
                 lazy("/v1/changes/0?prefix=fed&values=true");
             }
-            await().pollInterval(Duration.ofMillis(5)).until(() -> feeds.get() == 30);
+            awaitFeeds(30);
             assign("fed");
             closeSockets();
-            await().pollInterval(Duration.ofMillis(5)).until(() -> feeds.get() == 0);
+            awaitFeeds(0);
         }
         assertThat(closed()).isPositive();
     }

@@ -198,8 +198,9 @@ interface LimitSettings {
                     "limit.http-output",
                     SettingType.bytes(MIB, MOST),
                     256 * MIB,
-                    "maximum size of replies and feeds queued for all HTTP clients; beyond it"
-                            + " the clients that have taken nothing for longest are disconnected, feeds 5 s before others");
+                    "maximum size of replies and feeds queued for all HTTP clients; beyond it the"
+                            + " clients that have taken nothing for longest are disconnected,"
+                            + " feeds 5 s before others");
 
     Setting<Integer> LIMIT_ARGUMENTS =
             new Setting<>(

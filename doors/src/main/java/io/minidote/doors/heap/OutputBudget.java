@@ -134,8 +134,9 @@ public final class OutputBudget {
             return (now - movedAt + penalty) / pause;
         }
 
-        /// Marks a client that loses nothing if it is dropped. It is dropped before the others,
-        /// unless they have taken nothing for 5 seconds longer.
+        /// Marks a feed: its client connects again, whereas a lost reply hides the outcome of an
+        /// update. It is dropped before other clients, unless they have taken nothing for 5 seconds
+        /// longer.
         public void markResumable() {
             penalty = RESUMABLE_NANOS;
         }
