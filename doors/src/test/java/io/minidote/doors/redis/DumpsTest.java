@@ -70,11 +70,8 @@ class DumpsTest {
         assertThat(client.ask(command.split(" "))).as(command).isEqualTo(answer);
     }
 
-    /// The bytes themselves, which the client shows with their ends of lines spelled out.
     private static String dump(RespClient client, String key) throws IOException {
-        var answer = client.ask("DUMP", key);
-        assertThat(answer).startsWith("\"");
-        return answer.substring(1, answer.length() - 1).replace("\\r", "\r").replace("\\n", "\n");
+        return client.askBytes("DUMP", key);
     }
 
     private static final List<String> UPDATES =

@@ -23,11 +23,6 @@ class RedisPayloadTest {
     private static final String LIBRARY =
             "#!lua name=sums\nredis.register_function('add', function(_, args) return args[1] + args[2] end)";
 
-    private static String bytes(String answer) {
-        assertThat(answer).startsWith("\"");
-        return answer.substring(1, answer.length() - 1).replace("\\r", "\r").replace("\\n", "\n");
-    }
-
     private static String[] words(String first, String key, int count, String each) {
         var words = new ArrayList<>(List.of(first, key));
         for (var i = 0; i < count; i++) {
@@ -77,7 +72,7 @@ class RedisPayloadTest {
             for (var request : requests) {
                 there.ask("DEL", "k");
                 there.ask(request);
-                var payload = bytes(there.ask("DUMP", "k"));
+                var payload = there.askBytes("DUMP", "k");
                 var name = String.join(" ", List.of(request).subList(0, 3));
                 assertThat(here.ask("RESTORE", "k", "0", payload, "REPLACE"))
                         .as(name)
@@ -121,12 +116,11 @@ class RedisPayloadTest {
             there.ask("XREADGROUP", "GROUP", "g", "ann", "COUNT", "3", "STREAMS", "k", ">");
             there.ask("XREADGROUP", "GROUP", "g", "bob", "COUNT", "2", "STREAMS", "k", ">");
             there.ask("XACK", "k", "g", "2000-2");
-            assertThat(here.ask("RESTORE", "k", "0", bytes(there.ask("DUMP", "k"))))
-                    .isEqualTo("+OK");
+            assertThat(here.ask("RESTORE", "k", "0", there.askBytes("DUMP", "k"))).isEqualTo("+OK");
             there.ask("XADD", "read", "1-1", "a", "b");
             there.ask("XGROUP", "CREATE", "read", "g", "0");
             there.ask("XREADGROUP", "GROUP", "g", "ann", "STREAMS", "read", ">");
-            here.ask("RESTORE", "read", "0", bytes(there.ask("DUMP", "read")));
+            here.ask("RESTORE", "read", "0", there.askBytes("DUMP", "read"));
             for (var look :
                     List.of(
                             "XRANGE k - +",
@@ -159,9 +153,9 @@ class RedisPayloadTest {
                 var there = new RespClient(redis.address(), StandardCharsets.ISO_8859_1);
                 var here = new RespClient(door.address(), StandardCharsets.ISO_8859_1)) {
             here.ask("FUNCTION", "LOAD", LIBRARY);
-            var ours = bytes(here.ask("FUNCTION", "DUMP"));
+            var ours = here.askBytes("FUNCTION", "DUMP");
             assertThat(there.ask("FUNCTION", "RESTORE", ours)).isEqualTo("+OK");
-            var theirs = bytes(there.ask("FUNCTION", "DUMP"));
+            var theirs = there.askBytes("FUNCTION", "DUMP");
             assertThat(here.ask("FUNCTION", "RESTORE", theirs))
                     .isEqualTo("-ERR Library 'sums' already exists");
             assertThat(here.ask("FUNCTION", "RESTORE", theirs, "FLUSH")).isEqualTo("+OK");

@@ -51,6 +51,17 @@ final class RespClient implements AutoCloseable {
         return answer();
     }
 
+    /// Sends one request, and takes an answer of bytes as they are. The text of [#ask] can't tell a
+    /// line end from a backslash with a letter.
+    String askBytes(String... words) throws IOException {
+        say(words);
+        var head = line();
+        if (!head.matches("\\$\\d+")) {
+            throw new IOException("the answer is not bytes, but " + head);
+        }
+        return exactBytes(Integer.parseInt(head.substring(1)));
+    }
+
     /// Sends one request.
     void say(String... words) throws IOException {
         raw(request(letters, words));
@@ -133,11 +144,15 @@ final class RespClient implements AutoCloseable {
     }
 
     private String bytes(int length) throws IOException {
+        return exactBytes(length).replace("\r", "\\r").replace("\n", "\\n");
+    }
+
+    private String exactBytes(int length) throws IOException {
         var bytes = in.readNBytes(length);
         if (bytes.length < length || in.read() != '\r' || in.read() != '\n') {
             throw new EOFException("an answer ends early");
         }
-        return new String(bytes, letters).replace("\r", "\\r").replace("\n", "\\n");
+        return new String(bytes, letters);
     }
 
     private String line() throws IOException {
