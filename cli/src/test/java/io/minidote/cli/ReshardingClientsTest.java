@@ -216,14 +216,16 @@ class ReshardingClientsTest {
         return true;
     }
 
-    /// Lettuce refuses a command unsent while it closes its connection to a node that has left the
-    /// map. The totals would show a repetition of a command that had run.
+    /// Lettuce closes its connection to a node that has left the map, and fails the commands that
+    /// wait there or come meanwhile. The totals would show a repetition of a command that had run.
     private static <T> T send(Supplier<T> command) {
         for (var left = 20; ; left--) {
             try {
                 return command.get();
             } catch (RedisException refused) {
-                if (left == 0 || !"Connection is closed".equals(refused.getMessage())) {
+                if (left == 0
+                        || !String.valueOf(refused.getMessage())
+                                .matches("Connection (is )?closed")) {
                     throw refused;
                 }
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(50));
