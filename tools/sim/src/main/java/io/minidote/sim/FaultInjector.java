@@ -116,7 +116,8 @@ final class FaultInjector {
                 && nodes.stream().anyMatch(SimulatedNode::hasServed)
                 && nodes.stream().allMatch(FaultInjector::isSettled)
                 && chance.percent(50)
-                && nodes.stream().noneMatch(this::isForgotten)) {
+                && nodes.stream().noneMatch(this::isForgotten)
+                && nodes.stream().noneMatch(this::mayBeCutOff)) {
             run.tally.add(Count.ENDED_AS_CHAIN);
             everyLinkWorks = false;
             network.healAll();
@@ -149,6 +150,18 @@ final class FaultInjector {
     private boolean isForgotten(SimulatedNode node) {
         return nodes.stream()
                 .anyMatch(other -> other.published().membership().isForgotten(node.self()));
+    }
+
+    /// The same holds for a member that another does not know while that has yet to forget a lost
+    /// replica. If the lost one has admitted it, the forgetting cuts off its join.
+    private boolean mayBeCutOff(SimulatedNode node) {
+        var running = nodes.stream().map(SimulatedNode::self).toList();
+        return node.hasServed()
+                && nodes.stream()
+                        .map(other -> other.published().membership())
+                        .anyMatch(known ->
+                                !known.contains(node.self())
+                                        && !running.containsAll(known.remaining()));
     }
 
     /// Whether all nodes hear each other directly at the end.
