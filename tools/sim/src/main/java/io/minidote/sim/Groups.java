@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /// The groups of strong keys in one run.
 final class Groups {
@@ -45,8 +46,13 @@ final class Groups {
             if (logged.get(status.group()) == 0 && status.isReady()) {
                 voters.remove(status.group());
             }
-            voters.computeIfAbsent(status.group(), _ -> new HashSet<>()).add(status.voters());
+            had(status.group(), status.voters());
         }
+    }
+
+    /// Notes voters that were in effect.
+    void had(ReplicaId group, SortedSet<ReplicaId> some) {
+        voters.computeIfAbsent(group, _ -> new HashSet<>()).add(new TreeSet<>(some));
     }
 
     /// Whether half of the voters that a group once had are gone.

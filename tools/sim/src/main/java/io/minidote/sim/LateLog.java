@@ -79,6 +79,7 @@ final class LateLog {
         if (voters.stream().anyMatch(plan.members()::contains)) {
             voters.retainAll(plan.members());
         }
+        run.groups.had(group, voters); // the leader may end before it reports them
     }
 
     void propose(Bytes entry) {
