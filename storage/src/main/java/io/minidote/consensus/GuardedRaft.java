@@ -255,7 +255,10 @@ final class GuardedRaft implements Transport {
     }
 
     @Override
-    public void send(RaftEndpoint target, RaftMessage message) {
+    public void send(@Nullable RaftEndpoint target, RaftMessage message) {
+        if (target == null) {
+            return; // MicroRaft responds to the leader even if it knows none
+        }
         if ((message instanceof PreVoteRequest || message instanceof VoteRequest)
                 && !votes(store.seat())) {
             return; // MicroRaft would count the candidate's own vote, although it has none
