@@ -303,10 +303,10 @@ final class RemovalHandler {
 
     /// True if this replica was restored from an old disk, hears no surviving member of its own
     /// side, and at most as many of them can exist as the other side has members. Then the other
-    /// side is the cluster.
+    /// side is the cluster. Of several replicas with one name, only one can exist.
     private boolean isOutnumberedBy(int others) {
         return context.phase == Phase.JOINING
-                && left().size() <= others
+                && left().stream().map(ReplicaId::name).distinct().count() <= others
                 && left().stream().noneMatch(context.joinDecision::hears);
     }
 
