@@ -41,7 +41,13 @@ final class Groups {
         this.run = run;
     }
 
-    void reported(GroupStatus status) {
+    void reported(ReplicaId by, GroupStatus status) {
+        if (status.isLearner() && !status.voters().isEmpty()) {
+            // Its promotion is in effect once the leader has appended it, and no status shows that.
+            var promoted = new TreeSet<>(status.voters());
+            promoted.add(by);
+            had(status.group(), promoted);
+        }
         if (!status.voters().isEmpty() && (status.isReady() || logged.get(status.group()) == 0)) {
             if (logged.get(status.group()) == 0 && status.isReady()) {
                 voters.remove(status.group());
@@ -50,7 +56,7 @@ final class Groups {
         }
     }
 
-    /// Notes voters that were in effect.
+    /// Notes voters that may have been in effect.
     void had(ReplicaId group, SortedSet<ReplicaId> some) {
         voters.computeIfAbsent(group, _ -> new HashSet<>()).add(new TreeSet<>(some));
     }

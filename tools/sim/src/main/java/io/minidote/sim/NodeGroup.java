@@ -120,7 +120,7 @@ final class NodeGroup implements Group.Host {
     public void tell(Input.OfGroup input) {
         if (input instanceof Input.GroupChanged(var status)) {
             run.trace.step(node.name(), "learns", status, status.term());
-            run.groups.reported(status);
+            run.groups.reported(node.self(), status);
         }
         life.take(input);
     }
