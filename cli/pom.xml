@@ -18,7 +18,7 @@
         <!-- The installation: what the archive has, and what ./minidote runs. -->
         <minidote.installation>${project.basedir}/target/minidote</minidote.installation>
         <minidote.jar>${minidote.installation}/lib/minidote.jar</minidote.jar>
-        <maven.build.timestamp.format>yyyy-MM-dd'T'HH:mm:ssZ</maven.build.timestamp.format>
+        <maven.build.timestamp.format>yyyy-MM-dd'T'HH:mm:ss.SSSZ</maven.build.timestamp.format>
         <!-- These tests mostly wait, and end before the optimising compiler pays. -->
         <test.compiler>-XX:TieredStopAtLevel=1</test.compiler>
     </properties>
@@ -185,8 +185,8 @@
                                 <chmod perm="755">
                                     <fileset dir="${minidote.installation}" includes="minidote bin/*"/>
                                 </chmod>
-                                <!-- As old as the start of the build: sources that change meanwhile are newer. -->
-                                <touch datetime="${maven.build.timestamp}" pattern="yyyy-MM-dd'T'HH:mm:ssZ">
+                                <!-- As old as the start of the build, to the millisecond: only sources that change meanwhile are newer. -->
+                                <touch datetime="${maven.build.timestamp}" pattern="yyyy-MM-dd'T'HH:mm:ss.SSSZ">
                                     <fileset dir="${minidote.installation}/lib" includes="*.jar"/>
                                 </touch>
                                 <exec executable="${minidote.installation}/bin/minidote" failonerror="true">
