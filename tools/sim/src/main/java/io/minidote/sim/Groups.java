@@ -37,6 +37,9 @@ final class Groups {
     /// The requests to forget by force that were not refused. One takes effect before its answer.
     int forcedRemovals;
 
+    /// The times that the operator has given up lost disks, and told a node to found the cluster.
+    int forcedFoundings;
+
     Groups(Run run) {
         this.run = run;
     }
@@ -70,7 +73,7 @@ final class Groups {
     /// See [Decision]. Groups that were founded concurrently share an era: only one of them may
     /// decide anything.
     String era(StrongKeys keys) {
-        var isFirst = run.tally.of(Count.GROUP_RESTARTED) + forcedRemovals == 0;
+        var isFirst = run.tally.of(Count.GROUP_RESTARTED) + forcedRemovals + forcedFoundings == 0;
         return keys.group()
                 .map(group ->
                         eras.computeIfAbsent(

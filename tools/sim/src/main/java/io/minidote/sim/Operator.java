@@ -114,14 +114,16 @@ final class Operator {
                     .filter(node -> node.published().membership().cluster() != 0)
                     .max(Comparator.comparing(node -> node.published().clock().total()))
                     .filter(node -> !nodes.haveAll(waitedFor(node)))
-                    .ifPresent(node -> node.hint(new Input.FoundCluster()));
+                    .ifPresent(this::found);
         }
         if (restoring == 0 && nodes.stream().allMatch(Operator::isUpAndEmpty)) {
-            nodes.stream()
-                    .filter(SimulatedNode::startedOver)
-                    .findFirst()
-                    .ifPresent(node -> node.hint(new Input.FoundCluster()));
+            nodes.stream().filter(SimulatedNode::startedOver).findFirst().ifPresent(this::found);
         }
+    }
+
+    private void found(SimulatedNode node) {
+        run.groups.forcedFoundings++;
+        node.hint(new Input.FoundCluster());
     }
 
     /// The names of the nodes that a node with data waits for while no peer is complete: the
