@@ -14,6 +14,8 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class KeyUseTest {
 
@@ -30,20 +32,52 @@ class KeyUseTest {
     @Test
     void aKeyIsIdleSinceItWasLastUsed() {
         var uses = new KeyUse(at(100), new Eviction());
-        var door = door();
         for (var line : new String[] {"MGET a b", "TTL c", "MINIDOTE.READ 2 counter c"}) {
-            var words = words(line);
-            var request = new Request(BUCKET, words, 0, door, Optional.empty());
-            var command = Commands.TABLE.asked(words).orElseThrow();
-            if (KeyUse.isUse(command)) {
-                uses.note(command.keys(), request, at(130));
-            }
+            note(uses, line, at(130));
         }
         assertThat(uses.idle(BUCKET, Bytes.of("a"), at(137))).isEqualTo(7);
         assertThat(uses.idle(BUCKET, Bytes.of("b"), at(137))).isEqualTo(7);
         assertThat(uses.idle(BUCKET, Bytes.of("c"), at(137))).as("looked at only").isEqualTo(37);
         assertThat(uses.idle(Bytes.of("2"), Bytes.of("c"), at(137))).isEqualTo(7);
         assertThat(uses.idle(Bytes.of("1"), Bytes.of("a"), at(137))).isEqualTo(37);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "EVALSHA 123 2 a b c",
+                "FCALL_RO c 2 a b",
+                "XREAD COUNT 1 STREAMS a b c c",
+                "ZUNION 2 a b",
+                "ZUNIONSTORE a 1 b",
+                "SINTERCARD 2 a b",
+                "SORT a BY c STORE b"
+            })
+    void keysWithoutAFixedPositionAreUsedToo(String line) {
+        var uses = new KeyUse(at(100), new Eviction());
+
+        note(uses, line, at(130));
+
+        assertThat(Stream.of(words("a b c")).map(key -> uses.idle(BUCKET, key, at(137))))
+                .containsExactly(7L, 7L, 37L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"EVALSHA 123 0 a", "EVALSHA 123 2 a", "EVAL x -1 a", "ZUNION a a"})
+    void aRequestWithoutAValidNumberOfKeysUsesNone(String line) {
+        var uses = new KeyUse(at(100), new Eviction());
+
+        note(uses, line, at(130));
+
+        assertThat(uses.idle(BUCKET, Bytes.of("a"), at(137))).isEqualTo(37);
+    }
+
+    private static void note(KeyUse uses, String line, long now) {
+        var words = words(line);
+        var command = Commands.TABLE.asked(words).orElseThrow();
+        if (KeyUse.isUse(command)) {
+            uses.note(command.keys(), new Request(BUCKET, words, 0, door(), Optional.empty()), now);
+        }
     }
 
     /// The writer loads it together with those of other requests.

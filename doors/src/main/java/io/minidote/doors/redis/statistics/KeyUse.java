@@ -6,6 +6,7 @@ import io.minidote.doors.redis.command.Keys;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.command.Trait;
 import io.minidote.eviction.Eviction;
+import java.util.List;
 
 /// Records the uses of keys at this door, for `OBJECT IDLETIME` and for eviction. From any thread.
 ///
@@ -31,6 +32,12 @@ public final class KeyUse {
 
     /// @param now by [System#nanoTime]
     public void note(Keys keys, Request request, long now) {
+        if (keys.movable() != null) {
+            for (var key : keys.in(request.from(0)).orElse(List.of())) {
+                note(request.bucket(), key, now);
+            }
+            return;
+        }
         for (int i = keys.first(), last = keys.lastOf(request.size());
                 i <= last;
                 i += keys.step()) {
@@ -45,7 +52,7 @@ public final class KeyUse {
 
     /// Some commands do not count as a use, as in Redis.
     public static boolean isUse(Command command) {
-        return command.keys().first() > 0 && !command.has(Trait.NO_USE);
+        return command.hasKeys() && !command.has(Trait.NO_USE);
     }
 
     /// The seconds since the last use of a key, or since the door opened.
