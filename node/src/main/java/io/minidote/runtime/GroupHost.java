@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedSet;
 import java.util.concurrent.TimeUnit;
 
 /// Connects the consensus group of one incarnation to the node's link, disk and clock.
@@ -147,6 +148,11 @@ final class GroupHost implements Group.Host {
                 LOG.info("strong keys: {}", text);
             }
         }
+    }
+
+    @Override
+    public void beganChange(ReplicaId origin, SortedSet<ReplicaId> voters) {
+        LOG.info("strong keys: changing the voters to {}", voters);
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.minidote.storage.Disk;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.Random;
+import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
 /// A replica's side of the consensus group: [Action.ToGroup] and messages in, [Input]s out.
@@ -39,6 +40,10 @@ public final class Group implements Closeable {
         default boolean awaitsEntries(ReplicaId member) {
             return true;
         }
+
+        /// Reports a change of the voters that this leader has appended. The new voters count from
+        /// now on, but a status has them only after the commit.
+        default void beganChange(ReplicaId group, SortedSet<ReplicaId> voters) {}
 
         /// Reports a failure after which the group continues.
         default void warn(String problem) {}

@@ -258,8 +258,7 @@ final class GroupMember {
                 leader = Optional.of(each.getKey());
             }
         }
-        var voters = new TreeSet<ReplicaId>();
-        seats.voters().forEach(voter -> voters.add(voter.replica()));
+        var voters = seats.votingReplicas();
         if (voters.size()
                 >= VoterDecision.wanted(
                         plan.reachable().stream().filter(options::admits).count())) {

@@ -230,7 +230,13 @@ final class GuardedRaft implements Transport {
     }
 
     private void change(Seat seat, MembershipChangeMode mode) {
-        var _ = raft.changeMembership(seat, mode, raft.getCommittedMembers().getLogIndex());
+        var before = seats();
+        var _ = raft.changeMembership(seat, mode, before.index());
+        tasks.runReady();
+        var after = Seats.of(raft.getEffectiveMembers());
+        if (!after.voters().equals(before.voters())) {
+            host.beganChange(group, after.votingReplicas());
+        }
     }
 
     void receive(GroupMessage.Raft received) {

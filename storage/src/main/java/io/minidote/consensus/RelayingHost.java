@@ -4,6 +4,7 @@ import io.minidote.base.Bytes;
 import io.minidote.clock.ReplicaId;
 import io.minidote.replica.GroupPlan;
 import io.minidote.replica.Input;
+import java.util.SortedSet;
 import java.util.function.Supplier;
 
 /// Gives the replica the messages for members that it reaches only through others.
@@ -50,6 +51,11 @@ record RelayingHost(Group.Host node, Supplier<GroupPlan> plan) implements Group.
     @Override
     public boolean hasBegun(ReplicaId group) {
         return node.hasBegun(group);
+    }
+
+    @Override
+    public void beganChange(ReplicaId group, SortedSet<ReplicaId> voters) {
+        node.beganChange(group, voters);
     }
 
     @Override

@@ -3,6 +3,8 @@ package io.minidote.consensus;
 import io.microraft.report.RaftGroupMembers;
 import io.minidote.clock.ReplicaId;
 import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
 
 /// The seats of the group from one entry of its log on.
 ///
@@ -23,6 +25,12 @@ record Seats(long index, List<Seat> all, List<Seat> voters) {
     /// Whether a seat has been removed, or its admission has been lost.
     boolean hasEnded(Seat seat) {
         return index > seat.number() && !all.contains(seat);
+    }
+
+    SortedSet<ReplicaId> votingReplicas() {
+        var replicas = new TreeSet<ReplicaId>();
+        voters.forEach(voter -> replicas.add(voter.replica()));
+        return replicas;
     }
 
     boolean hasName(String name) {

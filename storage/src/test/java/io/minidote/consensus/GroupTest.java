@@ -2,6 +2,7 @@ package io.minidote.consensus;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.minidote.clock.ReplicaId;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -95,6 +96,23 @@ class GroupTest {
         learner.isMember = false;
         assertThat(groups.settledVoters()).hasSize(3).doesNotContain(learner.id.name());
         assertThat(learner.status.isLearner()).isFalse();
+    }
+
+    @Test
+    void leaderReportsAChangeOfTheVotersThatItCannotCommit() throws IOException {
+        groups.join("abc").settledVoters();
+        var leader = groups.leader();
+        groups.node("b").isCut = true;
+        groups.node("c").isMember = false;
+        groups.plan();
+        groups.run(10_000);
+
+        assertThat(leader.changingTo).extracting(ReplicaId::name).containsExactly("a", "b");
+        assertThat(leader.status.voters()).hasSize(3);
+        assertThat(groups.run(5_000)).as("entries without b").isZero();
+        groups.node("b").isCut = false;
+        groups.run(10_000);
+        assertThat(groups.settledVoters()).isEqualTo("ab");
     }
 
     @Test

@@ -19,6 +19,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -63,6 +64,7 @@ final class Groups {
         final ArrayDisk disk = new ArrayDisk();
         Group group;
         GroupStatus status = new GroupStatus(GROUP, 0, Optional.empty(), new TreeSet<>(), false);
+        SortedSet<ReplicaId> changingTo = new TreeSet<>();
         boolean isCut;
         boolean isMember = true;
         long last;
@@ -78,6 +80,11 @@ final class Groups {
         void restart() throws IOException {
             group = new Group(id, disk, options, random.nextLong(), this);
             plan();
+        }
+
+        @Override
+        public void beganChange(ReplicaId group, SortedSet<ReplicaId> voters) {
+            changingTo = voters;
         }
 
         @Override

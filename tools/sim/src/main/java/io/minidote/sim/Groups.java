@@ -31,6 +31,7 @@ final class Groups {
     /// All sets of voters that each group has had since its first entry.
     private final Map<ReplicaId, Set<SortedSet<ReplicaId>>> voters = new TreeMap<>();
 
+    private final Map<ReplicaId, SortedSet<ReplicaId>> latestChanges = new TreeMap<>();
     private final Map<ReplicaId, String> eras = new TreeMap<>();
     private VectorClock logged = VectorClock.EMPTY;
 
@@ -44,19 +45,20 @@ final class Groups {
         this.run = run;
     }
 
-    void reported(ReplicaId by, GroupStatus status) {
-        if (status.isLearner() && !status.voters().isEmpty()) {
-            // Its promotion is in effect once the leader has appended it, and no status shows that.
-            var promoted = new TreeSet<>(status.voters());
-            promoted.add(by);
-            had(status.group(), promoted);
-        }
+    void reported(GroupStatus status) {
         if (!status.voters().isEmpty() && (status.isReady() || logged.get(status.group()) == 0)) {
             if (logged.get(status.group()) == 0 && status.isReady()) {
                 voters.remove(status.group());
+                had(status.group(), latestChanges.getOrDefault(status.group(), status.voters()));
             }
             had(status.group(), status.voters());
         }
+    }
+
+    /// A change of the voters is in effect from its beginning, even if it is never committed.
+    void beganChange(ReplicaId group, SortedSet<ReplicaId> next) {
+        latestChanges.put(group, next);
+        had(group, next);
     }
 
     /// Notes voters that may have been in effect.

@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedSet;
 
 /// Connects a running node to the group of strong keys: to the real library on the node's disk and
 /// links, or to a [LateLog].
@@ -120,7 +121,7 @@ final class NodeGroup implements Group.Host {
     public void tell(Input.OfGroup input) {
         if (input instanceof Input.GroupChanged(var status)) {
             run.trace.step(node.name(), "learns", status, status.term());
-            run.groups.reported(node.self(), status);
+            run.groups.reported(status);
         }
         life.take(input);
     }
@@ -128,6 +129,11 @@ final class NodeGroup implements Group.Host {
     @Override
     public boolean hasBegun(ReplicaId group) {
         return life.published().clock().get(group) > 0;
+    }
+
+    @Override
+    public void beganChange(ReplicaId group, SortedSet<ReplicaId> voters) {
+        run.groups.beganChange(group, voters);
     }
 
     @Override
