@@ -1,6 +1,7 @@
 package io.minidote.execution;
 
 import io.minidote.base.Bytes;
+import io.minidote.clock.HybridTime;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.Deletions;
@@ -151,9 +152,16 @@ public final class StrongWrites {
 
     /// Prepares a transaction of the group. Its removal of a strong key leaves the life behind only
     /// if every member knows it: no concurrent addition ends by a life that its client has not
-    /// seen.
-    public void inGroup(VectorClock stable) {
-        rules.dropsLife = key -> covers(key) && !key.newest.get(Expiry.TYPE).isStable(stable);
+    /// seen. Nor does it leave a life that a member may have collected: an addition after that has
+    /// no life to drop.
+    ///
+    /// @param passed the time up to which the group lets members collect
+    public void inGroup(VectorClock stable, HybridTime passed) {
+        rules.dropsLife =
+                key ->
+                        covers(key)
+                                && (!key.newest.get(Expiry.TYPE).isStable(stable)
+                                        || key.newest.isOver(passed));
     }
 
     private boolean covers(OpenKey key) {

@@ -15,9 +15,9 @@ import java.util.SequencedSet;
 /// a later addition at a member that is cut off is concurrent with the removal, and outlives the
 /// old content.
 ///
-/// If every member knew the life, the removal leaves it behind. An addition before the end then
-/// expires, as its client has seen. An addition after the end has dropped the life: see
-/// [StrongWrites].
+/// If every member knew the life and none can have collected it, the removal leaves it behind. An
+/// addition before the end then expires, as its client has seen. An addition after the end has
+/// dropped the life: see [StrongWrites].
 final class EndedQueues {
     /// Maximum removals of one entry.
     private static final int MOST = 256;

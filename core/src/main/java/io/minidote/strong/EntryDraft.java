@@ -125,7 +125,8 @@ final class EntryDraft {
                         stamp(),
                         now,
                         host.toldTime().max(head.time()));
-        builder.strongWrites().inGroup(host.stability().stable());
+        builder.strongWrites()
+                .inGroup(host.stability().stable(), GroupTime.passed(host.head(group)));
         builder.conditions().holdExpiry(groupTime.millis());
         var known = request.flatMap(named -> named.outcomeIn(host.state().answers()));
         known.ifPresent(_ -> state.readMoreThanKeys());

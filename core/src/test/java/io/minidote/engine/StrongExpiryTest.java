@@ -99,6 +99,41 @@ class StrongExpiryTest extends StrongScenario {
         assertTrue(proposed.isEmpty());
     }
 
+    /// More lists expire than one entry removes, and the group is slow.
+    @Test
+    void aLateRemovalByTheGroupSparesAListThatAMemberHasCollectedAndWrittenAnew() {
+        var until = new Expiry.Operation.ExpireAt(cluster.now.toEpochMilli() + 1_900);
+        for (var i = 0; i < 256; i++) {
+            var other = new Location(BUCKET, Bytes.of("s:" + i));
+            run(
+                    a,
+                    new Change<>(
+                            other.object(Sequence.TYPE), Sequence.Operation.Insert.text(-1, "a")),
+                    new Change<>(other.expiry(), until));
+        }
+        run(a, push("a"), expireIn(2_000));
+        pass(1_000);
+        var _ = update(a, count("s:count"));
+        cluster.pass(5_000);
+        commitLatest();
+        commitLatest();
+        for (var second = 0; second < 8; second++) {
+            cluster.pass(1_000);
+        }
+        assertFalse(b.view.objects().get(QUEUE.expiry()).exists(), "it is not collected");
+
+        assertEquals("1", update(b, Change.all(List.of(push("x")))).get());
+        pass(8_000);
+
+        assertEquals(List.of(Bytes.of("x")), c.value(QUEUE.object(Sequence.TYPE)));
+    }
+
+    private void commitLatest() {
+        var latest = proposed.getLast();
+        proposed.clear();
+        assertTrue(commit(latest));
+    }
+
     @Test
     void aPushAtALeaderWithoutAMajorityKeepsTheList() {
         run(a, push("a"), expireIn(5_000));
