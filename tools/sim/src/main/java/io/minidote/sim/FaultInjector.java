@@ -139,6 +139,7 @@ final class FaultInjector {
     private static boolean isSettled(SimulatedNode node) {
         var view = node.published();
         return node.hasNothingAside()
+                && !node.hasUnreadDisk()
                 && (node.durable().isEmpty()
                         || node.hasServed()
                                 && view.membership().cluster() != 0

@@ -208,6 +208,11 @@ final class SimulatedNode {
         return running.map(RunningNode::durable).orElse(durable);
     }
 
+    /// Whether it has got a disk with data, and has not started on it yet.
+    boolean hasUnreadDisk() {
+        return !fresh && !self.equals(before);
+    }
+
     View published() {
         return running.map(RunningNode::published).orElse(View.EMPTY);
     }
