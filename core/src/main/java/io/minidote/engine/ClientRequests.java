@@ -275,7 +275,7 @@ final class ClientRequests {
     void stepMove() {
         move.step(held -> {
             if (held instanceof Input.Commit commit) {
-                commit(commit);
+                writer.inOrder(() -> commit(commit));
             } else {
                 update((Input.SessionRequest) held);
             }

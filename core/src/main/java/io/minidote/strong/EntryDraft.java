@@ -177,7 +177,7 @@ final class EntryDraft {
         var more = builder.growth();
         var refusal = host.lacksRoom(builder, more > 0 ? growth + more : more, bytes + length);
         if (refusal != null) {
-            return refusal;
+            return refusal instanceof Response.NoRoom && host.mustAppendFirst() ? null : refusal;
         }
         frames.add(frame.end(frame.transaction()));
         head = Head.of(frame.transaction());

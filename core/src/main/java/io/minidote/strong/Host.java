@@ -146,6 +146,11 @@ public final class Host {
         return context.fits(bytes) ? null : new Response.NoRoom();
     }
 
+    /// See [Writer#mustAppendFirst].
+    boolean mustAppendFirst() {
+        return writer.mustAppendFirst();
+    }
+
     /// Delivers the next transactions of the group, as far as there is room for them.
     void deliver(List<Frame> frames) {
         committed.accept(updates(frames));

@@ -15,7 +15,9 @@ import io.minidote.execution.UnstableObjects;
 import io.minidote.replica.Batch;
 import io.minidote.replica.Change;
 import io.minidote.replica.Input;
+import io.minidote.replica.Intent;
 import io.minidote.replica.Response;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -75,6 +77,43 @@ class ReplicaLimitsTest extends ReplicaScenario {
                         Batch.of(List.of(intent, intent))));
         assertThat(a.answer("others"))
                 .isEqualTo(new Response.UpdatedEach(a.view.clock(), List.of(1, 1)));
+    }
+
+    @Test
+    void anUpdateThatHasWaitedForItsClockWaitsForRoomToo() {
+        var cluster = Cluster.running("a", "b");
+        var a = cluster.machine("a");
+        var clock = clockOf(cluster.machine("b").update(increment(100)));
+        a.room = 300;
+        a.step(
+                new Input.Update(
+                        new Asked("behind"),
+                        clock,
+                        Instant.MAX,
+                        Change.all(List.of(increment(1)))));
+        assertThat(a.answer("behind")).isEqualTo(Cluster.NOT_YET);
+
+        cluster.deliverAll();
+
+        assertThat(a.answer("behind")).isInstanceOf(Response.Updated.class);
+        assertThat(a.value(COUNTER)).isEqualTo(101L);
+    }
+
+    @Test
+    void aBlockedUpdateWaitsForRoomToo() {
+        var cluster = Cluster.running("a", "b");
+        var a = cluster.machine("a");
+        var then = Change.all(List.of(increment(1)));
+        Intent blocks =
+                _ -> new Intent.Outcome.Expects(List.of(SET), Duration.ofDays(1), "late", then);
+        a.step(new Input.Update(new Asked("blocked"), VectorClock.EMPTY, Instant.MAX, blocks));
+        a.room = 300;
+
+        cluster.machine("b").update(add("element"));
+        cluster.deliverAll();
+
+        assertThat(a.answer("blocked")).isInstanceOf(Response.Updated.class);
+        assertThat(a.value(COUNTER)).isEqualTo(1L);
     }
 
     @Test

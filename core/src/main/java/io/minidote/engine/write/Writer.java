@@ -90,6 +90,9 @@ public final class Writer {
     /// it. Each returns whether it is done.
     private final Deque<BooleanSupplier> interrupted = new ArrayDeque<>();
 
+    /// Whether the blocked updates wait for the next report of room, ahead of the interrupted ones.
+    private boolean blockedLackRoom;
+
     /// How many updates of clients were refused for want of memory.
     private long outOfMemory;
 
@@ -164,16 +167,22 @@ public final class Writer {
     }
 
     public void update(Input.Update update) {
-        if (interrupted.isEmpty()) {
+        if (mayRun()) {
             var _ = run(update);
         } else {
             interrupted.add(() -> run(update));
         }
     }
 
-    /// Runs a request behind the interrupted updates.
+    /// A request that has waited for its clock runs in the step with the updates of peers, which
+    /// may have taken all room.
+    private boolean mayRun() {
+        return !isInterrupted() && !mustAppendFirst();
+    }
+
+    /// Runs a request behind the interrupted updates, when the log has room for it.
     public void inOrder(Runnable request) {
-        if (interrupted.isEmpty()) {
+        if (mayRun()) {
             request.run();
         } else {
             interrupted.add(() -> {
@@ -191,7 +200,7 @@ public final class Writer {
 
     public void update(Input.Updates updates) {
         var results = new Object[updates.batch().size()];
-        if (!interrupted.isEmpty() || !run(updates, results)) {
+        if (isInterrupted() || !run(updates, results)) {
             interrupted.add(() -> run(updates, results));
         }
     }
@@ -225,12 +234,18 @@ public final class Writer {
     }
 
     public boolean isInterrupted() {
-        return !interrupted.isEmpty();
+        return blockedLackRoom || !interrupted.isEmpty();
     }
 
     /// Continues the interrupted updates, as far as the log has room.
     public void resume() {
-        while (isInterrupted() && !mustAppendFirst() && interrupted.element().getAsBoolean()) {
+        if (blockedLackRoom) {
+            blockedLackRoom = false;
+            serveBlocked();
+        }
+        while (!interrupted.isEmpty()
+                && !mustAppendFirst()
+                && interrupted.element().getAsBoolean()) {
             interrupted.remove();
         }
     }
@@ -262,7 +277,10 @@ public final class Writer {
         if (context.blockedUpdates.size() > 0
                 && !context.hasEnded
                 && context.state.move().takesWrites()) {
-            context.blockedUpdates.serve(object -> isThere(object), this::tryAgain);
+            blockedLackRoom = blockedLackRoom || mustAppendFirst();
+            if (!blockedLackRoom) {
+                context.blockedUpdates.serve(object -> isThere(object), this::tryAgain);
+            }
         }
     }
 
