@@ -18,7 +18,8 @@ import java.util.Map;
 /// again.
 ///
 /// Looked at: all consumers of the [Pile]. While a client waits at a replica, the views there show
-/// nothing that it could have.
+/// nothing that it could have. If the log lacks room for its update in the element's step, one view
+/// may show the element, but the update is appended by then.
 final class EachServedInTurn extends Checker {
 
     /// By then a request that was asked has reached the replica.
@@ -36,6 +37,9 @@ final class EachServedInTurn extends Checker {
     /// The replicas that show something that could be taken.
     private final Map<ReplicaId, Boolean> showing = new HashMap<>();
 
+    /// The latest taking of each replica, until a view there shows it.
+    private final Map<ReplicaId, Dot> unpublished = new HashMap<>();
+
     private final Map<Bytes, Taking> byTaker = new HashMap<>();
     private final Map<Bytes, List<Taking>> byElement = new HashMap<>();
 
@@ -48,6 +52,7 @@ final class EachServedInTurn extends Checker {
         switch (event) {
             case Event.Started(var at, var before, var recovered, _) -> {
                 showing.remove(at);
+                unpublished.remove(at);
                 forgetLost(at, recovered);
                 forgetLost(before, recovered);
             }
@@ -63,8 +68,11 @@ final class EachServedInTurn extends Checker {
                 waiting.getOrDefault(at, new HashMap<>()).remove(request.number());
                 answered(at, request, response);
             }
-            case Event.Published(var at, var view) ->
-                    showing.put(at, view.read(Pile.THERE).exists());
+            case Event.Published(var at, var view) -> {
+                unpublished.computeIfPresent(
+                        at, (_, dot) -> view.clock().contains(dot) ? null : dot);
+                showing.put(at, view.read(Pile.THERE).exists() && !unpublished.containsKey(at));
+            }
             case Event.Stepped(var at, var micros, _, _) -> {
                 if (showing.getOrDefault(at, false)) {
                     nobodyWaits(at, micros);
@@ -96,6 +104,7 @@ final class EachServedInTurn extends Checker {
                 taken.element(),
                 taken.taker());
         byTaker.put(taken.taker(), taking);
+        unpublished.put(at, taking.dot());
         var number = request.map(Event.Request::number).orElse(0L);
         var before = served.getOrDefault(at, 0L);
         check(
