@@ -226,7 +226,9 @@ public final class Participant {
             committed.pollFirstEntry();
             if (leader != null) {
                 for (var member : host.state().membership().remaining()) {
-                    if (!quorum.status.voters().contains(member) && host.reaches(member)) {
+                    if (!member.equals(host.self())
+                            && !quorum.status.voters().contains(member)
+                            && host.reaches(member)) {
                         host.push(member, entry.frames());
                     }
                 }
