@@ -5,7 +5,7 @@ import java.util.Locale;
 import java.util.Optional;
 
 /// A setting for operators. [#ALL] is the only list of them: `--help`, the environment, the flags,
-/// `minidote.toml` and the table in `docs/operating.md` follow it.
+/// `minidote.toml` and the table in `docs/settings.md` follow it.
 ///
 /// The settings are constants of this class, such as `Setting.DATA_DIR`. They stand by topic in the
 /// interfaces that it inherits them from.

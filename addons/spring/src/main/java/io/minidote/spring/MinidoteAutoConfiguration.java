@@ -13,7 +13,7 @@ import org.springframework.core.env.Environment;
 
 /// Opens a node for the program, and closes it with the program.
 ///
-/// Each property `minidote.KEY` is the setting KEY of `docs/operating.md`, such as
+/// Each property `minidote.KEY` is the setting KEY of `docs/settings.md`, such as
 /// `minidote.data.dir`. With `minidote.in-memory=true` the node keeps nothing on disk and has no
 /// peers, for tests.
 @AutoConfiguration

@@ -7,9 +7,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
-/// The table of settings in `docs/operating.md` is the catalogue. `-Dminidote.rewrite` writes it
+/// The table of settings in `docs/settings.md` is the catalogue. `-Dminidote.rewrite` writes it
 /// anew, to be read as a diff.
-class OperatingPageTest {
+class SettingsPageTest {
 
     private static final String BEGIN = "<!-- settings -->\n";
     private static final String END = "<!-- /settings -->";
@@ -29,7 +29,7 @@ class OperatingPageTest {
 
     /// Tests run in the module's folder or in that of the whole.
     static Path page() {
-        var page = Path.of("docs", "operating.md");
+        var page = Path.of("docs", "settings.md");
         return Files.exists(page) ? page : Path.of("..").resolve(page);
     }
 
