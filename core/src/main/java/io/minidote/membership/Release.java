@@ -10,6 +10,9 @@ public enum Release {
     /// clocks: an announcement is a transaction like any other.
     ASSUMED,
 
+    /// It behaves like a member of the release with format level 3. For the simulator.
+    LEVEL_THREE,
+
     /// It behaves like a member of the release with format level 2. For the simulator.
     LEVEL_TWO,
 
@@ -24,6 +27,7 @@ public enum Release {
     public int level() {
         return switch (this) {
             case ANNOUNCED, ASSUMED -> Upgrade.LEVEL;
+            case LEVEL_THREE -> 3;
             case LEVEL_TWO -> 2;
             case LEVEL_ONE -> 1;
             case EARLIER -> 0;

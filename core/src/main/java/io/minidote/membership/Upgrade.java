@@ -52,7 +52,7 @@ public record Upgrade(
         NavigableMap<ReplicaId, Integer> largest) {
 
     /// The format level of this release. The first release has 0.
-    public static final int LEVEL = 3;
+    public static final int LEVEL = 4;
 
     /// Holds the announcements; reserved for them.
     public static final Bytes BUCKET = Bytes.of("minidote:releases");

@@ -265,6 +265,9 @@ class UpgradeTest {
         run(cluster, "b", Release.LEVEL_TWO);
         cluster.settle();
         assertThat(levels(cluster)).containsOnly(2);
+        run(cluster, "b", Release.LEVEL_THREE);
+        cluster.settle();
+        assertThat(levels(cluster)).containsOnly(3);
         upgrade(cluster, "b");
         assertThat(levels(cluster)).containsOnly(Upgrade.LEVEL);
     }

@@ -326,20 +326,19 @@ public final class ReplicaContext {
 
     /// Whether a peer reads the messages of format level 1.
     public boolean accepts(ReplicaId peer) {
-        return switch (settings.release()) {
-            case ANNOUNCED, LEVEL_TWO, LEVEL_ONE -> state.upgrade().acceptedBy(peer) > 0;
-            case ASSUMED -> true;
-            case EARLIER -> false;
-        };
+        return accepts(peer, 1);
+    }
+
+    /// Whether this replica and a peer both read the messages of a format level.
+    public boolean accepts(ReplicaId peer, int level) {
+        var release = settings.release();
+        return release.level() >= level
+                && (release == Release.ASSUMED || state.upgrade().acceptedBy(peer) >= level);
     }
 
     /// Whether `member` is a peer, and both sides have the [Faults#LEVEL].
     public boolean knowsFaults(ReplicaId member) {
-        var release = settings.release();
-        return !member.name().equals(self.name())
-                && release.level() >= Faults.LEVEL
-                && (release == Release.ASSUMED
-                        || state.upgrade().acceptedBy(member) >= Faults.LEVEL);
+        return !member.name().equals(self.name()) && accepts(member, Faults.LEVEL);
     }
 
     // --- time

@@ -1,5 +1,6 @@
 package io.minidote.sim;
 
+import io.minidote.membership.Release;
 import io.minidote.sim.checker.Checker;
 import io.minidote.sim.checker.Event;
 import java.util.List;
@@ -17,6 +18,9 @@ final class Run {
 
     /// Whether the nodes begin with the earlier release, and are upgraded one by one.
     final boolean isMixed;
+
+    /// The releases that they begin with.
+    List<Release> earlierReleases = List.of(Release.EARLIER, Release.LEVEL_ONE, Release.LEVEL_TWO);
 
     /// Whether the nodes pause between two pushes to their peers, as busy ones do.
     final boolean isPaced;

@@ -125,9 +125,7 @@ final class SimulatedNode {
                         0,
                         Duration.ZERO);
         if (run.isMixed) {
-            release =
-                    List.of(Release.EARLIER, Release.LEVEL_ONE, Release.LEVEL_TWO)
-                            .get(Math.floorMod(salt, 3));
+            release = run.earlierReleases.get(Math.floorMod(salt, run.earlierReleases.size()));
         }
         memory = salt % 8 == 0 ? LITTLE_MEMORY : MemoryLimit.NONE;
         disk = new SimulatedDisk(chance.seed());

@@ -2,6 +2,7 @@ package io.minidote.sim;
 
 import io.minidote.clock.ReplicaId;
 import io.minidote.membership.Membership;
+import io.minidote.membership.Release;
 import io.minidote.sim.checker.Checker;
 import io.minidote.sim.checker.Checkers;
 import io.minidote.sim.checker.Event;
@@ -40,7 +41,8 @@ public final class Simulation {
     private static final int TAKERS = 4;
     private static final int FOLLOWERS = 3;
 
-    /// Number of seeds of which one has nodes of two releases.
+    /// Number of seeds of which one has nodes of two releases. From [#DOCUMENTS_FROM] on, the even
+    /// ones among them begin with the latest earlier release.
     private static final int MIXED_EVERY = 5;
 
     /// From this seed on, every third one has nodes that pause between pushes. Tests depend on the
@@ -121,6 +123,9 @@ public final class Simulation {
                     options.seed() % 2 == 0 ? Groups.Engine.LIBRARY : Groups.Engine.LATE_LOG;
         }
         network = new Network(run, chance.split(), damage.split(), maker);
+        if (options.seed() >= DOCUMENTS_FROM && options.seed() % 2 == 0) {
+            run.earlierReleases = List.of(Release.LEVEL_THREE);
+        }
         run.hasSlowLinks = isSlow;
         run.isOnlySlow = isOnlySlow;
         if (isSlow) {
