@@ -26,7 +26,8 @@ import picocli.CommandLine.Spec;
             "Examples:",
             "  minidote init --nodes a@10.0.0.1,b@10.0.0.2,c@10.0.0.3 shop",
             "  minidote init --nodes d@db4.example.org shop",
-            "  minidote init --shards 2 --nodes a@127.0.0.1:7810,b@127.0.0.1:7820 trial"
+            "  minidote init --shards 2 --nodes a@127.0.0.1:7810,b@127.0.0.1:7820 trial",
+            "  minidote init --from shop --shards 3 shop2"
         })
 final class InitCommand implements Callable<Integer> {
 
@@ -51,9 +52,18 @@ final class InitCommand implements Callable<Integer> {
     private @Nullable Integer shards;
 
     @Option(
+            names = "--from",
+            paramLabel = "OLD",
+            description =
+                    "The folder of a database that will move to this one. The new database gets its authority and"
+                            + " password, but other ports. Its machines and shards are the defaults.")
+    private @Nullable Path from;
+
+    @Option(
             names = "--ca-key",
             paramLabel = "FILE",
-            description = "For a later run: the authority's key, if it is not FOLDER/ca.key.")
+            description =
+                    "For a later run or --from: the authority's key, if it is not ca.key in that folder.")
     private @Nullable Path caKey;
 
     @Override
@@ -62,7 +72,8 @@ final class InitCommand implements Callable<Integer> {
                 .write(
                         String.join(",", nodes),
                         Optional.ofNullable(shards),
-                        Optional.ofNullable(caKey));
+                        Optional.ofNullable(caKey),
+                        Optional.ofNullable(from));
         return ExitCode.OK.number();
     }
 }

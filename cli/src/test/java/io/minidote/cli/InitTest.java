@@ -10,6 +10,8 @@ import io.minidote.node.PortWarnings;
 import io.minidote.node.Setting;
 import io.minidote.programs.Program;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -169,7 +171,77 @@ class InitTest {
                                 .takeWhile(line -> !line.startsWith("listen"))
                                 .filter(line -> !line.strip().startsWith("#"))
                                 .toList());
-        refused("has 2; to change that", "--shards", "3");
+        refused(
+                "has 2; to change that while clients write, run minidote init --from",
+                "--shards",
+                "3");
+    }
+
+    /// Goes on with a new folder, and returns the present one.
+    private String nextFolder(String name) {
+        var old = folder.toString();
+        folder = temporary.resolve(name);
+        shell = new Shell(folder);
+        return old;
+    }
+
+    @Test
+    void aSuccessorHasTheOldSecretsAndOtherPorts() throws Exception {
+        init("--shards", "2", "--nodes", "a@10.0.0.1,b@10.0.0.2:7800:6390");
+        var secrets = shell.run("echo 'databases = 4' >>b/s2/minidote.toml; cat ca.* password");
+        var before = files();
+        var old = nextFolder("shop2");
+        refused("which a of the old database uses", "--from", old, "--nodes", "x@10.0.0.1:7801");
+        assertThat(init("--from", old, "--shards", "3"))
+                .contains(
+                        "shop2/a 10.0.0.1:shop2-a\n",
+                        "ssh 10.0.0.1 shop2-a/service start",
+                        "--switch rediss://10.0.0.1:6379",
+                        "shop/b/s2/minidote.toml")
+                .containsOnlyOnce("repeat the edits");
+        assertThat(files()).containsAllEntriesOf(before);
+        assertThat(shell.run("cat ca.* password")).isEqualTo(secrets);
+        assertThat(shell.run("stat -c %a ca.key password")).isEqualTo("600\n600");
+        assertThat(load("a/s1").text(Setting.NODES)).isEqualTo("a@10.0.0.1:7802,b@10.0.0.2:7802");
+        assertThat(load("b/s1").get(Setting.REDIS_PORT)).isEqualTo(6392);
+        assertThat(init("--from", old, "--shards", "3")).doesNotContain("wrote", "updated");
+
+        init("--nodes", "c@10.0.0.3");
+        assertThat(load("c/s3").text(Setting.SHARD_MAP))
+                .contains(":7003", ":7004", ":7005")
+                .isEqualTo(load("a/s1").text(Setting.SHARD_MAP));
+
+        // The machines of clients run both balancers, also if the databases share no machine.
+        init("--from", nextFolder("shop3"), "--nodes", "x@10.0.1.1");
+        assertThat(load("x/s3").text(Setting.SHARD_MAP)).contains(":7006", ":7007", ":7008");
+        assertThat(load("x/s1").get(Setting.REDIS_PORT)).isEqualTo(6379);
+    }
+
+    @Test
+    void aSuccessorNeedsTheOldFolderAndItsKey() throws Exception {
+        init("--nodes", "a@10.0.0.1");
+        refused("needs another folder", "--from", folder + "/.");
+        shell.run("mv ca.key ..");
+        var old = nextFolder("shop2");
+        refused("has no machines.txt", "--from", old + "/a");
+        refused("--ca-key FILE", "--from", old);
+        assertThat(init("--from", old, "--shards", "2", "--ca-key", temporary + "/ca.key"))
+                .contains("cluster-enabled");
+        assertThat(folder.resolve("ca.key")).doesNotExist();
+        assertThat(load("a/s1").get(Setting.REDIS_PORT)).isEqualTo(6380);
+        shell.run("echo other >password");
+        refused("changes no secret", "--from", old);
+    }
+
+    @Test
+    void theBalancerSharesNoPortWithAnotherOne() throws Exception {
+        Program.HAPROXY.require();
+        init("--shards", "1", "--nodes", "a@127.0.0.1");
+        try (var other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            shell.run("sed -i s/:7001/:%d/ a/haproxy.cfg".formatted(other.getLocalPort()));
+            assertThat(shell.run(1, "MINIDOTE=false a/service start"))
+                    .contains(other.getLocalPort() + " of haproxy.cfg is taken", "--from");
+        }
     }
 
     @Test

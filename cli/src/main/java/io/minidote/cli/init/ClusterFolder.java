@@ -31,17 +31,24 @@ public final class ClusterFolder {
     /// @param nodes as in `--nodes`; machines that the folder has may be left out
     /// @param shards empty for those of the folder, or none
     /// @param caKey empty if the authority's key is in the folder
+    /// @param from the folder of a database that will move to this one
     /// @throws InitRefused before anything is written
-    public void write(String nodes, Optional<Integer> shards, Optional<Path> caKey)
+    public void write(
+            String nodes, Optional<Integer> shards, Optional<Path> caKey, Optional<Path> from)
             throws IOException, InterruptedException {
-        var before = read(shards);
+        var old = from.isEmpty() ? null : OldFolder.read(from.get(), folder);
+        var before = read(shards, old == null ? 0 : old.plan().shards());
         var isNew = before.members().isEmpty();
-        var plan = before.with(Machine.parseList(nodes));
+        var machines = Machine.parseList(nodes);
+        var plan =
+                before.with(
+                        old != null && isNew && machines.isEmpty() ? old.machines() : machines,
+                        old == null ? List.of() : old.plan().members());
         if (plan.members().isEmpty()) {
             throw new InitRefused(
                     "name the machines of the cluster, as in --nodes a@10.0.0.1,b@10.0.0.2,c@10.0.0.3");
         }
-        if (isNew && caKey.isPresent()) {
+        if (isNew && old == null && caKey.isPresent()) {
             throw new InitRefused(
                     "--ca-key is for a folder of an earlier run, but %s has no %s",
                     folder, Plan.FILE);
@@ -57,7 +64,11 @@ public final class ClusterFolder {
 
         try (var secrets = new Secrets(folder)) {
             if (isNew) {
-                secrets.found(uncertified);
+                if (old == null) {
+                    secrets.found(uncertified);
+                } else {
+                    secrets.inherit(uncertified, old.path(), caKey);
+                }
                 createPrivate(folder);
                 secrets.writeAuthority();
             } else if (!uncertified.isEmpty()) {
@@ -74,11 +85,13 @@ public final class ClusterFolder {
             }
         }
         writeTexts(plan);
-        new NextSteps(folder, plan, out).print(uncertified, isNew);
+        new NextSteps(folder, plan, old, out).print(uncertified, isNew);
     }
 
     /// The plan of the earlier runs; without members if there was none.
-    private Plan read(Optional<Integer> shards) throws IOException {
+    ///
+    /// @param usual the shards of a new folder without `--shards`
+    private Plan read(Optional<Integer> shards, int usual) throws IOException {
         if (shards.isPresent() && (shards.get() < 1 || shards.get() > MOST_SHARDS)) {
             throw new InitRefused("--shards is %d; expected 1 to %d", shards.get(), MOST_SHARDS);
         }
@@ -94,18 +107,23 @@ public final class ClusterFolder {
                             folder.resolve(secret), Plan.FILE);
                 }
             }
-            return new Plan(shards.orElse(0), List.of());
+            return new Plan(shards.orElse(usual), List.of());
         }
         var plan = parse(file);
         if (shards.isPresent() && shards.get() != plan.shards()) {
             throw new InitRefused(
-                    "--shards is %d, but %s has %s; to change that, write another folder and restore a backup there",
-                    shards.get(), folder, plan.shards() == 0 ? "no shards" : plan.shards());
+                    "--shards is %d, but %s has %s; to change that while clients write, run minidote init --from %s --shards %d NEW-FOLDER,"
+                            + " and move the data by minidote import --follow and --switch (docs/scaling.md)",
+                    shards.get(),
+                    folder,
+                    plan.shards() == 0 ? "no shards" : plan.shards(),
+                    NextSteps.argument(folder),
+                    shards.get());
         }
         return plan;
     }
 
-    private static Plan parse(Path file) throws IOException {
+    static Plan parse(Path file) throws IOException {
         var text = new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
         try {
             if (text.contains("\0")) {

@@ -7,6 +7,8 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -75,6 +77,18 @@ final class GeneratedFiles {
                     "kept %s, which was edited; take over the changes from %s"
                             .formatted(file, beside));
         }
+    }
+
+    /// The files at these paths that differ from their written texts.
+    List<Path> edited(List<String> paths) throws IOException {
+        var edited = new ArrayList<Path>();
+        for (var path : paths) {
+            var file = folder.resolve(path);
+            if (exists(file) && !checksum(file).equals(written.get(path))) {
+                edited.add(file);
+            }
+        }
+        return edited;
     }
 
     /// Whether an earlier text was replaced.

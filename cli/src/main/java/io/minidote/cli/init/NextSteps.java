@@ -1,21 +1,27 @@
 package io.minidote.cli.init;
 
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Prints the nodes of a folder, and the commands that start the new ones.
-record NextSteps(Path folder, Plan plan, PrintWriter out) {
+///
+/// @param old the folder of `--from`
+record NextSteps(Path folder, Plan plan, @Nullable OldFolder old, PrintWriter out) {
 
     /// @param machines a node of each machine that has got a certificate in this run
     /// @param isNew whether this run has created the cluster's folder
-    void print(List<Member> machines, boolean isNew) {
+    void print(List<Member> machines, boolean isNew) throws IOException {
         out.println();
         out.print(plan.table("name"));
         if (!machines.isEmpty()) {
             start(machines);
         }
-        if (isNew) {
+        if (isNew && old != null) {
+            move(old, machines.getFirst());
+        } else if (isNew) {
             use(machines.getFirst());
         }
         out.flush();
@@ -30,7 +36,10 @@ record NextSteps(Path folder, Plan plan, PrintWriter out) {
                     "%nCopy each folder to its machine, which needs %s on the PATH, and start it:%n",
                     needs);
             machines.forEach(each ->
-                    out.printf("  scp -rp %s %s%n", local(each.name()), quoted(each.host() + ":")));
+                    out.printf(
+                            "  scp -rp %s %s%n",
+                            local(each.name()),
+                            quoted(each.host() + ":" + (old == null ? "" : remote(each.name())))));
         }
         machines.forEach(
                 each -> at(each, path(each, each.name() + "/" + Templates.SERVICE) + " start"));
@@ -55,6 +64,44 @@ record NextSteps(Path folder, Plan plan, PrintWriter out) {
         out.printf("Keep %s away from the nodes: it admits any node.%n", local(Secrets.CA_KEY));
     }
 
+    private void move(OldFolder from, Member first) throws IOException {
+        var shared =
+                from.plan().members().stream()
+                        .filter(each -> each.host().equals(first.host()))
+                        .findFirst();
+        var source = shared.orElse(from.plan().members().getFirst());
+        for (var file : from.editedSettings()) {
+            out.printf("Before the start, repeat the edits of %s.%n", argument(file));
+        }
+        out.printf(
+                "%nClients keep their authority and password. See docs/scaling.md for the whole move.%n");
+        if (plan.shards() > 0) {
+            out.printf(
+                    "Run the new haproxy.cfg on each machine with clients. They need their cluster mode%s.%n",
+                    source.shard() == 0 ? ", and the old nodes cluster-enabled = true" : "");
+        }
+        if (source.shard() > 0 && shared.isEmpty()) {
+            out.printf(
+                    "Run an old haproxy.cfg at %s, so that the import reaches the old shards.%n",
+                    first.host());
+        }
+        out.printf("Copy the data, and switch from a second terminal when the lag is small:%n");
+        var arguments =
+                " %s --source-tls-ca %s --source-password-file %s --config %s%s"
+                        .formatted(
+                                quoted("rediss://" + source.host().at(source.redis())),
+                                path(first, first.name() + "/" + Secrets.CA),
+                                path(first, first.name() + "/" + Secrets.PASSWORD),
+                                path(first, first.settings()),
+                                // Without a map, the old nodes send their clients to the address of
+                                // --at.
+                                plan.shards() == 0
+                                        ? " --at " + quoted(first.host().at(first.redis()))
+                                        : "");
+        at(first, "minidote import --follow" + arguments);
+        at(first, "minidote import --switch" + arguments);
+    }
+
     private void at(Member machine, String command) {
         out.println(
                 machine.host().isLoopback()
@@ -64,11 +111,22 @@ record NextSteps(Path folder, Plan plan, PrintWriter out) {
 
     /// A file of the folder, as a command at the machine names it.
     private String path(Member machine, String file) {
-        return machine.host().isLoopback() ? local(file) : file;
+        return machine.host().isLoopback() ? local(file) : remote(file);
+    }
+
+    /// A machine's new folder must not overwrite its old one, which has the same name.
+    private String remote(String file) {
+        var name = String.valueOf(folder.toAbsolutePath().normalize().getFileName());
+        return old == null ? file : name.replaceAll("\\W", "_") + "-" + file;
     }
 
     private String local(String file) {
-        var path = folder.resolve(file).toString();
+        return argument(folder.resolve(file));
+    }
+
+    /// A path as a word of a shell command.
+    static String argument(Path file) {
+        var path = file.toString();
         // Programs would take these for an option, or for a path on another machine.
         return quoted(path.matches("(?s)(-|[^/]*:).*") ? "./" + path : path);
     }

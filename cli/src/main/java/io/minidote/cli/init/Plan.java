@@ -45,7 +45,7 @@ record Plan(int shards, List<Member> members) {
                                 : " for each shard, in their order and with one host");
             }
         }
-        return plan.with(List.of());
+        return plan.with(List.of(), List.of());
     }
 
     private static Member parseLine(String line) {
@@ -95,7 +95,9 @@ record Plan(int shards, List<Member> members) {
     }
 
     /// The same with those of the machines that it lacks.
-    Plan with(List<Machine> machines) {
+    ///
+    /// @param old the nodes of another database, whose ports are taken
+    Plan with(List<Machine> machines, List<Member> old) {
         var added = new ArrayList<Machine>();
         var names = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
         for (var machine : machines) {
@@ -110,8 +112,7 @@ record Plan(int shards, List<Member> members) {
                             .findFirst();
             known.ifPresentOrElse(member -> requireSame(member, machine), () -> added.add(machine));
         }
-        var ports = new Ports();
-        members.forEach(ports::reserve);
+        var ports = new Ports(members, old);
         added.forEach(ports::reserve);
         var all = new ArrayList<>(members);
         added.forEach(

@@ -21,10 +21,22 @@ final class Ports {
     /// The name of the machine, by host and port.
     private final Map<String, String> users = new HashMap<>();
 
-    void reserve(Member member) {
-        member.ports().forEach(port -> reserve(member.name(), member.host(), port));
+    private final List<Member> present;
+    private final List<Member> old;
+
+    /// @param present the nodes that the folder has already
+    /// @param old the nodes of a database that runs beside them
+    Ports(List<Member> present, List<Member> old) {
+        this.present = present;
+        this.old = old;
+        old.forEach(member -> reserve(member.name() + " of the old database", member));
+        present.forEach(member -> reserve(member.name(), member));
+    }
+
+    private void reserve(String name, Member member) {
+        member.ports().forEach(port -> reserve(name, member.host(), port));
         if (member.shard() > 0) {
-            reserve(member.name(), balancerHost(member.host()), member.balancer());
+            reserve(name, balancerHost(member.host()), member.balancer());
         }
     }
 
@@ -43,17 +55,22 @@ final class Ports {
     }
 
     /// The node of a machine in one shard. Ports that were not given are the usual ones, or follow
-    /// an unusual port for peers.
+    /// an unusual port for peers, or those of the old database on that host.
     Member assign(Machine machine, int shard) {
         var given = machine.ports();
         var isMoved = !given.isEmpty() && !given.getFirst().equals(USUAL.getFirst());
+        var usual =
+                old.reversed().stream()
+                        .filter(member -> member.host().equals(machine.host()))
+                        .findFirst()
+                        .map(Member::ports)
+                        .orElse(USUAL);
         var ports = new ArrayList<Integer>();
         for (var i = 0; i < USUAL.size(); i++) {
-            var from = i < given.size() ? given.get(i) : isMoved ? given.getFirst() : USUAL.get(i);
+            var from = i < given.size() ? given.get(i) : isMoved ? given.getFirst() : usual.get(i);
             ports.add(i < given.size() && shard <= 1 ? from : next(machine, machine.host(), from));
         }
-        // Separate machines get the same map, so that clients can adopt that of any node.
-        var from = isMoved && machine.host().isLoopback() ? given.getFirst() : BALANCER;
+        var from = isMoved && machine.host().isLoopback() ? given.getFirst() : balancer(shard);
         var balancer = shard == 0 ? 0 : next(machine, balancerHost(machine.host()), from);
         return new Member(
                 machine.name(),
@@ -63,6 +80,18 @@ final class Ports {
                 ports.get(2),
                 shard,
                 balancer);
+    }
+
+    /// Separate machines get the same map, so that clients can adopt that of any node. During a
+    /// move, the machines of clients run the balancers of both databases.
+    private int balancer(int shard) {
+        var free =
+                old.stream().mapToInt(member -> member.balancer() + 1).reduce(BALANCER, Math::max);
+        return present.stream()
+                .filter(member -> member.shard() == shard && !member.host().isLoopback())
+                .findFirst()
+                .map(Member::balancer)
+                .orElse(free);
     }
 
     private static Host balancerHost(Host host) {

@@ -10,6 +10,7 @@ import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /// The authority, the password and the certificates. They are made in a temporary folder, so a
@@ -35,7 +36,7 @@ final class Secrets implements AutoCloseable {
 
     /// Makes an authority, a password, and a certificate for each machine.
     void found(List<Member> machines) throws IOException, InterruptedException {
-        issue(machines, List.of());
+        issue(machines, folder, List.of());
         var password = new byte[PASSWORD_BYTES];
         new SecureRandom().nextBytes(password);
         Files.writeString(made.resolve(PASSWORD), HexFormat.of().formatHex(password) + "\n");
@@ -43,22 +44,40 @@ final class Secrets implements AutoCloseable {
 
     /// Makes certificates of the folder's authority.
     void add(List<Member> machines, Path caKey) throws IOException, InterruptedException {
+        sign(machines, folder, caKey);
+    }
+
+    /// Takes the authority and the password of another folder, and makes certificates.
+    ///
+    /// @param caKey a key that is kept elsewhere; it stays out of the new folder, too
+    void inherit(List<Member> machines, Path old, Optional<Path> caKey)
+            throws IOException, InterruptedException {
+        sign(machines, old, caKey.orElse(old.resolve(CA_KEY)));
+        copy(old.resolve(PASSWORD), made.resolve(PASSWORD));
+        if (caKey.isEmpty()) {
+            copy(old.resolve(CA_KEY), made.resolve(CA_KEY));
+        }
+    }
+
+    /// @param origin the folder with the authority
+    private void sign(List<Member> machines, Path origin, Path caKey)
+            throws IOException, InterruptedException {
         if (!Files.isReadable(caKey)) {
             throw new InitRefused(
                     "%s can't be read; name the authority's key with --ca-key FILE", caKey);
         }
         for (var name : List.of(CA, PASSWORD)) {
-            if (!Files.isReadable(folder.resolve(name))) {
+            if (!Files.isReadable(origin.resolve(name))) {
                 throw new InitRefused(
                         "%s can't be read; copy it there from the folder of any node",
-                        folder.resolve(name));
+                        origin.resolve(name));
             }
         }
-        Files.copy(folder.resolve(CA), made.resolve(CA));
-        issue(machines, List.of("--add", "--ca-key", caKey.toAbsolutePath().toString()));
+        Files.copy(origin.resolve(CA), made.resolve(CA));
+        issue(machines, origin, List.of("--add", "--ca-key", caKey.toAbsolutePath().toString()));
     }
 
-    private void issue(List<Member> machines, List<String> options)
+    private void issue(List<Member> machines, Path origin, List<String> options)
             throws IOException, InterruptedException {
         var command = new ArrayList<>(List.of(script().toString()));
         command.addAll(options);
@@ -72,7 +91,7 @@ final class Secrets implements AutoCloseable {
         process.getOutputStream().close();
         var output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         if (process.waitFor() != 0) {
-            throw new InitRefused("%s", output.strip().replace(made.toString(), folder.toString()));
+            throw new InitRefused("%s", output.strip().replace(made.toString(), origin.toString()));
         }
     }
 
@@ -93,7 +112,9 @@ final class Secrets implements AutoCloseable {
 
     void writeAuthority() throws IOException {
         for (var name : List.of(CA_KEY, CA, PASSWORD)) {
-            copy(made.resolve(name), folder.resolve(name));
+            if (Files.exists(made.resolve(name))) {
+                copy(made.resolve(name), folder.resolve(name));
+            }
         }
     }
 
