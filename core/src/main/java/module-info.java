@@ -34,12 +34,14 @@ module io.minidote.core {
             io.minidote.doors,
             io.minidote.http,
             io.minidote.node,
+            io.minidote.search,
             io.minidote.sim,
             io.minidote.torture;
     exports io.minidote.crdt.json.path to
             io.minidote.doors,
             io.minidote.http,
-            io.minidote.node;
+            io.minidote.node,
+            io.minidote.search;
     exports io.minidote.crdt.pieces to
             io.minidote.doors,
             io.minidote.migration;
@@ -64,12 +66,14 @@ module io.minidote.core {
             io.minidote.doors,
             io.minidote.http,
             io.minidote.node,
+            io.minidote.search,
             io.minidote.sim,
             io.minidote.torture;
     exports io.minidote.membership to
             io.minidote.doors,
             io.minidote.http,
             io.minidote.node,
+            io.minidote.search,
             io.minidote.sim;
     exports io.minidote.move to
             io.minidote.doors;
@@ -80,13 +84,15 @@ module io.minidote.core {
             io.minidote.doors,
             io.minidote.http,
             io.minidote.migration,
-            io.minidote.node;
+            io.minidote.node,
+            io.minidote.search;
     exports io.minidote.state to
             io.minidote.cli,
             io.minidote.doors,
             io.minidote.http,
             io.minidote.migration,
             io.minidote.node,
+            io.minidote.search,
             io.minidote.sim,
             io.minidote.storage;
     exports io.minidote.store to
@@ -104,4 +110,7 @@ module io.minidote.core {
             io.minidote.doors,
             io.minidote.node,
             io.minidote.sim;
+    exports io.minidote.watch to
+            io.minidote.node,
+            io.minidote.search;
 }

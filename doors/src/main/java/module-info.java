@@ -34,4 +34,13 @@ module io.minidote.doors {
             io.minidote.cli,
             io.minidote.http;
     exports io.minidote.doors.users;
+    exports io.minidote.doors.redis.access to
+            io.minidote.search;
+    exports io.minidote.doors.redis.client to
+            io.minidote.search;
+    exports io.minidote.doors.redis.command to
+            io.minidote.cli,
+            io.minidote.search;
+    exports io.minidote.doors.redis.connection to
+            io.minidote.search;
 }

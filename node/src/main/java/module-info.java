@@ -1,6 +1,7 @@
 /// One running node: how it reaches its peers, the loop that steps its replica, its configuration
 /// and administration, and the API for programs that have it inside.
 @org.jspecify.annotations.NullMarked
+@SuppressWarnings("module") // search is built later
 module io.minidote.node {
     requires static org.jspecify;
     requires transitive io.minidote.core;
@@ -16,4 +17,6 @@ module io.minidote.node {
     exports io.minidote.link.tls;
     exports io.minidote.node;
     exports io.minidote.node.report;
+    exports io.minidote.runtime to
+            io.minidote.search;
 }

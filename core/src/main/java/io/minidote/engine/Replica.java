@@ -24,6 +24,7 @@ import io.minidote.replica.Status;
 import io.minidote.state.Objects;
 import io.minidote.state.SavedState;
 import io.minidote.transaction.Transaction;
+import io.minidote.watch.ViewChanges;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -494,6 +495,11 @@ public final class Replica {
                     PeerMessage.Capacity _ -> {}
             case PeerMessage.Refused(var why) -> context.joinDecision.refused(why);
         }
+    }
+
+    /// The changes of the view that was published last.
+    public ViewChanges latestChanges() {
+        return context.watches.latest();
     }
 
     /// Ends the step: its results are held until all of them are on disk.

@@ -12,6 +12,7 @@ import io.minidote.state.Location;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 
@@ -47,6 +48,15 @@ public record ChangedObjects(Bytes bytes) {
             }
         }
         return false;
+    }
+
+    /// Passes the bucket and key of each object to `action`.
+    public void forEachKey(BiConsumer<Bytes, Bytes> action) {
+        var bucket = Bytes.EMPTY;
+        for (var in = new ByteReader(bytes); in.remaining() > 0; ) {
+            bucket = (in.readVarint() & SAME_BUCKET) == 0 ? in.readBytes() : bucket;
+            action.accept(bucket, in.readBytes());
+        }
     }
 
     /// All objects, in the order of their changes.

@@ -17,6 +17,7 @@ import io.minidote.state.StrongKeys;
 import io.minidote.state.View;
 import io.minidote.transaction.Transaction;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.HashMap;
@@ -68,6 +69,8 @@ public final class Watches {
     /// Changes that are not published yet.
     private final Deque<WatchStep> coming = new ArrayDeque<>();
 
+    private ViewChanges latest = ViewChanges.NONE;
+
     /// The latest published changes.
     private final WatchHistory past;
 
@@ -118,10 +121,13 @@ public final class Watches {
 
     /// Reports the changes that a new view shows.
     public void published(View view, Consumer<Action> out) {
+        var changed = new ArrayList<ChangedObjects>();
+        var isKnown = latest != ViewChanges.NONE;
         while (!coming.isEmpty() && isIn(view.clock(), coming.element())) {
             switch (coming.remove()) {
                 case WatchStep.Delivered step -> {
                     past.add(step);
+                    changed.add(step.objects());
                     if (!watches.isEmpty()) {
                         shown = shown.with(step.last());
                         var objects = step.objects().among(keyHashes());
@@ -140,11 +146,18 @@ public final class Watches {
                 case WatchStep.Merged(var clock) -> {
                     past.clear();
                     shown = clock;
+                    isKnown = false;
                     watches.keySet().forEach(number -> tellGap(number, view.membership(), out));
                 }
             }
         }
         shown = view.clock();
+        latest = new ViewChanges(latest.number() + 1, view, isKnown ? changed : null);
+    }
+
+    /// The changes of the view that was published last.
+    public ViewChanges latest() {
+        return latest;
     }
 
     /// Accepts the hash codes of all watched keys.

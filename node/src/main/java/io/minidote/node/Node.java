@@ -24,6 +24,7 @@ import io.minidote.replica.Response;
 import io.minidote.replica.Status;
 import io.minidote.replica.Watched;
 import io.minidote.replica.Watcher;
+import io.minidote.runtime.ChangeJournal;
 import io.minidote.runtime.Incarnation;
 import io.minidote.runtime.Loop;
 import io.minidote.runtime.NodeStorage;
@@ -36,6 +37,7 @@ import io.minidote.state.Scope;
 import io.minidote.state.View;
 import io.minidote.transaction.Announcement;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -491,6 +493,16 @@ public final class Node implements ReplicaAccess, AutoCloseable {
     /// before.
     public CompletableFuture<Void> served() {
         return loop().gateway().served().copy();
+    }
+
+    /// For the module `minidote-search`; no part of the API.
+    public ChangeJournal journal() {
+        return started().loop.gateway().journal();
+    }
+
+    /// The data directory; empty if the data is in memory only.
+    public Optional<Path> folder() {
+        return storage().folder();
     }
 
     NodeStorage storage() {

@@ -12,6 +12,7 @@ import io.minidote.replica.Watcher;
 import io.minidote.shard.Slots;
 import io.minidote.state.View;
 import io.minidote.transaction.Announcement;
+import io.minidote.watch.ViewChanges;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -42,6 +43,7 @@ public final class ClientGateway {
     private List<PendingCall> ofThisTurn = new ArrayList<>();
 
     private final LimitRefusals refusals = new LimitRefusals();
+    private final ChangeJournal journal = new ChangeJournal(this::view);
 
     /// The watches, by the number the replica has given them.
     private final Map<Long, Watcher> watchers = new ConcurrentHashMap<>();
@@ -92,8 +94,12 @@ public final class ClientGateway {
         return served;
     }
 
-    void show(View newest) {
-        view = newest;
+    public ChangeJournal journal() {
+        return journal;
+    }
+
+    void show(View newest, ViewChanges changes) {
+        journal.publish(newest, changes, shown -> view = shown);
         if (newest.move().hasMoved()) {
             endWatches(new Response.Refused(newest.move().redirection(Slots.NONE)));
         }

@@ -315,7 +315,7 @@ final class Turns {
         if (newest.membership() != node.gateway.view().membership()) {
             statusReader.membersChanged(node.incarnation().replica().status());
         }
-        node.gateway.show(newest);
+        node.gateway.show(newest, node.incarnation().replica().latestChanges());
         if (node.gateway.serving() instanceof Serving.NotYet(var progress)) {
             showServing(progress);
         }

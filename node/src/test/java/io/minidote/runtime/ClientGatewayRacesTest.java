@@ -14,6 +14,7 @@ import io.minidote.replica.Input;
 import io.minidote.replica.Response;
 import io.minidote.replica.Settings;
 import io.minidote.state.SavedState;
+import io.minidote.watch.ViewChanges;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -148,7 +149,7 @@ class ClientGatewayRacesTest {
             for (var action : replica.step(List.of(inputs))) {
                 switch (action) {
                     case Action.Append _ -> appended++;
-                    case Action.Publish(var view) -> gateway.show(view);
+                    case Action.Publish(var view) -> gateway.show(view, ViewChanges.NONE);
                     case Action.Reply(PendingCall to, var response) -> gateway.answer(to, response);
                     default -> Invariant.check(action instanceof Action.Note, "%s", action);
                 }

@@ -4,6 +4,8 @@ import io.minidote.base.Bytes;
 import io.minidote.doors.redis.backpressure.Wakeup;
 import io.minidote.doors.redis.client.Connected;
 import io.minidote.doors.redis.client.DoorContext;
+import io.minidote.doors.redis.command.Command;
+import io.minidote.doors.redis.command.CommandTable;
 import io.minidote.doors.redis.connection.Connection;
 import io.minidote.doors.redis.control.Tunable;
 import io.minidote.doors.redis.options.Admin;
@@ -26,6 +28,7 @@ import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -115,6 +118,21 @@ public final class RedisDoor implements AutoCloseable {
             RedisDoorOptions options, ReplicaAccess replica, Admin admin, NodeInfo nodeInfo)
             throws IOException {
         return new RedisDoor(new DoorContext(options, replica, admin, nodeInfo, Commands.TABLE));
+    }
+
+    /// The same with the commands of another module, which replace the rows with their names.
+    public static RedisDoor open(
+            RedisDoorOptions options,
+            ReplicaAccess replica,
+            Admin admin,
+            NodeInfo nodeInfo,
+            List<Command> more)
+            throws IOException {
+        var rows = new LinkedHashMap<String, Command>();
+        Commands.ALL.forEach(row -> rows.put(row.name(), row));
+        more.forEach(row -> rows.put(row.name(), row));
+        var table = new CommandTable(List.copyOf(rows.values()));
+        return new RedisDoor(new DoorContext(options, replica, admin, nodeInfo, table));
     }
 
     /// Sets what CONFIG SET can change, as long as the door is open.

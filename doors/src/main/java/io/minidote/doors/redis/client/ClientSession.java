@@ -1,6 +1,8 @@
 package io.minidote.doors.redis.client;
 
+import io.minidote.base.Decoded;
 import io.minidote.clock.VectorClock;
+import io.minidote.codec.ClockText;
 import io.minidote.codec.SessionToken;
 import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.command.ReadContext;
@@ -9,6 +11,9 @@ import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.replica.ReplicaAccess;
 import io.minidote.state.View;
 import java.time.InstantSource;
+import java.util.Map;
+import java.util.StringJoiner;
+import java.util.TreeMap;
 
 /// The clock of one client, and the views that it reads. Runs on the connection's event loop.
 public final class ClientSession {
@@ -23,6 +28,9 @@ public final class ClientSession {
 
     /// Covers the latest update of this client.
     private VectorClock wrote = VectorClock.EMPTY;
+
+    /// The clocks that the client has presented, by the name of their shard.
+    private final Map<String, VectorClock> presented = new TreeMap<>();
 
     public ClientSession(ReplicaAccess replica) {
         this.replica = replica;
@@ -71,5 +79,24 @@ public final class ClientSession {
     /// [#newestView] for commands.
     public ReadContext readContext() {
         return ReadContext.of(newestView(), time);
+    }
+
+    /// Keeps the clocks in a valid token for requests that ask other shards.
+    public void presented(String token) {
+        for (var part : token.split(",", -1)) {
+            var colon = part.indexOf(':');
+            if (colon > 0
+                    && ClockText.parse(part.substring(colon + 1))
+                            instanceof Decoded.Value<VectorClock>(var clock)) {
+                presented.merge(part.substring(0, colon), clock, VectorClock::join);
+            }
+        }
+    }
+
+    /// These clocks as a token; empty if there are none.
+    public String otherShards() {
+        var token = new StringJoiner(",");
+        presented.forEach((shard, clock) -> token.add(shard + ":" + ClockText.print(clock)));
+        return token.toString();
     }
 }

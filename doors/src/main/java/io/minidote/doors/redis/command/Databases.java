@@ -4,12 +4,14 @@ import static io.minidote.doors.redis.command.CommandGroup.GENERIC;
 import static io.minidote.doors.redis.command.CommandGroup.SERVER;
 
 import io.minidote.base.Bytes;
+import io.minidote.crdt.LastWriterWinsRegister;
 import io.minidote.doors.heap.FreeHeap;
 import io.minidote.doors.redis.command.Command.Manner;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.protocol.Glob;
 import io.minidote.replica.Writing;
 import io.minidote.state.Bucket;
+import io.minidote.state.StoredIndex;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -118,7 +120,17 @@ public final class Databases {
                 }
             }
         }
+        dropIndexes(writing, buckets);
         return Answer.OK;
+    }
+
+    /// Drops the search indexes of some databases, with their aliases.
+    public static void dropIndexes(Writing writing, List<Bytes> buckets) {
+        for (var stored : StoredIndex.all(writing.bucket(StoredIndex.BUCKET))) {
+            if (buckets.contains(stored.bucket())) {
+                var _ = writing.update(stored.key(), new LastWriterWinsRegister.Operation.Reset());
+            }
+        }
     }
 
     /// The databases that FLUSHDB or FLUSHALL is about; none where its words make no sense.

@@ -5,6 +5,7 @@ import io.minidote.doors.users.Access;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -42,6 +43,16 @@ public interface Fact {
         Work SHORT = (_, _, _) -> 0;
 
         long elements(Command command, ReadContext context, Request request);
+    }
+
+    /// Chooses the view for reads that can't use just any, such as searches. The door asks for it
+    /// before a single request, and before a transaction that only reads.
+    @FunctionalInterface
+    interface Preparation extends Fact {
+
+        /// @param otherShards the client's session token for them
+        /// @return a view that covers the published one; it never fails
+        CompletableFuture<ReadContext> prepare(List<Request> requests, String otherShards);
     }
 
     /// The waiting of a command that blocks.

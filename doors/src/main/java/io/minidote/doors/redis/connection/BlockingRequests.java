@@ -133,7 +133,10 @@ public final class BlockingRequests {
                 replyQueue.reply(Answer.error("this is no clock: " + malformed));
                 yield Optional.empty();
             }
-            case Decoded.Value<VectorClock>(var clock) -> Optional.of(new Until(clock, patience));
+            case Decoded.Value<VectorClock>(var clock) -> {
+                session.presented(request.word(1).text());
+                yield Optional.of(new Until(clock, patience));
+            }
         };
     }
 

@@ -245,7 +245,22 @@ public final class ClientTransaction {
     }
 
     private void read(Multi said) {
-        if (said.talks()) {
+        var preparation = said.preparation();
+        if (preparation != null) {
+            PreparedReads.read(
+                    client,
+                    replyQueue,
+                    session,
+                    preparation,
+                    said.requests(),
+                    context -> {
+                        if (said.talks()) {
+                            replyQueue.reply(said.talk(said.read(runners.here(), context)));
+                        } else {
+                            replyQueue.replyInBackground(() -> said.read(runners.apart(), context));
+                        }
+                    });
+        } else if (said.talks()) {
             replyQueue.replyAlone(
                     () -> said.talk(said.read(runners.here(), session.readContext())));
         } else if (!said.isSmall() && said.isLong(session.readContext())) {

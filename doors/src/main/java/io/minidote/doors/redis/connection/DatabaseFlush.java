@@ -7,6 +7,7 @@ import io.minidote.crdt.Deletions;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.Prepared;
 import io.minidote.doors.redis.backpressure.PatientClient;
+import io.minidote.doors.redis.command.Databases;
 import io.minidote.doors.redis.command.Deletion;
 import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.protocol.Answer;
@@ -14,6 +15,7 @@ import io.minidote.replica.Intent;
 import io.minidote.replica.Response;
 import io.minidote.replica.Writing;
 import io.minidote.state.Objects;
+import io.minidote.state.StoredIndex;
 import io.minidote.state.View;
 import java.time.Duration;
 import java.time.Instant;
@@ -139,9 +141,20 @@ final class DatabaseFlush {
             ask(part, this::next);
         } else if (objects.hasNext() || !passes.isEmpty()) {
             soon(this::next);
+        } else if (view.objects().size(StoredIndex.BUCKET) > 0) {
+            ask(this::dropIndexes, this::finish);
         } else {
-            answer.accept(new Response.Updated(session, outcome()));
+            finish();
         }
+    }
+
+    private Intent.Outcome dropIndexes(Writing writing) {
+        Databases.dropIndexes(writing, buckets);
+        return new Intent.Outcome.Done(new Taken(0, 0));
+    }
+
+    private void finish() {
+        answer.accept(new Response.Updated(session, outcome()));
     }
 
     private Answer outcome() {
@@ -179,10 +192,14 @@ final class DatabaseFlush {
 
     private void ask(List<Bytes> keys, Runnable then) {
         var from = pass;
+        ask(writing -> takeAway(writing, from, keys), then);
+    }
+
+    private void ask(Intent part, Runnable then) {
         client.update(
                 session,
                 Instant.now().plus(patience),
-                writing -> takeAway(writing, from, keys),
+                part,
                 response -> soon(() -> heard(response, then)));
         client.flush();
     }

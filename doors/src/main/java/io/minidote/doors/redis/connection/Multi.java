@@ -12,6 +12,7 @@ import io.minidote.doors.redis.client.RedisRoute;
 import io.minidote.doors.redis.command.Attempt;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Errors;
+import io.minidote.doors.redis.command.Fact;
 import io.minidote.doors.redis.command.Permissions;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
@@ -263,6 +264,17 @@ final class Multi extends WriterCall {
             }
         }
         return all;
+    }
+
+    /// That of the first command that has one.
+    Fact.@Nullable Preparation preparation() {
+        for (var each : queue) {
+            var preparation = each.command().fact(Fact.Preparation.class);
+            if (preparation != null) {
+                return preparation;
+            }
+        }
+        return null;
     }
 
     /// Whether it takes long to read all of it.

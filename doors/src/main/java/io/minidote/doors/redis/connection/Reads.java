@@ -7,6 +7,7 @@ import io.minidote.doors.redis.client.Incoming;
 import io.minidote.doors.redis.client.LongReads;
 import io.minidote.doors.redis.client.RedisRoute;
 import io.minidote.doors.redis.client.ReplyQueue;
+import io.minidote.doors.redis.command.Fact;
 import io.minidote.doors.redis.command.Permissions;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
@@ -14,6 +15,7 @@ import io.minidote.doors.redis.command.Trait;
 import io.minidote.doors.users.User;
 import io.minidote.state.View;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -134,6 +136,17 @@ public final class Reads {
     /// Reads the published view when all earlier requests are answered, and before later ones
     /// begin.
     void readAlone(RedisRoute route, Request request) {
+        var preparation = route.command().fact(Fact.Preparation.class);
+        if (preparation != null) {
+            PreparedReads.read(
+                    client,
+                    replyQueue,
+                    session,
+                    preparation,
+                    List.of(request),
+                    prepared -> replyQueue.reply(runners.here().read(route, request, prepared)));
+            return;
+        }
         replyQueue.whenAlone(() -> {
             if (route.command().has(Trait.COUNTS_KEYS) && onlyWriterCounts()) {
                 readAtWriter(route, request);
