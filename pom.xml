@@ -57,6 +57,9 @@
         <minidote.jar>${project.build.directory}/${project.build.finalName}.jar</minidote.jar>
         <!-- Most tests end before optimising pays: only the hottest code is optimised, in small units. -->
         <test.compiler>-XX:FreqInlineSize=60 -XX:InlineSmallCode=800 -XX:MaxInlineLevel=9 -XX:Tier4InvocationThreshold=60000 -XX:Tier4MinInvocationThreshold=6000 -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000</test.compiler>
+        <!-- mvn verify runs the quick tests, and -Pslow all others. -->
+        <test.tags>!slow</test.tags>
+        <format.phase>none</format.phase>
         <test.pages/>
         <test.processors/>
         <!-- The cheapest collector. It leaves no garbage behind, because some tests measure the heap. -->
@@ -424,35 +427,7 @@
                             <arg>-J-XX:TieredStopAtLevel=1</arg>
                             <arg>-J-XX:+UseSerialGC</arg>
                             <arg>-J-Xms512m</arg>
-                            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-                            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-                            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-                            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-                            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-                            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-                            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-                            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-                            <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-                            <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
-                            <!-- Automatic modules are a fact (JGroups, tomlj); serialVersionUID, explicit
-                                 constructors, idle processors and transitive requires do not matter here. -->
-                            <arg>-Xlint:all,-requires-automatic,-requires-transitive-automatic,-serial,-missing-explicit-ctor,-processing,-classfile,-exports</arg>
-                            <arg>-XDcompilePolicy=simple</arg>
-                            <arg>--should-stop=ifError=FLOW</arg>
-                            <arg>-Xplugin:ErrorProne ${errorprone.checks}</arg>
                         </compilerArgs>
-                        <annotationProcessorPaths>
-                            <path>
-                                <groupId>com.google.errorprone</groupId>
-                                <artifactId>error_prone_core</artifactId>
-                                <version>${errorprone.version}</version>
-                            </path>
-                            <path>
-                                <groupId>com.uber.nullaway</groupId>
-                                <artifactId>nullaway</artifactId>
-                                <version>${nullaway.version}</version>
-                            </path>
-                        </annotationProcessorPaths>
                     </configuration>
                     <executions>
                         <execution>
@@ -469,10 +444,12 @@
                     <version>3.6.1</version>
                     <configuration>
                         <useModulePath>false</useModulePath>
+                        <groups>${test.tags}</groups>
                         <trimStackTrace>false</trimStackTrace>
                         <redirectTestOutputToFile>true</redirectTestOutputToFile>
                         <systemPropertyVariables>
                             <minidote.build>${minidote.build}</minidote.build>
+                            <minidote.tags>${test.tags}</minidote.tags>
                             <minidote.missing-programs>${minidote.missing-programs}</minidote.missing-programs>
                             <minidote.test-times>${minidote.test-times}</minidote.test-times>
                             <junit.jupiter.extensions.autodetection.enabled>true</junit.jupiter.extensions.autodetection.enabled>
@@ -579,11 +556,13 @@
             </properties>
         </profile>
         <profile>
-            <!-- A build without Error Prone, as ./minidote makes it. Its classes have a folder of their own:
-                 otherwise a later mvn verify would find nothing to compile, and check nothing. -->
-            <id>unchecked</id>
+            <!-- The second level: the tests with the tag "slow", Error Prone and NullAway. Its classes have a folder of
+                 their own: otherwise it would find nothing to compile after mvn verify, and check nothing. -->
+            <id>slow</id>
             <properties>
-                <minidote.build>target/unchecked</minidote.build>
+                <minidote.build>target/slow</minidote.build>
+                <test.tags>slow</test.tags>
+                <format.phase>verify</format.phase>
             </properties>
             <build>
                 <directory>${project.basedir}/${minidote.build}</directory>
@@ -592,9 +571,36 @@
                         <plugin>
                             <artifactId>maven-compiler-plugin</artifactId>
                             <configuration>
-                                <proc>none</proc>
-                                <compilerArgs combine.self="override"/>
-                                <annotationProcessorPaths combine.self="override"/>
+                                <compilerArgs combine.children="append">
+                                    <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
+                                    <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
+                                    <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
+                                    <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
+                                    <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
+                                    <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
+                                    <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
+                                    <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
+                                    <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
+                                    <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
+                                    <!-- Automatic modules are a fact (JGroups, tomlj); serialVersionUID, explicit
+                                         constructors, idle processors and transitive requires do not matter here. -->
+                                    <arg>-Xlint:all,-requires-automatic,-requires-transitive-automatic,-serial,-missing-explicit-ctor,-processing,-classfile,-exports</arg>
+                                    <arg>-XDcompilePolicy=simple</arg>
+                                    <arg>--should-stop=ifError=FLOW</arg>
+                                    <arg>-Xplugin:ErrorProne ${errorprone.checks}</arg>
+                                </compilerArgs>
+                                <annotationProcessorPaths>
+                                    <path>
+                                        <groupId>com.google.errorprone</groupId>
+                                        <artifactId>error_prone_core</artifactId>
+                                        <version>${errorprone.version}</version>
+                                    </path>
+                                    <path>
+                                        <groupId>com.uber.nullaway</groupId>
+                                        <artifactId>nullaway</artifactId>
+                                        <version>${nullaway.version}</version>
+                                    </path>
+                                </annotationProcessorPaths>
                             </configuration>
                         </plugin>
                     </plugins>
@@ -602,10 +608,23 @@
             </build>
         </profile>
         <profile>
-            <!-- Random tests with many more seeds. An ordinary build runs the first seeds of each. -->
+            <!-- A class that -Dtest names runs with the tests of both levels. -->
+            <id>named-tests</id>
+            <activation>
+                <property>
+                    <name>test</name>
+                </property>
+            </activation>
+            <properties>
+                <test.tags/>
+            </properties>
+        </profile>
+        <profile>
+            <!-- The tests of both levels, random ones with many more seeds. An ordinary build runs the first seeds of each. -->
             <id>long</id>
             <properties>
                 <test.compiler/>
+                <test.tags/>
             </properties>
             <build>
                 <plugins>
@@ -708,7 +727,7 @@
                         <executions>
                             <execution>
                                 <id>format-check</id>
-                                <phase>verify</phase>
+                                <phase>${format.phase}</phase>
                                 <goals>
                                     <goal>check</goal>
                                 </goals>

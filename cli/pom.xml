@@ -219,6 +219,11 @@
                                 </loadfile>
                                 <echo if:set="missing" level="warning"
                                       message="Some tests were skipped. They need these programs (commands for Debian 12):${line.separator}${missing}"/>
+                                <condition property="quick">
+                                    <equals arg1="${test.tags}" arg2="!slow"/>
+                                </condition>
+                                <echo if:set="quick" level="info"
+                                      message="These were the quick tests. All other tests and checks: mvn verify -Pslow"/>
                             </target>
                         </configuration>
                     </execution>

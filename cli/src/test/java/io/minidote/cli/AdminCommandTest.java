@@ -17,10 +17,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
 /// `minidote admin` beside a node that takes longer for each answer than the command usually waits.
+@Tag("slow")
 class AdminCommandTest {
 
     private static final Duration PATIENCE = Duration.ofMillis(50);

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,6 +25,7 @@ import redis.clients.jedis.csc.CacheConfig;
 
 /// Applications of others, from Debian and Maven, at two replicas: `src/test/applications` has a
 /// script for each, which says what is done and fails where it does not come out.
+@Tag("slow")
 class ApplicationsTest {
 
     private static final Path SOURCES = Path.of("src/test/applications").toAbsolutePath();

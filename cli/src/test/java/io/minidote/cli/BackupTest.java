@@ -30,10 +30,12 @@ import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A backup of one cluster, restored there and in another one.
+@Tag("slow")
 class BackupTest {
 
     private static final Duration PATIENCE = Duration.ofSeconds(20);

@@ -10,10 +10,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import javax.net.ssl.SSLServerSocket;
 import javax.net.ssl.SSLSocket;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The health checks of `deploy/haproxy`.
+@Tag("slow")
 class BalancerTest {
 
     private static final Duration BUSY = Duration.ofMillis(1_200);

@@ -19,10 +19,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The files of `minidote-certificates`, as strict clients and a running node see them.
+@Tag("slow")
 class CertificateScriptTest {
 
     @TempDir private Path folder;

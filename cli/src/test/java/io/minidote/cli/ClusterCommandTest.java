@@ -15,10 +15,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// `minidote cluster` as a process that is told to stop, and as one that is not even told.
+@Tag("slow")
 class ClusterCommandTest {
 
     private static final Duration SOON = Duration.ofSeconds(40);

@@ -19,10 +19,12 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A restore into a cluster whose other member has less room than the node that is asked.
+@Tag("slow")
 class ClusterRestoreTest {
 
     private static final Duration PATIENCE = Duration.ofSeconds(30);

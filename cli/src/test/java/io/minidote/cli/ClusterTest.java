@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import redis.clients.jedis.DefaultJedisClientConfig;
@@ -25,6 +26,7 @@ import redis.clients.jedis.util.SafeEncoder;
 import tools.jackson.databind.json.JsonMapper;
 
 /// Three nodes in processes of their own, and Jedis before them.
+@Tag("slow")
 class ClusterTest {
 
     private static final Duration SOON = Duration.ofSeconds(20);

@@ -14,9 +14,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Data directories that are copied, put back and started elsewhere while clients write.
+@Tag("slow")
 class CopiedDataTest extends LivingCluster {
 
     @Test

@@ -12,11 +12,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The maintainer scripts of the Debian package, run by dpkg in a folder that stands for the root
 /// of a machine without systemd. The package has no program: `deploy/deb/build` takes minutes.
+@Tag("slow")
 class DebianPackageTest {
 
     private static final Path SCRIPTS = Path.of("..", "deploy", "deb");

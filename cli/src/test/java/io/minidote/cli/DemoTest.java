@@ -6,8 +6,10 @@ import io.minidote.client.ExitCode;
 import io.minidote.local.Folders;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class DemoTest {
 
     private static final String KEPT = "data and logs are in ";

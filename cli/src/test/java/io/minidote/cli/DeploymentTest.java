@@ -20,12 +20,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.yaml.snakeyaml.Yaml;
 
 /// The files in `deploy/`, held to this build: settings, ports, paths and links exist, and no
 /// shipped configuration opens a port without protection.
+@Tag("slow")
 class DeploymentTest {
 
     private static final Path ROOT = Path.of("..");

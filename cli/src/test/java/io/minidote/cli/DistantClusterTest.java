@@ -14,11 +14,13 @@ import java.time.Duration;
 import java.util.HexFormat;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.json.JsonMapper;
 
 /// `minidote cluster` with slow links, and what its nodes report about them.
+@Tag("slow")
 class DistantClusterTest {
 
     private static final Duration SOON = Duration.ofMinutes(1);

@@ -25,6 +25,7 @@ import java.util.Map;
 import org.json.JSONObject;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,6 +38,7 @@ import redis.clients.jedis.json.Path2;
 
 /// JSON documents at two sites, by the clients of Python and Java, and by HTTP. `NpmTest` has those
 /// of Node.
+@Tag("slow")
 class DocumentsTest {
 
     private static final String CART = "/v1/documents/0/cart";

@@ -20,6 +20,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Three processes: one gets wrong data and is rebuilt, and another is expelled, while clients
 /// write.
 @Timeout(300)
+@Tag("slow")
 class FaultyMemberTest {
     private static final String VALUE = "balance of 100";
 

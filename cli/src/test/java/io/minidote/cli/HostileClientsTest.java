@@ -21,12 +21,14 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Clients that mean harm, or know no better, at the Redis door of a node with a small heap. Others
 /// are served meanwhile, and what the node takes is measured before, while they are there, and
 /// afterwards.
+@Tag("slow")
 class HostileClientsTest {
 
     private static final int CONNECTIONS = Integer.getInteger("minidote.hostile", 2_000);

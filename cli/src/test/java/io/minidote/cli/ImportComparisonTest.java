@@ -9,11 +9,13 @@ import io.minidote.programs.Program;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// The results of replayed commands, and the comparison before a switch.
+@Tag("slow")
 class ImportComparisonTest extends ImportFixture {
 
     @ParameterizedTest

@@ -9,11 +9,13 @@ import io.minidote.programs.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// A following importer, while its source or its target fails over.
+@Tag("slow")
 class ImportFailoverTest extends ImportFixture {
 
     private Peer replicaOf(Peer primary, Program program) throws IOException {

@@ -6,11 +6,13 @@ import io.minidote.client.ExitCode;
 import io.minidote.local.NodePlace;
 import io.minidote.programs.Program;
 import java.io.IOException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// `minidote import --follow` and `--switch`, with sources and importers that fail.
+@Tag("slow")
 class ImportFollowTest extends ImportFixture {
 
     @ParameterizedTest

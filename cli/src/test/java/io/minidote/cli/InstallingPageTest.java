@@ -23,6 +23,7 @@ import java.util.regex.Pattern;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Types the commands of docs/installing.md. Only addresses change: each machine is a folder, with
 /// ports of its own on loopback.
 @Timeout(400)
+@Tag("slow")
 class InstallingPageTest {
 
     /// Both work on the folder that is named after the host.

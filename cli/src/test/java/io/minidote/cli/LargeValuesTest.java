@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,6 +23,7 @@ import redis.clients.jedis.Jedis;
 
 /// Values far larger than a message between nodes, without a setting.
 @Timeout(120)
+@Tag("slow")
 class LargeValuesTest {
 
     private static final int SIZE = 20_000_000;

@@ -28,10 +28,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What applications do with Lettuce, which speaks RESP3 and asks without waiting, at two replicas.
+@Tag("slow")
 class LettuceTest {
 
     private static final Duration SOON = Duration.ofSeconds(20);

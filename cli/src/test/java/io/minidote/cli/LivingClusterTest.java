@@ -17,10 +17,12 @@ import io.minidote.local.NodeProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
 /// What operators and machines do to nodes while clients write.
+@Tag("slow")
 class LivingClusterTest extends LivingCluster {
 
     @Test

@@ -31,6 +31,7 @@ import java.util.concurrent.Future;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// A cluster of an earlier release is upgraded node by node, while clients write at each node. The
 /// first and the last node begin as processes of that release. The second joins the mixed cluster.
 @Timeout(600)
+@Tag("slow")
 class MixedReleasesTest {
 
     private static final Duration SOON = Duration.ofSeconds(120);

@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.spi.ToolProvider;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /// The programs of the releases compile and run as modules, with only the exported packages.
 @Timeout(300)
+@Tag("slow")
 class ModulePathTest {
 
     private static final Path LIBRARIES =

@@ -13,11 +13,13 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Files and addresses as people have them, for the commands that read and write data.
+@Tag("slow")
 class MovingFilesTest extends ImportFixture {
 
     private Said at(Object... words) {

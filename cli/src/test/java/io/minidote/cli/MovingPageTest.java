@@ -18,12 +18,14 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Types the commands of docs/moving.md while an application writes.
 @Timeout(180)
+@Tag("slow")
 class MovingPageTest {
 
     @TempDir Path folder;

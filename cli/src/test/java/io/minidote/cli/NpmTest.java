@@ -14,12 +14,14 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Clients and applications of others, from npm, at two replicas: `src/test/npm` has a file for
 /// each, which says what is done and what must come of it.
+@Tag("slow")
 class NpmTest {
 
     private static final Path SOURCES = Path.of("src/test/npm");

@@ -27,6 +27,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import javax.net.ssl.SSLContext;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,6 +40,7 @@ import redis.clients.jedis.params.SetParams;
 /// The features together: two shards of three nodes behind HAProxy, with TLS, client certificates,
 /// a user, strong keys and a cluster client. A node is killed, and a backup fills new shards.
 @Timeout(600)
+@Tag("slow")
 class ProductionTest {
 
     private static final int SHARDS = 2;

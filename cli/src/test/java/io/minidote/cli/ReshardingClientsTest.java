@@ -31,6 +31,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,6 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// The sites have different addresses, and MOVED names those of the first. So further clients begin
 /// at the second site of each database.
 @Timeout(300)
+@Tag("slow")
 class ReshardingClientsTest {
 
     private static final List<String> COUNTERS = List.of("a", "b", "c");

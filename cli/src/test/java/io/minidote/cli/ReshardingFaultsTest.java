@@ -33,12 +33,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Moves that are interrupted, lack a member, or have large keys that change.
 @Timeout(180)
+@Tag("slow")
 class ReshardingFaultsTest {
 
     /// The first belongs to the first of two shards.

@@ -36,10 +36,12 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A cluster of two returns to its backup. Its limits are so low that keys of 40 kB are large.
+@Tag("slow")
 class RestoreTest {
 
     private static final Duration PATIENCE = Duration.ofSeconds(30);

@@ -22,12 +22,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Files with passwords, certificates and keys, as editors and shells save them.
+@Tag("slow")
 class SecretFilesTest {
 
     private static final String PASSWORD = "pässwörd €";

@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// A server with a password and TLS at its Redis port, as clients and the commands of `minidote`
 /// meet it.
 @Timeout(120)
+@Tag("slow")
 class SecuredServerTest {
 
     private static final Duration PATIENCE = Duration.ofSeconds(30);

@@ -8,9 +8,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// `docs/contributing/testing.md` names a test for each attacker.
+@Tag("slow")
 class SecurityPageTest {
 
     private static final Pattern ROW =

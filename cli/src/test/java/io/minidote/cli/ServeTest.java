@@ -14,11 +14,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What `serve` refuses, and how it says so. What it does when nothing is in its way is in
 /// [ClusterTest].
+@Tag("slow")
 class ServeTest {
 
     @TempDir private Path folder;

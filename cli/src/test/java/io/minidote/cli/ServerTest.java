@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,6 +22,7 @@ import redis.clients.jedis.util.SafeEncoder;
 
 /// What clients of Redis may have the whole server do.
 @Timeout(60)
+@Tag("slow")
 class ServerTest {
 
     @TempDir private Path folder;

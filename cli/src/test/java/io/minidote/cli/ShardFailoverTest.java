@@ -25,11 +25,13 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import redis.clients.jedis.RedisClusterClient;
 
 /// Three shards behind HAProxy, with the configuration of `deploy/haproxy`, while clients write.
+@Tag("slow")
 class ShardFailoverTest {
 
     private static final int MEMORY_MAX = 4 << 20;

@@ -17,12 +17,14 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// Wrong set-ups of shards are refused with their cause, and a right one outlasts a missing shard.
+@Tag("slow")
 class ShardSetUpTest {
 
     private static final Map<String, String> NO_SHARDS = Map.of("shard.name", "", "shard.map", "");

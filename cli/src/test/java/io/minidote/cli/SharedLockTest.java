@@ -7,10 +7,12 @@ import io.minidote.client.Reply;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A Java program and a Redis client with the recipe of docs/strong.md use one lock.
+@Tag("slow")
 class SharedLockTest {
 
     private static final Duration LEASE = Duration.ofMinutes(5);

@@ -26,9 +26,11 @@ import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Two links in this process, with relays between them.
+@Tag("slow")
 class SlowLineTest {
 
     private static final long MBIT = 125_000;

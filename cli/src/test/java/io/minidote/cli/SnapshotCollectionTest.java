@@ -12,10 +12,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The view of a snapshot pins replaced records until the garbage collector finds it unreachable.
+@Tag("slow")
 class SnapshotCollectionTest {
 
     private static final String REQUESTED = "Pause Young (Concurrent Start) (System.gc())";

@@ -14,11 +14,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Locks, BullMQ and the recipes of `docs/strong.md` at three processes. `-Dminidote.long` runs
 /// 10,000 jobs, and more faults.
+@Tag("slow")
 class StrongApplicationsTest {
 
     private static final boolean LONG = Boolean.getBoolean("minidote.long");

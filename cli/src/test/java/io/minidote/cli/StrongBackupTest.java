@@ -9,10 +9,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The patterns of strong keys travel with a backup.
+@Tag("slow")
 class StrongBackupTest {
     private static final List<String> PATTERNS = List.of("0/0/größe?", "0/lock:*", "jobs/mail/*");
 

@@ -8,9 +8,11 @@ import io.minidote.client.NodeAccess;
 import io.minidote.client.Target;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The nodes that a command without `--at` would ask. No test here opens a connection.
+@Tag("slow")
 class TargetTest {
 
     private static List<Integer> ports(Map<String, String> environment, String request) {

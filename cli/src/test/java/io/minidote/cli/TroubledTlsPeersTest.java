@@ -3,10 +3,12 @@ package io.minidote.cli;
 import io.minidote.local.ClusterCertificate;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /// The same with TLS between the nodes: a node may freeze in the middle of a handshake.
 @ExtendWith(OptimisingCompiler.class)
+@Tag("slow")
 class TroubledTlsPeersTest extends TroubledPeers {
 
     @Override

@@ -14,11 +14,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// The server needs no module of `tools/`. [LayersTest] checks its classes.
+@Tag("slow")
 class WithoutToolsTest {
 
     private static final Path ROOT = Path.of("..");

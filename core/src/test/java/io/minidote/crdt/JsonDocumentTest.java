@@ -27,9 +27,11 @@ import java.util.Random;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 
 /// The specification is [JsonModel]. Operations are drawn without a look at the document, so the
 /// name of a member tells which kind of value it mostly has.
+@Tag("slow")
 class JsonDocumentTest extends CrdtContract<JsonDocument, JsonOperation, JsonEffect> {
 
     private static final List<String> NAMES = List.of("o", "l", "n", "s", "b");

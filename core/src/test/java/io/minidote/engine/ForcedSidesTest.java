@@ -19,9 +19,11 @@ import io.minidote.transaction.Transaction;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Two sides that forced each other out come together, and updates of the losing side are reissued.
+@Tag("slow")
 class ForcedSidesTest extends RemovalScenario {
 
     private static final Key<

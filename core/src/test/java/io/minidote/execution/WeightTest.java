@@ -44,12 +44,14 @@ import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Weights are estimates. These tests compare them with the heap that is really used, within wide
 /// bounds, for many objects of each type.
+@Tag("slow")
 class WeightTest {
 
     private static final int MANY = 50_000;

@@ -103,8 +103,11 @@ public enum Program {
                 .formatted(library, major);
     }
 
-    /// Skips the running test unless this program is installed.
+    /// Skips the running test unless this program is installed. Quick tests need only the JDK.
     public void require() {
+        if ("!slow".equals(System.getProperty("minidote.tags"))) {
+            throw new AssertionError("a test that needs %s must have @Tag(\"slow\")".formatted(title));
+        }
         if (!INSTALLED.computeIfAbsent(this, _ -> succeeds(probe))) {
             skip(title, remedy);
         }

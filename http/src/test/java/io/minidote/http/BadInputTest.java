@@ -23,12 +23,14 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// What makes no sense, never ends, or comes from another web site: it gets a clear error, and
 /// others are served.
 @Timeout(60)
+@Tag("slow")
 class BadInputTest {
 
     private static final String OBJECT = "/v1/objects/0/string/k";

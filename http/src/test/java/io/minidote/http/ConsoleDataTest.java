@@ -7,6 +7,7 @@ import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.ResourceLock;
@@ -15,6 +16,7 @@ import tools.jackson.databind.JsonNode;
 /// The console's view of the data, in a real browser. Each test has a bucket of its own.
 @Timeout(240)
 @ResourceLock(Browser.LOCK)
+@Tag("slow")
 class ConsoleDataTest {
 
     private static final String AREA = ".object textarea";

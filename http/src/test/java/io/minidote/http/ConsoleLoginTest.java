@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.ResourceLock;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 /// The console and the feed of two nodes with passwords, in a real browser.
 @Timeout(240)
 @ResourceLock(Browser.LOCK)
+@Tag("slow")
 class ConsoleLoginTest {
 
     private static final List<HttpDoor> doors = new ArrayList<>();

@@ -27,6 +27,7 @@ import java.util.Map;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.ResourceLock;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 /// The console in a real browser. `-Dminidote.rewrite=true` takes the README's picture anew.
 @Timeout(240)
 @ResourceLock(Browser.LOCK)
+@Tag("slow")
 class ConsoleTest {
 
     private static final Path PICTURE = Path.of("../docs/console.png");

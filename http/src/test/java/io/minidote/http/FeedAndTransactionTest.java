@@ -11,12 +11,14 @@ import java.nio.charset.StandardCharsets;
 import java.util.TreeSet;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import tools.jackson.databind.JsonNode;
 
 /// Changes as they happen, transactions that read first, and earlier moments.
 @Timeout(60)
+@Tag("slow")
 class FeedAndTransactionTest {
 
     private static Web web;

@@ -13,12 +13,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// What docs/http.md and docs/monitoring.md say. `-Dminidote.rewrite=true` writes the tables anew,
 /// to be read as a diff.
 @Timeout(60)
+@Tag("slow")
 class HttpPageTest {
 
     private static final Path HTTP = Path.of("../docs/http.md");

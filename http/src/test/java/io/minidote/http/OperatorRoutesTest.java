@@ -16,6 +16,7 @@ import java.util.Base64;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,6 +25,7 @@ import tools.jackson.databind.JsonNode;
 
 /// The requests about keys, clients and slow commands that the console needs.
 @Timeout(120)
+@Tag("slow")
 class OperatorRoutesTest {
 
     private static final String MINUTE = "{\"seconds\": 60}";

@@ -10,9 +10,11 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// What a load balancer is told.
+@Tag("slow")
 class ReadinessTest {
 
     private static final ReplicaId A = new ReplicaId("a", 1);

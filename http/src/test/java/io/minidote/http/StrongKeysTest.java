@@ -18,9 +18,11 @@ import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Strong keys by HTTP and Java, at embedded nodes without a Redis door.
+@Tag("slow")
 class StrongKeysTest {
 
     private static final String INCREMENT = "{\"increment\": 1}";

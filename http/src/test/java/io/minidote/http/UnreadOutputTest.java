@@ -19,11 +19,13 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// Clients that do not take their replies and feeds have one limit together. Others lose nothing.
 @Timeout(60)
+@Tag("slow")
 class UnreadOutputTest {
 
     private static final int LIMIT = 8 << 20;

@@ -10,11 +10,13 @@ import java.util.List;
 import java.util.concurrent.FutureTask;
 import java.util.stream.LongStream;
 import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Every script has the outcome that it has in Redis, to the order of `pairs` and the words of
 /// errors.
+@Tag("slow")
 class SameAsRedisTest {
 
     /// Shows any values as one string.

@@ -21,12 +21,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// Several threads at running nodes, for a while: whether published views and waiting clients meet.
 /// `-Dminidote.races.rounds=100` goes on for longer.
 @Timeout(300)
+@Tag("slow")
 class SessionRacesTest {
 
     private static final int EACH = 1_000 * Integer.getInteger("minidote.races.rounds", 1);

@@ -19,9 +19,11 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Locks, unique names and patterns at three replicas.
+@Tag("slow")
 class StrongKeysApiTest {
 
     private static final Duration LONG = Duration.ofMinutes(1);

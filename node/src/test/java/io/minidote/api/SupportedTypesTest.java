@@ -14,9 +14,11 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// docs/java.md lists the types that programs may use beside `io.minidote.api`.
+@Tag("slow")
 class SupportedTypesTest {
 
     private static final Path PAGE = Path.of("../docs/java.md");

@@ -12,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 import org.jetbrains.lincheck.datastructures.IntGen;
 import org.jetbrains.lincheck.datastructures.Operation;
 import org.jetbrains.lincheck.datastructures.Param;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Timeout;
 /// always full or empty, and a few operations of two or three threads in every order.
 /// `-Dminidote.races.rounds=100` goes on for longer.
 @Timeout(300)
+@Tag("slow")
 class SendQueueRacesTest {
 
     private static final int ROUNDS = Integer.getInteger("minidote.races.rounds", 1);

@@ -23,10 +23,12 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
 /// What administration and the status say of a cluster.
+@Tag("slow")
 class ClusterStatusTest extends ClusterScenario {
 
     @Test

@@ -30,9 +30,11 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.zip.CRC32C;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Nodes found a cluster, are cut off, and converge.
+@Tag("slow")
 class ClusterTest extends ClusterScenario {
 
     @Test

@@ -15,12 +15,14 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A copy of a volume has the same bytes and inodes as the original.
 @Timeout(60)
+@Tag("slow")
 class CopiedVolumeTest {
 
     @TempDir private Path folder;

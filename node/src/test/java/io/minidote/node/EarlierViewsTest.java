@@ -18,10 +18,12 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Earlier moments of nodes that run: how far they reach, and what they may take.
+@Tag("slow")
 class EarlierViewsTest {
 
     private static final String PADDING = "x".repeat(200_000);

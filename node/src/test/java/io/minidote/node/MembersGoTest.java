@@ -14,6 +14,7 @@ import io.minidote.replica.Response;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -23,6 +24,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /// Members that leave and are forgotten, by the words of an operator.
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class MembersGoTest {
 
     private static final JsonMapper JSON = JsonMapper.shared();

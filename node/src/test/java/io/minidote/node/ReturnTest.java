@@ -27,6 +27,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -35,6 +36,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /// A node that was forgotten and is there again.
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class ReturnTest {
 
     @TempDir private Path folder;

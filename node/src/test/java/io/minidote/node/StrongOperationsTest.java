@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -26,6 +27,7 @@ import tools.jackson.databind.JsonNode;
 
 /// The group of strong keys in running nodes, by the words of an operator.
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class StrongOperationsTest extends ClusterScenario {
     private static final List<StrongRule> RULES = Setting.STRONG_KEYS.parse("bucket/se*", "a test");
 

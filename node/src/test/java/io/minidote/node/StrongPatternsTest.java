@@ -15,12 +15,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /// Patterns of strong keys, as operators write them in commands and settings.
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class StrongPatternsTest extends ClusterScenario {
     private static final List<String> DOUBTFUL =
             List.of(

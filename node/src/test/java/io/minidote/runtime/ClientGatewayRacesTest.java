@@ -22,10 +22,12 @@ import org.jetbrains.lincheck.datastructures.IntGen;
 import org.jetbrains.lincheck.datastructures.Operation;
 import org.jetbrains.lincheck.datastructures.Param;
 import org.jetbrains.lincheck.datastructures.Validate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Clients ask through a mailbox and read the published view, while one thread steps a replica: in
 /// every order. `-Dminidote.races.rounds=100` tries more of them.
+@Tag("slow")
 class ClientGatewayRacesTest {
 
     private static final Key<

@@ -6,8 +6,10 @@ import io.minidote.replica.Action;
 import io.minidote.state.SavedState;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class LongTurnsTest {
     private static final long MILLI = 1_000_000;
     private final List<String> warnings = new ArrayList<>();

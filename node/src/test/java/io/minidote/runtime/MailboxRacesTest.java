@@ -20,6 +20,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.jetbrains.lincheck.datastructures.IntGen;
 import org.jetbrains.lincheck.datastructures.Operation;
 import org.jetbrains.lincheck.datastructures.Param;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.Timeout;
 /// always full or empty, and a few operations of two or three threads in every order.
 /// `-Dminidote.races.rounds=100` goes on for longer.
 @Timeout(300)
+@Tag("slow")
 class MailboxRacesTest {
 
     private static final int ROUNDS = Integer.getInteger("minidote.races.rounds", 1);

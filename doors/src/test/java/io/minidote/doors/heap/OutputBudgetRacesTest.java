@@ -5,10 +5,12 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jetbrains.lincheck.Lincheck;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Clients share one limit, each on the thread of its own event loop, in every order.
 /// `-Dminidote.races.rounds=100` tries more of them.
+@Tag("slow")
 class OutputBudgetRacesTest {
 
     private static final int ORDERS = 20 * Integer.getInteger("minidote.races.rounds", 1);

@@ -14,6 +14,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -240,6 +241,7 @@ class ClientCommandsTest {
 
     /// Programs take the line apart by the names that Redis gives its parts.
     @Test
+    @Tag("slow")
     void aClientIsDescribedByAllThatRedisTells(@TempDir Path folder) throws Exception {
         try (var door = open();
                 var redis = new RedisServer(folder);

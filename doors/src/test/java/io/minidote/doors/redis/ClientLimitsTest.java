@@ -8,11 +8,13 @@ import java.io.IOException;
 import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// The limits of what clients may send, leave unread, or begin.
 @Timeout(60)
+@Tag("slow")
 class ClientLimitsTest extends OneDoor {
 
     @Test

@@ -7,11 +7,13 @@ import io.minidote.codec.ClockText;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// Connections that end: by the client, by malformed requests, or by QUIT.
 @Timeout(60)
+@Tag("slow")
 class ClientsThatLeaveTest extends OneDoor {
 
     @Test

@@ -26,6 +26,7 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -177,6 +178,7 @@ class CommandTableTest {
     }
 
     @Test
+    @Tag("slow")
     void theTableSaysOfCommandsWhatRedisSays(@TempDir Path folder) throws IOException {
         try (var redis = new RedisServer(Program.REDIS_8, folder);
                 var client = new RespClient(redis.address())) {
@@ -194,6 +196,7 @@ class CommandTableTest {
     /// Each command of Redis is there or refused by name; and so is what its containers contain,
     /// where ours do.
     @Test
+    @Tag("slow")
     void noCommandOfRedisIsMissingByAccident(@TempDir Path folder) throws IOException {
         var ours = names(Commands.ALL.stream().map(Command::name).toList());
         try (var redis = new RedisServer(Program.REDIS_8, folder);
@@ -226,6 +229,7 @@ class CommandTableTest {
     }
 
     @Test
+    @Tag("slow")
     void theTableSaysOfSubcommandsHowManyWordsTheyTakeAsRedisDoes(@TempDir Path folder)
             throws IOException {
         try (var redis = new RedisServer(Program.REDIS_8, folder);
@@ -243,6 +247,7 @@ class CommandTableTest {
 
     /// Load balancers and clients go by that: a replica that answers them has all it needs.
     @Test
+    @Tag("slow")
     void whatRedisRefusesWhileItLoadsIsRefusedHereToo(@TempDir Path folder) throws IOException {
         try (var redis = new RedisServer(Program.REDIS_8, folder);
                 var client = new RespClient(redis.address())) {
@@ -263,6 +268,7 @@ class CommandTableTest {
 
     /// What proxies go by when they send a command where its keys may be read or written.
     @Test
+    @Tag("slow")
     void whatBecomesOfKeysIsToldAsRedisDoes(@TempDir Path folder) throws IOException {
         var replicas = Replicas.running("a");
         try (var redis = new RedisServer(Program.REDIS_8, folder);

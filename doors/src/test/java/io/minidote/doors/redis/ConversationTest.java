@@ -22,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -95,6 +96,7 @@ class ConversationTest {
                 "stream-references.txt",
                 "streams.txt"
             })
+    @Tag("slow")
     void redisAnswersTheSame(String name, @TempDir Path folder) throws IOException {
         var written = Files.readAllLines(PLACE.resolve(name));
         var expected = alike(written);

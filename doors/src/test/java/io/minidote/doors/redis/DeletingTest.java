@@ -9,12 +9,14 @@ import io.minidote.state.KeyPrefix;
 import java.io.IOException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// Deletions that win over concurrent updates. Only the first replica's door has the setting: the
 /// replica that deletes decides.
 @Timeout(60)
+@Tag("slow")
 class DeletingTest {
 
     private Replicas replicas;

@@ -23,12 +23,14 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What a client takes away with DUMP and brings back with RESTORE, at two replicas.
 @Timeout(60)
+@Tag("slow")
 class DumpsTest {
 
     private static final String NOT_WHOLE = "-ERR DUMP payload version or checksum are wrong";

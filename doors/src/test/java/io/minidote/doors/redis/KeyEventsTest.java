@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Keyspace notifications: as Redis's where a command of this door did it, and by what was done
 /// where it comes from elsewhere.
 @Timeout(60)
+@Tag("slow")
 class KeyEventsTest {
 
     private static final String MARK = "mark";

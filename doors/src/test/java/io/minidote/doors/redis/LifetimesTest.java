@@ -11,12 +11,14 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// How long keys live as clients of two replicas see it. What one client of one replica is answered
 /// stands in the conversations.
 @Timeout(60)
+@Tag("slow")
 class LifetimesTest {
 
     private Replicas replicas;

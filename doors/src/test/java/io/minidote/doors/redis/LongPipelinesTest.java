@@ -10,11 +10,13 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// Many clients, redis-py among them, send a whole pipeline before they read its first answer.
 @Timeout(60)
+@Tag("slow")
 class LongPipelinesTest {
 
     private static final int MIB = 1 << 20;

@@ -15,11 +15,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// One client asks for a great deal, and the others of its event loop are answered meanwhile.
 @Timeout(300)
+@Tag("slow")
 class LongReadsTest extends OneDoor {
 
     private static final int ELEMENTS = 40_000;

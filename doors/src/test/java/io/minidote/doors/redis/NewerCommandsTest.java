@@ -11,10 +11,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The behaviour of the commands since Redis 7.2 that [DifferentialTest] can't see.
+@Tag("slow")
 class NewerCommandsTest extends OneDoor {
 
     private final Replicas replicas = Replicas.running("a");

@@ -8,10 +8,12 @@ import io.minidote.doors.redis.options.RedisDoorOptions;
 import io.minidote.doors.redis.protocol.Limits;
 import java.io.IOException;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
+@Tag("slow")
 class PubSubTest {
 
     private static RedisDoor open(Replicas.Node node) throws IOException {

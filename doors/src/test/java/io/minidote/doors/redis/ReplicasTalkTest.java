@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
 /// Conversations with two replicas, `a` and `b`: `src/test/conversations/replicas/*.txt`.
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.TestFactory;
 /// `a> words` is said to a, and `ab> words` to both, which answer the same on the line below.
 /// `:1..59` there is any number from 1 to 59. Between `part` and `mend` the replicas do not hear
 /// each other. `pass 5` lets five seconds pass. Each paragraph has a heading, and keys of its own.
+@Tag("slow")
 class ReplicasTalkTest {
 
     private static final Path PLACE = Path.of("src/test/conversations/replicas");

@@ -8,12 +8,14 @@ import io.minidote.doors.redis.options.RedisDoorOptions;
 import io.minidote.doors.redis.options.ScriptOptions;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(60)
+@Tag("slow")
 class ScriptsTest {
 
     private static final String LOCK =

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// Any command may come in any state: in a transaction, behind a subscription, while nothing is
 /// answered, with any words.
 @Timeout(120)
+@Tag("slow")
 class StatesTest {
 
     private static final int CONVERSATIONS = Integer.getInteger("minidote.states", 500);

@@ -14,9 +14,11 @@ import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Commands on the strong keys `s:*`, at replicas that do not lead.
+@Tag("slow")
 class StrongCommandsTest {
 
     private StrongDoors doors;

@@ -7,11 +7,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// The commands of the table give the same replies on strong keys, at a replica that does not lead,
 /// as on ordinary keys.
+@Tag("slow")
 class StrongTableTest {
 
     private static final int SEQUENCES = Boolean.getBoolean("minidote.long") ? 3_000 : 100;

@@ -14,12 +14,14 @@ import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// What users may do, at several replicas and while things change. What Redis has of it, too, is in
 /// the conversation `users.txt`.
 @Timeout(60)
+@Tag("slow")
 class UserRightsTest {
 
     private static final String NO_KEY = "-NOPERM No permissions to access a key";

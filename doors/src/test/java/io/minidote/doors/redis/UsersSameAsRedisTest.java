@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// `-Dminidote.differential=100000` tries a twentieth as many users, and
 /// `-Dminidote.differential.seed=7` begins at another seed.
 @Timeout(300)
+@Tag("slow")
 class UsersSameAsRedisTest extends OneDoor {
 
     private static final int USERS = Integer.getInteger("minidote.differential", 400) / 20;

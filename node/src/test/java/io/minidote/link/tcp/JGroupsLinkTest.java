@@ -33,8 +33,10 @@ import java.util.Random;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class JGroupsLinkTest extends DiscoveryContract {
 
     /// Connects as one of us would, to speak by hand.

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Links in processes of their own, which are frozen and killed.
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "freezes processes with POSIX signals")
+@Tag("slow")
 class LinkProcessesTest {
 
     private final List<Node> nodes = new ArrayList<>();

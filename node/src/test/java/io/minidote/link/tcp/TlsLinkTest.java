@@ -26,11 +26,13 @@ import javax.net.ssl.SSLServerSocket;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManagerFactory;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The contract of a link also holds under TLS, also towards hostile peers with a certificate; and
 /// a caller without one gets no further than a handshake.
+@Tag("slow")
 public class TlsLinkTest extends JGroupsLinkTest {
 
     @TempDir private static Path folder;

@@ -28,9 +28,11 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// What clients read and are told, broken on purpose: the checker of the promise notices.
+@Tag("slow")
 class BrokenReadsTest {
 
     @Test

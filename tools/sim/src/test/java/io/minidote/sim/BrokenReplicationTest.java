@@ -44,10 +44,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Exchange between replicas, their identities and their membership, broken on purpose: the checker
 /// of the promise notices.
+@Tag("slow")
 class BrokenReplicationTest {
 
     /// Adds or removes an element that is soon left alone, so that no later update hides a

@@ -23,9 +23,11 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// What survives a crash, broken on purpose: the checker of the promise notices.
+@Tag("slow")
 class BrokenStorageTest {
 
     @Test

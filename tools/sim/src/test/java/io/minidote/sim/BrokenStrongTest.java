@@ -19,9 +19,11 @@ import io.minidote.state.View;
 import io.minidote.strong.GroupEntry;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Strong keys without one of their rules, over the [LateLog].
+@Tag("slow")
 class BrokenStrongTest {
     private static final BrokenReplicas.Search SEARCH =
             BrokenReplicas.checker("P14 linearizable")

@@ -30,10 +30,12 @@ import java.lang.reflect.Proxy;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Values, their times to live and their limits, broken on purpose: the checker of the promise
 /// notices.
+@Tag("slow")
 class BrokenValuesTest {
 
     /// As if the time of all others were an hour ahead. Rarely does a silent member extend a key's

@@ -21,11 +21,13 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.LongFunction;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// Each kind of faulty member is noticed, and the checkers notice replicas without a defence.
+@Tag("slow")
 class FaultyMemberTest {
 
     private static final int SEEDS = Math.max(1, SimulationTest.SEEDS / 20);

@@ -9,9 +9,11 @@ import io.minidote.replica.Input;
 import io.minidote.sim.checker.Checkers;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Nodes whose memory is full keep the promises under faults.
+@Tag("slow")
 class FullCachesTest {
 
     private static SimulationOptions caches(long number) {

@@ -8,8 +8,10 @@ import io.minidote.replica.Writing;
 import java.lang.reflect.Proxy;
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class LimitsTest {
 
     private static SimulationOptions options(long number) {

@@ -3,9 +3,11 @@ package io.minidote.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.sim.checker.Checkers;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Many empty nodes start at once, and all want the state of the one that founds the cluster.
+@Tag("slow")
 class ManyMembersTest {
 
     private static final int NODES = 20;

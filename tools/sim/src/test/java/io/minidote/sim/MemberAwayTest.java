@@ -20,9 +20,11 @@ import io.minidote.sim.checker.PromiseBroken;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A member is cut off for a while, and clients of the others write sessions that expire.
+@Tag("slow")
 class MemberAwayTest {
 
     private static final Bytes SESSIONS = Bytes.of("sessions");

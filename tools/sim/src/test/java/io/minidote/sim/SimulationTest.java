@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class SimulationTest {
@@ -18,6 +19,7 @@ class SimulationTest {
     private static final int SPARE_SEEDS = 1_000;
 
     @Test
+    @Tag("slow")
     void allPromisesHoldOverManySeeds() {
         var runs = new ArrayList<>(runsThatOnceFailed());
         for (var seed = 1_000L; seed < 1_000 + SEEDS; seed++) {

@@ -8,10 +8,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.jetbrains.lincheck.Lincheck;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Answers are brought to a connection by other threads than its own, in every order.
 /// `-Dminidote.races.rounds=100` tries more of them.
+@Tag("slow")
 class PendingRacesTest {
 
     private static final int ORDERS = 40 * Integer.getInteger("minidote.races.rounds", 1);

@@ -6,8 +6,10 @@ import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
 import io.minidote.state.PointInTime;
 import java.time.Instant;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class PointInTimeReadTest {
 
     private static void means(String moment, String instant) {

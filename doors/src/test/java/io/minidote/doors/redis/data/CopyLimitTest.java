@@ -8,8 +8,10 @@ import io.minidote.replica.Intent;
 import io.minidote.replica.ReplicaAccess;
 import io.minidote.replica.Response;
 import java.util.ArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class CopyLimitTest {
 
     @Test

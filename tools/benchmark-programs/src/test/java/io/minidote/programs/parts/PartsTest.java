@@ -9,11 +9,13 @@ import java.io.PrintStream;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class PartsTest {
 
     @Test
+    @Tag("slow")
     void everyPartRuns() throws Exception {
         var lines = new ByteArrayOutputStream();
         Parts.run(1, 5, 0, "", new PrintStream(lines, true, StandardCharsets.UTF_8));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.minidote.sim.disk.SimulatedFolders.Fault;
 import java.io.IOException;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A [ScriptedLife] that is cut short at each of its steps, once for each of them, and again at
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.Test;
 ///
 /// What a crash keeps of what was not synced is chance; `-Dminidote.crash.outcomes=20` tries twenty
 /// times as much of it.
+@Tag("slow")
 class CrashPointTest {
 
     private static final int OUTCOMES = Integer.getInteger("minidote.crash.outcomes", 1);

@@ -22,10 +22,12 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Each single bit of files that were whole, turned over one after the other: it is found, by the
 /// name of the file, and nothing is changed by looking.
+@Tag("slow")
 class EveryBitTest {
 
     private static final LogOptions OPTIONS =

@@ -21,12 +21,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// Logs that live through many crashes: what is persisted comes back, in order, nothing else does,
 /// and no crash looks like damage.
+@Tag("slow")
 class LogCrashTest {
 
     private static final InstantSource NOON =

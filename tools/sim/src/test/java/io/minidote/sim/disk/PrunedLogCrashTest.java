@@ -24,12 +24,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// Logs with snapshots that are pruned, and go on behind states taken over, through many crashes: a
 /// snapshot and the log behind it lead to what was persisted, from where the log says it is whole
 /// all is served, and no crash looks like damage.
+@Tag("slow")
 class PrunedLogCrashTest {
 
     private static final InstantSource NOON =

@@ -10,9 +10,11 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Snapshots through crashes: one that was finished is found again, none is ever found broken.
+@Tag("slow")
 class SnapshotCrashTest {
 
     @Test
