@@ -385,7 +385,7 @@ final class StrongHandler implements Writer.StrongPath {
         return participant != null
                 && (participant.status().voters().isEmpty()
                         || participant.status().isLearner()
-                        || participant.status().voters().contains(context.self));
+                        || participant.status().votes(context.self));
     }
 
     /// The origins whose reports decide what is stable.

@@ -10,7 +10,7 @@ import java.util.SortedMap;
 /// The strong keys and their group, for operators.
 ///
 /// @param group empty if no group runs
-/// @param reachable number of voters that this replica reaches, including itself
+/// @param reachable number of effective voters that this replica reaches, including itself
 /// @param waiting number of strong requests of this replica without an answer
 /// @param done number of those that were carried out since the start
 /// @param refused number of [Response.NoQuorum] since the start
@@ -73,7 +73,7 @@ public record StrongStatus(
 
     /// Whether a leader is known, and a majority of the voters is reachable.
     public boolean hasQuorum() {
-        return group.filter(it -> it.leader().isPresent() && 2 * reachable > it.voters().size())
+        return group.filter(it -> it.leader().isPresent() && 2 * reachable > it.effectiveVoters().size())
                 .isPresent();
     }
 }

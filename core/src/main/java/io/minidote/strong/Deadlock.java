@@ -58,7 +58,7 @@ final class Deadlock {
             return Optional.empty();
         }
         var membership = host.state().membership();
-        var voters = quorum.status.voters();
+        var voters = quorum.status.effectiveVoters();
         var forgotten = voters.stream().filter(membership::isForgotten).toList();
         var expectsNews = membership.remaining().size() > 1 || voters.contains(host.self());
         if (!forgotten.isEmpty()

@@ -228,7 +228,7 @@ final class Leader {
             host.emit(new Action.Propose(quorum.group, entry.bytes()));
         } else if (!host.now().isBefore(nextQuestion) && host.published().covers(entry.after())) {
             nextQuestion = again;
-            for (var voter : quorum.status.voters()) {
+            for (var voter : quorum.voters().toList()) {
                 if (!voter.equals(host.self())) {
                     quorum.send(voter, new Message.Confirm(entry.after()));
                 }

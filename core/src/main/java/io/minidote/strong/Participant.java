@@ -227,7 +227,7 @@ public final class Participant {
             if (leader != null) {
                 for (var member : host.state().membership().remaining()) {
                     if (!member.equals(host.self())
-                            && !quorum.status.voters().contains(member)
+                            && !quorum.status.votes(member)
                             && host.reaches(member)) {
                         host.push(member, entry.frames());
                     }

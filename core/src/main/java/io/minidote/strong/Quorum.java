@@ -1,5 +1,7 @@
 package io.minidote.strong;
 
+import java.util.stream.Stream;
+import java.util.Set;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.replica.GroupStatus;
@@ -41,21 +43,32 @@ final class Quorum {
                 : host.reported(member).join(told.getOrDefault(member, VectorClock.EMPTY));
     }
 
-    private int count(Predicate<ReplicaId> which) {
+    private int count(Set<ReplicaId> voters, Predicate<ReplicaId> which) {
         var count = 0;
-        for (var voter : status.voters()) {
+        for (var voter : voters) {
             count += host.state().membership().remains(voter) && which.test(voter) ? 1 : 0;
         }
         return count;
     }
 
+    /// A pending change may be committed or dropped, so both sets of voters need a majority.
     boolean majorityHas(VectorClock clock) {
-        return 2 * count(voter -> onDisk(voter).covers(clock)) > status.voters().size();
+        return majorityHas(status.voters(), clock)
+                && (status.pendingVoters().isEmpty() || majorityHas(status.pendingVoters(), clock));
+    }
+
+    private boolean majorityHas(Set<ReplicaId> voters, VectorClock clock) {
+        return 2 * count(voters, voter -> onDisk(voter).covers(clock)) > voters.size();
+    }
+
+    /// The committed and the pending voters.
+    Stream<ReplicaId> voters() {
+        return Stream.concat(status.voters().stream(), status.pendingVoters().stream()).distinct();
     }
 
     /// The last counter of the group that a majority has on disk.
     long withMajority() {
-        return status.voters().stream()
+        return voters()
                 .mapToLong(voter -> onDisk(voter).get(group))
                 .filter(counter -> majorityHas(VectorClock.EMPTY.with(group, counter)))
                 .max()
@@ -63,12 +76,12 @@ final class Quorum {
     }
 
     int reachable() {
-        return count(routes::reaches);
+        return count(status.effectiveVoters(), routes::reaches);
     }
 
     /// Whether this replica has to exchange messages with a member.
     boolean needs(ReplicaId member) {
-        return status.voters().contains(member)
+        return status.votes(member)
                 || status.leader()
                         .filter(it -> it.equals(member) || it.equals(host.self()))
                         .isPresent();
@@ -86,13 +99,13 @@ final class Quorum {
     }
 
     private boolean isMinority() {
-        return !status.voters().isEmpty() && 2 * reachable() <= status.voters().size();
+        return !status.voters().isEmpty() && 2 * reachable() <= status.effectiveVoters().size();
     }
 
     /// The likely reason why a call has no result.
     String trouble() {
         if (isMinority()) {
-            return "%d of %d voters reachable".formatted(reachable(), status.voters().size());
+            return "%d of %d voters reachable".formatted(reachable(), status.effectiveVoters().size());
         }
         return status.leader()
                 .filter(routes::reaches)

@@ -149,6 +149,22 @@ class StrongRoutesTest extends StrongScenario {
     }
 
     @Test
+    void pendingVotersDecideTheQuorumAndTheAdvice() {
+        cluster.isolate("b");
+        pass(12_000);
+        var group = a.view.strong().group().orElseThrow();
+        var voters = new TreeSet<>(List.of(a.id, b.id, c.id));
+        var pending = new TreeSet<>(List.of(a.id, b.id));
+        a.step(new Input.GroupChanged(new GroupStatus(group, 9, Optional.of(a.id), voters, true, false, pending)));
+        assertThat(status(a).strong().hasQuorum()).isFalse();
+        assertThat(send(a, "s:count").get()).isEqualTo("NoQuorum");
+
+        var _ = a.forgetByForce("b");
+        pass(6_000);
+        assertThat(status(a).strong().advice().orElseThrow()).contains("forgotten voters b");
+    }
+
+    @Test
     void restartIsAdvisedWhenReachableVotersElectNoLeader() {
         var group = a.view.strong().group().orElseThrow();
         var voters = new TreeSet<>(List.of(a.id));

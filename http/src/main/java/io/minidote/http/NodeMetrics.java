@@ -173,7 +173,7 @@ final class NodeMetrics implements MultiCollector {
         metrics.gauge(
                 "minidote_strong_voters",
                 "Members that vote on strong writes.",
-                group.map(it -> it.voters().size()).orElse(0));
+                group.map(it -> it.effectiveVoters().size()).orElse(0));
         metrics.gauge(
                 "minidote_strong_voters_reachable",
                 "Voters that this node reaches.",

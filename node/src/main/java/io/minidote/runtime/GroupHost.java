@@ -142,7 +142,7 @@ final class GroupHost implements Group.Host {
             var text =
                     status.leader().map(it -> it + " leads").orElse("no leader")
                             + ", voters "
-                            + status.voters();
+                            + status.voters() + (status.pendingVoters().isEmpty() ? "" : ", changing the voters to " + status.pendingVoters());
             if (!text.equals(logged)) {
                 logged = text;
                 LOG.info("strong keys: {}", text);
@@ -150,10 +150,7 @@ final class GroupHost implements Group.Host {
         }
     }
 
-    @Override
-    public void beganChange(ReplicaId origin, SortedSet<ReplicaId> voters) {
-        LOG.info("strong keys: changing the voters to {}", voters);
-    }
+    
 
     @Override
     public void warn(String problem) {

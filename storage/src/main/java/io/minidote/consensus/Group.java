@@ -41,9 +41,7 @@ public final class Group implements Closeable {
             return true;
         }
 
-        /// Reports a change of the voters that this leader has appended. The new voters count from
-        /// now on, but a status has them only after the commit.
-        default void beganChange(ReplicaId group, SortedSet<ReplicaId> voters) {}
+        
 
         /// Reports a failure after which the group continues.
         default void warn(String problem) {}

@@ -1,5 +1,6 @@
 package io.minidote.consensus;
 
+import java.util.SortedSet;
 import io.minidote.base.Bytes;
 import io.minidote.clock.ReplicaId;
 import io.minidote.consensus.GroupMessage.Presence;
@@ -247,6 +248,12 @@ final class GroupMember {
                         || participant.term() == newestTerm);
     }
 
+    private SortedSet<ReplicaId> pendingVoters() {
+        var effective = participant == null ? seats : participant.effectiveSeats();
+        return effective.index() > seats.index() && !effective.voters().equals(seats.voters())
+                ? effective.votingReplicas() : new TreeSet<>();
+    }
+
     private void report(long now) {
         var term = participant == null ? 0 : participant.term();
         var leader = participant == null ? Optional.<ReplicaId>empty() : participant.leader();
@@ -272,7 +279,7 @@ final class GroupMember {
                         leader,
                         voters,
                         wasReady && leader.equals(Optional.of(self)) && now >= foundingUntil,
-                        !voters.contains(self) && hasSeat(term));
+                        !voters.contains(self) && hasSeat(term), pendingVoters());
         if (!next.equals(status)) {
             status = next;
             host.tell(new Input.GroupChanged(next));

@@ -161,6 +161,11 @@ final class GuardedRaft implements Transport {
         return Seats.of(raft.getCommittedMembers());
     }
 
+    /// The newest seats in the log, whether they are committed or not.
+    Seats effectiveSeats() {
+        return Seats.of(raft.getEffectiveMembers());
+    }
+
     boolean takeChange() {
         var changed = hasChanged;
         hasChanged = false;
@@ -230,13 +235,7 @@ final class GuardedRaft implements Transport {
     }
 
     private void change(Seat seat, MembershipChangeMode mode) {
-        var before = seats();
-        var _ = raft.changeMembership(seat, mode, before.index());
-        tasks.runReady();
-        var after = Seats.of(raft.getEffectiveMembers());
-        if (!after.voters().equals(before.voters())) {
-            host.beganChange(group, after.votingReplicas());
-        }
+        var _ = raft.changeMembership(seat, mode, seats().index());
     }
 
     void receive(GroupMessage.Raft received) {

@@ -53,10 +53,7 @@ record RelayingHost(Group.Host node, Supplier<GroupPlan> plan) implements Group.
         return node.hasBegun(group);
     }
 
-    @Override
-    public void beganChange(ReplicaId group, SortedSet<ReplicaId> voters) {
-        node.beganChange(group, voters);
-    }
+    
 
     @Override
     public void warn(String problem) {

@@ -1,5 +1,6 @@
 package io.minidote.consensus;
 
+import java.util.List;
 import io.minidote.clock.ReplicaId;
 import io.minidote.replica.GroupPlan;
 import java.util.Comparator;
@@ -36,20 +37,40 @@ record VoterDecision(
     }
 
     /// A lost voter is removed before its successor is added, or the majority would grow beyond the
-    /// living voters.
+    /// living voters. A living voter is removed after that, so that the group survives a failure
+    /// during the change.
     Optional<Change> next() {
-        return removal(seat -> !stays(seat)).or(this::handOver).or(this::resize);
+        return removal(seat -> !stays(seat) && !awaitsSuccessor(seat)).or(this::handOver).or(this::resize);
+    }
+
+    private boolean awaitsSuccessor(Seat seat) {
+        return votes(seat) && isPresent(seat) && staying() < wanted();
+    }
+
+    /// The number of voters that keep their seats.
+    private long staying() {
+        return seats.voters().stream().filter(this::stays).count();
+    }
+
+    private long wanted() {
+        return wanted(staying() + learners().size() + candidates().size());
+    }
+
+    private List<Seat> learners() {
+        return seats.all().stream().filter(seat -> !votes(seat)).toList();
+    }
+
+    /// The members that could get a seat.
+    private List<ReplicaId> candidates() {
+        return plan.reachable().stream()
+                .filter(it -> present.containsKey(it) && mayVote(it) && !seats.hasName(it.name()))
+                .toList();
     }
 
     private Optional<Change> resize() {
-        var staying = seats.voters().stream().filter(this::stays).count();
-        var learners = seats.all().stream().filter(seat -> !votes(seat)).toList();
-        var candidates =
-                plan.reachable().stream()
-                        .filter(it ->
-                                present.containsKey(it) && mayVote(it) && !seats.hasName(it.name()))
-                        .toList();
-        var wanted = wanted(staying + learners.size() + candidates.size());
+        var staying = staying();
+        var learners = learners();
+        var wanted = wanted();
         if (!learners.isEmpty()) {
             return staying < wanted
                     ? learners.stream()
@@ -60,7 +81,7 @@ record VoterDecision(
                     : removal(learners::contains);
         }
         if (staying < wanted) {
-            return candidates.stream()
+            return candidates().stream()
                     .max(Comparator.comparing(this::mayLead))
                     .map(Change.Admit::new);
         }

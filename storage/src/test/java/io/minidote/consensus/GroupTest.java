@@ -107,12 +107,34 @@ class GroupTest {
         groups.plan();
         groups.run(10_000);
 
-        assertThat(leader.changingTo).extracting(ReplicaId::name).containsExactly("a", "b");
+        assertThat(leader.status.pendingVoters()).extracting(ReplicaId::name).containsExactly("a", "b");
         assertThat(leader.status.voters()).hasSize(3);
         assertThat(groups.run(5_000)).as("entries without b").isZero();
         groups.node("b").isCut = false;
         groups.run(10_000);
         assertThat(groups.settledVoters()).isEqualTo("ab");
+    }
+
+    @Test
+    void fourMembersSurviveAFailureAtAnyMomentOfALeave() throws IOException {
+        for (var roles : List.of("cb", "ca", "ab")) {
+            for (var millis = 0; millis <= 1200; millis += SEEDS > 6 ? 20 : 100) {
+                var cluster = new Groups(millis);
+                cluster.join("abc").settledVoters();
+                cluster.join("d").run(1000);
+                var leaver = cluster.node(roles.substring(0, 1));
+                leaver.isMember = false;
+                cluster.plan();
+                cluster.run(millis);
+                cluster.node(roles.substring(1)).isCut = true;
+                cluster.run(12_000);
+                leaver.isCut = true;
+
+                assertThat(cluster.run(1000)).as("%s after %d ms", roles, millis).isPositive();
+                assertThat(cluster.leader().status.voters()).hasSize(3).doesNotContain(leaver.id);
+                assertThat(cluster.leader().status.pendingVoters()).isEmpty();
+            }
+        }
     }
 
     @Test

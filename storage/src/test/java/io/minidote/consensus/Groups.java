@@ -64,7 +64,6 @@ final class Groups {
         final ArrayDisk disk = new ArrayDisk();
         Group group;
         GroupStatus status = new GroupStatus(GROUP, 0, Optional.empty(), new TreeSet<>(), false);
-        SortedSet<ReplicaId> changingTo = new TreeSet<>();
         boolean isCut;
         boolean isMember = true;
         long last;
@@ -82,10 +81,7 @@ final class Groups {
             plan();
         }
 
-        @Override
-        public void beganChange(ReplicaId group, SortedSet<ReplicaId> voters) {
-            changingTo = voters;
-        }
+        
 
         @Override
         public long millis() {

@@ -48,7 +48,7 @@ function* troubles(status) {
     yield ['bad', 'The disk is full: updates are refused', 'Remove data, which still works, or give the disk more room.'];
   }
   if (status.strong?.quorum === false) {
-    yield ['bad', `Strong writes are refused: no quorum, ${status.strong.reachable_voters} of ${status.strong.voters.length} voters reachable`,
+    yield ['bad', `Strong writes are refused: no quorum, ${status.strong.reachable_voters} of ${status.strong.pending_voters?.length || status.strong.voters.length} voters reachable`,
       `Other keys work as before. ${status.strong.advice ? `Cause: ${status.strong.advice}`
         : 'Start the voters, or check the network. If they never return: minidote strong restart'}`];
   }

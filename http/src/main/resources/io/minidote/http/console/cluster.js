@@ -261,8 +261,8 @@ function strongKeys(strong) {
   return card('strong', 'Strong keys', [
     ['Patterns', strong.keys.map(key => `${key.database}/${key.pattern}`).join(', ')],
     ['Leader', strong.leader ? short(strong.leader) : 'none'],
-    ['Voters', strong.voters.map(short).join(', ')],
-    ['Quorum', `${strong.quorum ? 'yes' : 'no'}, ${strong.reachable_voters} of ${strong.voters.length} voters reachable`],
+    ['Voters', strong.voters.map(short).join(', ') + (strong.pending_voters?.length ? `; changing to ${strong.pending_voters.map(short).join(', ')}` : '')],
+    ['Quorum', `${strong.quorum ? 'yes' : 'no'}, ${strong.reachable_voters} of ${strong.pending_voters?.length || strong.voters.length} voters reachable`],
     ['Requests', `${count(strong.done)} done, ${count(strong.refused)} refused, ${count(strong.unknown)} unknown`],
   ]);
 }

@@ -1,5 +1,6 @@
 package io.minidote.node.report;
 
+import java.util.Set;
 import io.minidote.clock.ReplicaId;
 import io.minidote.consensus.GroupOptions;
 import io.minidote.replica.Status;
@@ -50,6 +51,7 @@ public record StrongReport(StrongStatus strong, List<String> warnings) {
                     group.leader().ifPresent(leader -> values.put("leader", leader));
                     values.put("term", group.term());
                     values.put("voters", List.copyOf(group.voters()));
+values.put("pending_voters", List.copyOf(group.pendingVoters()));
                     values.put("reachable_voters", strong.reachable());
                 });
         var relays = new LinkedHashMap<String, Object>();
@@ -102,17 +104,18 @@ public record StrongReport(StrongStatus strong, List<String> warnings) {
             return "the group has not begun here" + remarks();
         }
         var group = strong.group().get();
-        return "%s; %d of %d voters reachable; voters: %s%s"
+        return "%s; %d of %d voters reachable; voters: %s%s%s"
                 .formatted(
                         strong.hasQuorum()
                                 ? group.leader().orElseThrow().name() + " leads"
                                 : "NO QUORUM, strong writes are refused",
                         strong.reachable(),
-                        group.voters().size(),
-                        group.voters().stream()
-                                .map(ReplicaId::name)
-                                .collect(Collectors.joining(", ")),
-                        remarks());
+                        group.effectiveVoters().size(), names(group.voters()),
+ group.pendingVoters().isEmpty() ? "" : "; changing to: " + names(group.pendingVoters()), remarks());
+    }
+
+    private static String names(Set<ReplicaId> replicas) {
+        return replicas.stream().map(ReplicaId::name).collect(Collectors.joining(", "));
     }
 
     private String remarks() {

@@ -1,5 +1,7 @@
 package io.minidote.sim;
 
+import java.util.stream.Stream;
+import java.util.Optional;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
@@ -28,10 +30,12 @@ final class Groups {
     Engine engine = Engine.NONE;
     final Map<ReplicaId, LateLog> lateLogs = new TreeMap<>();
 
-    /// All sets of voters that each group has had since its first entry.
-    private final Map<ReplicaId, Set<SortedSet<ReplicaId>>> voters = new TreeMap<>();
+    /// For each group, the latest status of its latest leader; before that, its first status.
+    private final Map<ReplicaId, GroupStatus> latest = new TreeMap<>();
 
-    private final Map<ReplicaId, SortedSet<ReplicaId>> latestChanges = new TreeMap<>();
+    /// The latest status of each replica. It may have a change that an earlier leader has begun.
+    private final Map<ReplicaId, GroupStatus> known = new TreeMap<>();
+
     private final Map<ReplicaId, String> eras = new TreeMap<>();
     private VectorClock logged = VectorClock.EMPTY;
 
@@ -45,31 +49,20 @@ final class Groups {
         this.run = run;
     }
 
-    void reported(GroupStatus status) {
-        if (!status.voters().isEmpty() && (status.isReady() || logged.get(status.group()) == 0)) {
-            if (logged.get(status.group()) == 0 && status.isReady()) {
-                voters.remove(status.group());
-                had(status.group(), latestChanges.getOrDefault(status.group(), status.voters()));
-            }
-            had(status.group(), status.voters());
-        }
+    void reported(ReplicaId by, GroupStatus status) {
+        known.put(by, status);
+        var leads = status.leader().equals(Optional.of(by));
+        latest.merge(status.group(), status, (old, next) -> leads && next.term() >= old.term() ? next : old);
     }
 
-    /// A change of the voters is in effect from its beginning, even if it is never committed.
-    void beganChange(ReplicaId group, SortedSet<ReplicaId> next) {
-        latestChanges.put(group, next);
-        had(group, next);
-    }
-
-    /// Notes voters that may have been in effect.
-    void had(ReplicaId group, SortedSet<ReplicaId> some) {
-        voters.computeIfAbsent(group, _ -> new HashSet<>()).add(new TreeSet<>(some));
-    }
-
-    /// Whether half of the voters that a group once had are gone.
+    /// Whether half of the latest committed voters are gone, or half of the pending ones.
     boolean hasLostMajority(ReplicaId group, Set<ReplicaId> members) {
-        return voters.getOrDefault(group, Collections.emptySet()).stream()
-                .anyMatch(all -> 2 * all.stream().filter(members::contains).count() <= all.size());
+        var ofLeader = Stream.ofNullable(latest.get(group)).flatMap(it -> Stream.of(it.voters(), it.pendingVoters()));
+        var ofMembers = members.stream().flatMap(member -> Stream.ofNullable(known.get(member)))
+                .filter(it -> it.group().equals(group)).map(GroupStatus::pendingVoters);
+        return Stream.concat(ofLeader, ofMembers)
+                .filter(voters -> !voters.isEmpty())
+                .anyMatch(voters -> 2 * voters.stream().filter(members::contains).count() <= voters.size());
     }
 
     /// See [Decision]. Groups that were founded concurrently share an era: only one of them may

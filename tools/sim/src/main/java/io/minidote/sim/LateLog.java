@@ -63,15 +63,14 @@ final class LateLog {
             if (chance.percent(50)) {
                 node.tell(
                         new Input.GroupChanged(
-                                new GroupStatus(
-                                        group,
-                                        term,
-                                        Optional.of(leader),
-                                        voters,
-                                        replica.equals(leader))));
+                                status(replica)));
                 entries.values().forEach(entry -> tell(replica, entry));
             }
         });
+    }
+
+    private GroupStatus status(ReplicaId at) {
+        return new GroupStatus(group, term, Optional.of(leader), voters, at.equals(leader));
     }
 
     private void follow(GroupPlan plan) {
@@ -79,7 +78,7 @@ final class LateLog {
         if (voters.stream().anyMatch(plan.members()::contains)) {
             voters.retainAll(plan.members());
         }
-        run.groups.had(group, voters); // the leader may end before it reports them
+        run.groups.reported(leader, status(leader)); // the leader may end before it reports them
     }
 
     void propose(Bytes entry) {

@@ -121,7 +121,7 @@ final class NodeGroup implements Group.Host {
     public void tell(Input.OfGroup input) {
         if (input instanceof Input.GroupChanged(var status)) {
             run.trace.step(node.name(), "learns", status, status.term());
-            run.groups.reported(status);
+            run.groups.reported(node.self(), status);
         }
         life.take(input);
     }
@@ -131,10 +131,7 @@ final class NodeGroup implements Group.Host {
         return life.published().clock().get(group) > 0;
     }
 
-    @Override
-    public void beganChange(ReplicaId group, SortedSet<ReplicaId> voters) {
-        run.groups.beganChange(group, voters);
-    }
+    
 
     @Override
     public void warn(String problem) {
