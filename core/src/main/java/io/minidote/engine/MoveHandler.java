@@ -2,6 +2,7 @@ package io.minidote.engine;
 
 import io.minidote.crdt.GrowOnlySet;
 import io.minidote.engine.context.ReplicaContext;
+import io.minidote.engine.write.RoomQueue.Stage;
 import io.minidote.engine.write.Writer;
 import io.minidote.replica.CallId;
 import io.minidote.replica.Input;
@@ -114,6 +115,7 @@ final class MoveHandler {
     private boolean mayConfirm(Move move) {
         return context.serves()
                 && context.leave.isEmpty()
-                && (move.takesWrites() || !writer.isInterrupted() && !strong.hasRequests());
+                && (move.takesWrites()
+                        || !writer.roomQueue.has(Stage.ADMITTED) && !strong.hasRequests());
     }
 }

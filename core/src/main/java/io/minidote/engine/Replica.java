@@ -11,6 +11,7 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.clock.SharedIds;
 import io.minidote.codec.FrameCodec;
 import io.minidote.engine.context.ReplicaContext;
+import io.minidote.engine.write.RoomQueue.Stage;
 import io.minidote.engine.write.Writer;
 import io.minidote.execution.Parts;
 import io.minidote.membership.JoinDecision;
@@ -26,8 +27,6 @@ import io.minidote.state.SavedState;
 import io.minidote.transaction.Transaction;
 import io.minidote.watch.ViewChanges;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -74,10 +73,6 @@ public final class Replica {
 
     private final PushPause pushPause = new PushPause();
     private boolean captureWanted;
-
-    /// Requests of clients for which the log may have no room in this step, in order. Empty when
-    /// all listed frames have been appended.
-    private final Deque<Input> postponed = new ArrayDeque<>();
 
     /// Replicas of other clusters that have sent messages, in words; at most [#MOST_STRANGERS] are
     /// remembered.
@@ -240,8 +235,7 @@ public final class Replica {
         return inputs.size() == 2
                 && inputs.getFirst() instanceof Input.Persisted
                 && inputs.getLast() instanceof Input.Room
-                && postponed.isEmpty()
-                && !writer.isInterrupted();
+                && writer.roomQueue.isEmpty();
     }
 
     /// Fetches the keys of updates that came one by one, or nearly so.
@@ -271,27 +265,23 @@ public final class Replica {
 
     private void take(Input input) {
         var isOfClient = input instanceof Input.Request || input instanceof Input.GiveUp;
-        if (isOfClient && (!postponed.isEmpty() || mustAppendFirst())) {
-            postponed.add(input);
+        if (isOfClient && !writer.roomQueue.admits(Stage.ARRIVED)) {
+            writer.roomQueue.add(Stage.ARRIVED, () -> takeNow(input));
         } else {
-            handle(input);
-            identityHandler.announceRun();
-            clientRequests.serve();
+            takeNow(input);
         }
     }
 
-    private boolean mustAppendFirst() {
-        return writer.isInterrupted() || writer.mustAppendFirst();
+    private void takeNow(Input input) {
+        handle(input);
+        identityHandler.announceRun();
+        clientRequests.serve();
     }
 
     private void room(Input.Room room) {
         context.outbox.room(room.bytes(), room.reserve());
         writer.parts.room(room.growth());
-        writer.resume();
-        while (!postponed.isEmpty() && !mustAppendFirst()) {
-            handle(postponed.remove());
-            clientRequests.serve();
-        }
+        writer.roomQueue.resume();
     }
 
     private void handle(Input input) {
@@ -374,8 +364,7 @@ public final class Replica {
         return context.serves()
                 && context.leave.isEmpty()
                 && context.membership().leaving().isEmpty()
-                && postponed.isEmpty()
-                && !writer.isInterrupted()
+                && writer.roomQueue.isEmpty()
                 && context.outbox.isEmpty()
                 && !context.state.awaitsSweep()
                 && context.rightsDemand.isEmpty()

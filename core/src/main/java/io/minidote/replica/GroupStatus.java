@@ -21,8 +21,15 @@ public record GroupStatus(
         Optional<ReplicaId> leader,
         SortedSet<ReplicaId> voters,
         boolean isReady,
-        boolean isLearner, SortedSet<ReplicaId> pendingVoters) {
-    public GroupStatus(ReplicaId group, long term, Optional<ReplicaId> leader, SortedSet<ReplicaId> voters, boolean isReady, boolean isLearner) {
+        boolean isLearner,
+        SortedSet<ReplicaId> pendingVoters) {
+    public GroupStatus(
+            ReplicaId group,
+            long term,
+            Optional<ReplicaId> leader,
+            SortedSet<ReplicaId> voters,
+            boolean isReady,
+            boolean isLearner) {
         this(group, term, leader, voters, isReady, isLearner, new TreeSet<>());
     }
 

@@ -73,7 +73,8 @@ public record StrongStatus(
 
     /// Whether a leader is known, and a majority of the voters is reachable.
     public boolean hasQuorum() {
-        return group.filter(it -> it.leader().isPresent() && 2 * reachable > it.effectiveVoters().size())
+        return group.filter(it ->
+                        it.leader().isPresent() && 2 * reachable > it.effectiveVoters().size())
                 .isPresent();
     }
 }

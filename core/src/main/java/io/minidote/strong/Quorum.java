@@ -1,15 +1,15 @@
 package io.minidote.strong;
 
-import java.util.stream.Stream;
-import java.util.Set;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.replica.GroupStatus;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /// The members of one group as this replica sees them: the leader, the voters, and the events on
 /// their disks.
@@ -68,8 +68,7 @@ final class Quorum {
 
     /// The last counter of the group that a majority has on disk.
     long withMajority() {
-        return voters()
-                .mapToLong(voter -> onDisk(voter).get(group))
+        return voters().mapToLong(voter -> onDisk(voter).get(group))
                 .filter(counter -> majorityHas(VectorClock.EMPTY.with(group, counter)))
                 .max()
                 .orElse(0);
@@ -105,7 +104,8 @@ final class Quorum {
     /// The likely reason why a call has no result.
     String trouble() {
         if (isMinority()) {
-            return "%d of %d voters reachable".formatted(reachable(), status.effectiveVoters().size());
+            return "%d of %d voters reachable"
+                    .formatted(reachable(), status.effectiveVoters().size());
         }
         return status.leader()
                 .filter(routes::reaches)

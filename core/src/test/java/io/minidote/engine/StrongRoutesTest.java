@@ -155,7 +155,10 @@ class StrongRoutesTest extends StrongScenario {
         var group = a.view.strong().group().orElseThrow();
         var voters = new TreeSet<>(List.of(a.id, b.id, c.id));
         var pending = new TreeSet<>(List.of(a.id, b.id));
-        a.step(new Input.GroupChanged(new GroupStatus(group, 9, Optional.of(a.id), voters, true, false, pending)));
+        a.step(
+                new Input.GroupChanged(
+                        new GroupStatus(
+                                group, 9, Optional.of(a.id), voters, true, false, pending)));
         assertThat(status(a).strong().hasQuorum()).isFalse();
         assertThat(send(a, "s:count").get()).isEqualTo("NoQuorum");
 

@@ -16,7 +16,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SortedSet;
 import java.util.concurrent.TimeUnit;
 
 /// Connects the consensus group of one incarnation to the node's link, disk and clock.
@@ -142,15 +141,16 @@ final class GroupHost implements Group.Host {
             var text =
                     status.leader().map(it -> it + " leads").orElse("no leader")
                             + ", voters "
-                            + status.voters() + (status.pendingVoters().isEmpty() ? "" : ", changing the voters to " + status.pendingVoters());
+                            + status.voters()
+                            + (status.pendingVoters().isEmpty()
+                                    ? ""
+                                    : ", changing the voters to " + status.pendingVoters());
             if (!text.equals(logged)) {
                 logged = text;
                 LOG.info("strong keys: {}", text);
             }
         }
     }
-
-    
 
     @Override
     public void warn(String problem) {

@@ -10,7 +10,6 @@ import io.minidote.storage.Disk;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.Random;
-import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
 /// A replica's side of the consensus group: [Action.ToGroup] and messages in, [Input]s out.
@@ -40,8 +39,6 @@ public final class Group implements Closeable {
         default boolean awaitsEntries(ReplicaId member) {
             return true;
         }
-
-        
 
         /// Reports a failure after which the group continues.
         default void warn(String problem) {}

@@ -1,6 +1,5 @@
 package io.minidote.consensus;
 
-import java.util.SortedSet;
 import io.minidote.base.Bytes;
 import io.minidote.clock.ReplicaId;
 import io.minidote.consensus.GroupMessage.Presence;
@@ -14,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
@@ -251,7 +251,8 @@ final class GroupMember {
     private SortedSet<ReplicaId> pendingVoters() {
         var effective = participant == null ? seats : participant.effectiveSeats();
         return effective.index() > seats.index() && !effective.voters().equals(seats.voters())
-                ? effective.votingReplicas() : new TreeSet<>();
+                ? effective.votingReplicas()
+                : new TreeSet<>();
     }
 
     private void report(long now) {
@@ -279,7 +280,8 @@ final class GroupMember {
                         leader,
                         voters,
                         wasReady && leader.equals(Optional.of(self)) && now >= foundingUntil,
-                        !voters.contains(self) && hasSeat(term), pendingVoters());
+                        !voters.contains(self) && hasSeat(term),
+                        pendingVoters());
         if (!next.equals(status)) {
             status = next;
             host.tell(new Input.GroupChanged(next));

@@ -4,7 +4,6 @@ import io.minidote.base.Bytes;
 import io.minidote.clock.ReplicaId;
 import io.minidote.replica.GroupPlan;
 import io.minidote.replica.Input;
-import java.util.SortedSet;
 import java.util.function.Supplier;
 
 /// Gives the replica the messages for members that it reaches only through others.
@@ -52,8 +51,6 @@ record RelayingHost(Group.Host node, Supplier<GroupPlan> plan) implements Group.
     public boolean hasBegun(ReplicaId group) {
         return node.hasBegun(group);
     }
-
-    
 
     @Override
     public void warn(String problem) {

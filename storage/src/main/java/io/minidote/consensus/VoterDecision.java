@@ -1,9 +1,9 @@
 package io.minidote.consensus;
 
-import java.util.List;
 import io.minidote.clock.ReplicaId;
 import io.minidote.replica.GroupPlan;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -40,7 +40,9 @@ record VoterDecision(
     /// living voters. A living voter is removed after that, so that the group survives a failure
     /// during the change.
     Optional<Change> next() {
-        return removal(seat -> !stays(seat) && !awaitsSuccessor(seat)).or(this::handOver).or(this::resize);
+        return removal(seat -> !stays(seat) && !awaitsSuccessor(seat))
+                .or(this::handOver)
+                .or(this::resize);
     }
 
     private boolean awaitsSuccessor(Seat seat) {

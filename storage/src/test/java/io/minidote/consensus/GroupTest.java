@@ -107,7 +107,9 @@ class GroupTest {
         groups.plan();
         groups.run(10_000);
 
-        assertThat(leader.status.pendingVoters()).extracting(ReplicaId::name).containsExactly("a", "b");
+        assertThat(leader.status.pendingVoters())
+                .extracting(ReplicaId::name)
+                .containsExactly("a", "b");
         assertThat(leader.status.voters()).hasSize(3);
         assertThat(groups.run(5_000)).as("entries without b").isZero();
         groups.node("b").isCut = false;

@@ -19,7 +19,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -80,8 +79,6 @@ final class Groups {
             group = new Group(id, disk, options, random.nextLong(), this);
             plan();
         }
-
-        
 
         @Override
         public long millis() {

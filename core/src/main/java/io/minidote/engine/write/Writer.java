@@ -12,6 +12,7 @@ import io.minidote.crdt.Crdt;
 import io.minidote.crdt.Key;
 import io.minidote.engine.context.BatchItem;
 import io.minidote.engine.context.ReplicaContext;
+import io.minidote.engine.write.RoomQueue.Stage;
 import io.minidote.execution.Expired;
 import io.minidote.execution.Surroundings;
 import io.minidote.execution.TransactionBuilder;
@@ -34,7 +35,6 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -85,13 +85,7 @@ public final class Writer {
     public final FrameLimit limit;
     public final Evictor evictor;
     public final PartsWriter parts;
-
-    /// The rest of a batch for which the log may have no room in this step, and the updates behind
-    /// it. Each returns whether it is done.
-    private final Deque<BooleanSupplier> interrupted = new ArrayDeque<>();
-
-    /// Whether the blocked updates wait for the next report of room, ahead of the interrupted ones.
-    private boolean blockedLackRoom;
+    public final RoomQueue roomQueue = new RoomQueue(this::mustAppendFirst);
 
     /// How many updates of clients were refused for want of memory.
     private long outOfMemory;
@@ -167,41 +161,32 @@ public final class Writer {
     }
 
     public void update(Input.Update update) {
-        if (mayRun()) {
-            var _ = run(update);
+        if (roomQueue.admits(Stage.ADMITTED)) {
+            run(update);
         } else {
-            interrupted.add(() -> run(update));
+            roomQueue.add(Stage.ADMITTED, () -> run(update));
         }
     }
 
-    /// A request that has waited for its clock runs in the step with the updates of peers, which
-    /// may have taken all room.
-    private boolean mayRun() {
-        return !isInterrupted() && !mustAppendFirst();
-    }
-
-    /// Runs a request behind the interrupted updates, when the log has room for it.
+    /// Runs a request when the log has room for it. A request that has waited for its clock runs in
+    /// the step with the updates of peers, which may have taken all room.
     public void inOrder(Runnable request) {
-        if (mayRun()) {
+        if (roomQueue.admits(Stage.ADMITTED)) {
             request.run();
         } else {
-            interrupted.add(() -> {
-                request.run();
-                return true;
-            });
+            roomQueue.add(Stage.ADMITTED, request);
         }
     }
 
-    private boolean run(Input.Update update) {
+    private void run(Input.Update update) {
         execute(update.id(), null, update.intent()).ifPresent(what -> expect(update.id(), what));
         serveBlocked();
-        return true;
     }
 
     public void update(Input.Updates updates) {
         var results = new Object[updates.batch().size()];
-        if (isInterrupted() || !run(updates, results)) {
-            interrupted.add(() -> run(updates, results));
+        if (roomQueue.has(Stage.ADMITTED) || !run(updates, results)) {
+            roomQueue.addBatch(Stage.ADMITTED, () -> run(updates, results));
         }
     }
 
@@ -233,23 +218,6 @@ public final class Writer {
         return context.outbox.hasListed();
     }
 
-    public boolean isInterrupted() {
-        return blockedLackRoom || !interrupted.isEmpty();
-    }
-
-    /// Continues the interrupted updates, as far as the log has room.
-    public void resume() {
-        if (blockedLackRoom) {
-            blockedLackRoom = false;
-            serveBlocked();
-        }
-        while (!interrupted.isEmpty()
-                && !mustAppendFirst()
-                && interrupted.element().getAsBoolean()) {
-            interrupted.remove();
-        }
-    }
-
     /// Commits the open shared transaction, if there is one.
     public void endShared() {
         shared.end();
@@ -277,9 +245,10 @@ public final class Writer {
         if (context.blockedUpdates.size() > 0
                 && !context.hasEnded
                 && context.state.move().takesWrites()) {
-            blockedLackRoom = blockedLackRoom || mustAppendFirst();
-            if (!blockedLackRoom) {
+            if (roomQueue.admits(Stage.BLOCKED)) {
                 context.blockedUpdates.serve(object -> isThere(object), this::tryAgain);
+            } else if (!roomQueue.has(Stage.BLOCKED)) {
+                roomQueue.add(Stage.BLOCKED, this::serveBlocked);
             }
         }
     }

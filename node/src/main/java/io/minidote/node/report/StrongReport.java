@@ -1,6 +1,5 @@
 package io.minidote.node.report;
 
-import java.util.Set;
 import io.minidote.clock.ReplicaId;
 import io.minidote.consensus.GroupOptions;
 import io.minidote.replica.Status;
@@ -9,6 +8,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /// The strong keys and their group, as text and as values for JSON.
@@ -51,7 +51,7 @@ public record StrongReport(StrongStatus strong, List<String> warnings) {
                     group.leader().ifPresent(leader -> values.put("leader", leader));
                     values.put("term", group.term());
                     values.put("voters", List.copyOf(group.voters()));
-values.put("pending_voters", List.copyOf(group.pendingVoters()));
+                    values.put("pending_voters", List.copyOf(group.pendingVoters()));
                     values.put("reachable_voters", strong.reachable());
                 });
         var relays = new LinkedHashMap<String, Object>();
@@ -110,8 +110,12 @@ values.put("pending_voters", List.copyOf(group.pendingVoters()));
                                 ? group.leader().orElseThrow().name() + " leads"
                                 : "NO QUORUM, strong writes are refused",
                         strong.reachable(),
-                        group.effectiveVoters().size(), names(group.voters()),
- group.pendingVoters().isEmpty() ? "" : "; changing to: " + names(group.pendingVoters()), remarks());
+                        group.effectiveVoters().size(),
+                        names(group.voters()),
+                        group.pendingVoters().isEmpty()
+                                ? ""
+                                : "; changing to: " + names(group.pendingVoters()),
+                        remarks());
     }
 
     private static String names(Set<ReplicaId> replicas) {

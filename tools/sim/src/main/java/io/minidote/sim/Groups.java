@@ -1,7 +1,5 @@
 package io.minidote.sim;
 
-import java.util.stream.Stream;
-import java.util.Optional;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
@@ -10,13 +8,11 @@ import io.minidote.sim.checker.Event;
 import io.minidote.state.StrongFact;
 import io.minidote.state.StrongKeys;
 import io.minidote.transaction.Transaction;
-import java.util.Collections;
-import java.util.HashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /// The groups of strong keys in one run.
 final class Groups {
@@ -52,17 +48,26 @@ final class Groups {
     void reported(ReplicaId by, GroupStatus status) {
         known.put(by, status);
         var leads = status.leader().equals(Optional.of(by));
-        latest.merge(status.group(), status, (old, next) -> leads && next.term() >= old.term() ? next : old);
+        latest.merge(
+                status.group(),
+                status,
+                (old, next) -> leads && next.term() >= old.term() ? next : old);
     }
 
     /// Whether half of the latest committed voters are gone, or half of the pending ones.
     boolean hasLostMajority(ReplicaId group, Set<ReplicaId> members) {
-        var ofLeader = Stream.ofNullable(latest.get(group)).flatMap(it -> Stream.of(it.voters(), it.pendingVoters()));
-        var ofMembers = members.stream().flatMap(member -> Stream.ofNullable(known.get(member)))
-                .filter(it -> it.group().equals(group)).map(GroupStatus::pendingVoters);
+        var ofLeader =
+                Stream.ofNullable(latest.get(group))
+                        .flatMap(it -> Stream.of(it.voters(), it.pendingVoters()));
+        var ofMembers =
+                members.stream()
+                        .flatMap(member -> Stream.ofNullable(known.get(member)))
+                        .filter(it -> it.group().equals(group))
+                        .map(GroupStatus::pendingVoters);
         return Stream.concat(ofLeader, ofMembers)
                 .filter(voters -> !voters.isEmpty())
-                .anyMatch(voters -> 2 * voters.stream().filter(members::contains).count() <= voters.size());
+                .anyMatch(voters ->
+                        2 * voters.stream().filter(members::contains).count() <= voters.size());
     }
 
     /// See [Decision]. Groups that were founded concurrently share an era: only one of them may

@@ -61,9 +61,7 @@ final class LateLog {
         }
         nodes.forEach((replica, node) -> {
             if (chance.percent(50)) {
-                node.tell(
-                        new Input.GroupChanged(
-                                status(replica)));
+                node.tell(new Input.GroupChanged(status(replica)));
                 entries.values().forEach(entry -> tell(replica, entry));
             }
         });

@@ -15,7 +15,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.SortedSet;
 
 /// Connects a running node to the group of strong keys: to the real library on the node's disk and
 /// links, or to a [LateLog].
@@ -130,8 +129,6 @@ final class NodeGroup implements Group.Host {
     public boolean hasBegun(ReplicaId group) {
         return life.published().clock().get(group) > 0;
     }
-
-    
 
     @Override
     public void warn(String problem) {
