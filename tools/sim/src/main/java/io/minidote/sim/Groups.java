@@ -57,11 +57,11 @@ final class Groups {
     /// Whether half of the latest committed voters are gone, or half of the pending ones.
     boolean hasLostMajority(ReplicaId group, Set<ReplicaId> members) {
         var ofLeader =
-                Stream.ofNullable(latest.get(group))
+                Optional.ofNullable(latest.get(group)).stream()
                         .flatMap(it -> Stream.of(it.voters(), it.pendingVoters()));
         var ofMembers =
                 members.stream()
-                        .flatMap(member -> Stream.ofNullable(known.get(member)))
+                        .flatMap(member -> Optional.ofNullable(known.get(member)).stream())
                         .filter(it -> it.group().equals(group))
                         .map(GroupStatus::pendingVoters);
         return Stream.concat(ofLeader, ofMembers)
