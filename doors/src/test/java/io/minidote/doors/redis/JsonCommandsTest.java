@@ -212,4 +212,13 @@ class JsonCommandsTest extends OneDoor {
             assertThat(doors.replicas.node("b").forwarded).isNotEmpty();
         }
     }
+
+    @Test
+    void infoListsTheModules() throws IOException {
+        var line = "module:name=ReJSON,ver=80800,api=1,";
+        assertThat(a.ask("INFO", "MODULES")).startsWith("\"# Modules").contains(line);
+        assertThat(a.ask("INFO")).contains(line);
+        assertThat(a.ask("INFO", "modules").split("module:name=", -1))
+                .hasSameSizeAs(a.ask("MODULE", "LIST").split("\"name\"", -1));
+    }
 }

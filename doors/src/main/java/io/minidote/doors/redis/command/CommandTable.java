@@ -20,7 +20,7 @@ public final class CommandTable {
 
     private final List<Command> all;
     private final Map<String, List<Command>> subcommands;
-    private final Answer modules;
+    private final List<Fact.OfModule> modules;
 
     /// A hash table of indexes into [#all], with -1 in free places. Its length is a power of two.
     private final int[] byName;
@@ -41,12 +41,10 @@ public final class CommandTable {
                                 Collectors.groupingBy(each ->
                                         each.name().substring(0, each.name().indexOf('|'))));
         modules =
-                new Answer.Many(
-                        all.stream()
-                                .flatMap(each -> Stream.ofNullable(each.fact(Fact.OfModule.class)))
-                                .distinct()
-                                .map(CommandTable::describe)
-                                .toList());
+                all.stream()
+                        .flatMap(each -> Stream.ofNullable(each.fact(Fact.OfModule.class)))
+                        .distinct()
+                        .toList();
         byName = index(all);
         names = all.stream().map(each -> Bytes.of(each.name()).toArray()).toArray(byte[][]::new);
         isNested = new boolean[all.size()];
@@ -88,7 +86,15 @@ public final class CommandTable {
 
     /// The modules of the commands, as MODULE LIST and HELLO show them.
     public Answer modules() {
-        return modules;
+        return new Answer.Many(modules.stream().map(CommandTable::describe).toList());
+    }
+
+    /// The same as lines of INFO.
+    public String moduleLines() {
+        var line = "module:name=%s,ver=%s,api=1,filters=0,usedby=[],using=[],options=[]\r\n";
+        return modules.stream()
+                .map(module -> line.formatted(module.name(), module.version()))
+                .collect(Collectors.joining());
     }
 
     private static Answer describe(Fact.OfModule module) {

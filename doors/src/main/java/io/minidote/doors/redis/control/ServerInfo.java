@@ -38,6 +38,7 @@ final class ServerInfo {
                     "stats",
                     "replication",
                     "cpu",
+                    "modules",
                     "commandstats",
                     "errorstats",
                     "latencystats",
@@ -106,6 +107,9 @@ final class ServerInfo {
                         .append(Character.toUpperCase(name.charAt(0)))
                         .append(name.substring(1))
                         .append("\r\n");
+                if (name.equals("modules")) {
+                    text.append(door.commands().moduleLines()); // they share one field name
+                }
                 var lines = own(name, door);
                 lines.putAll(door.nodeInfo().section(name));
                 lines.computeIfPresent(
