@@ -1,5 +1,6 @@
 package io.minidote.cli;
 
+import static io.minidote.cli.ShardsInTest.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
@@ -18,6 +19,7 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -108,6 +110,44 @@ class CertificateScriptTest {
             shell.run("minidote-certificates --renew --days 90 .");
             await().atMost(Duration.ofMinutes(1))
                     .untilAsserted(() -> checkDaysLeft(metrics(server), 90));
+        }
+    }
+
+    @Test
+    void theStatusNamesACertificateBeforeAndAfterItExpires() throws Exception {
+        var file =
+                Files.writeString(
+                        folder.resolve("minidote.toml"),
+                        """
+                        paths.relative-to = "config"
+                        data.dir = "data"
+                        http.port = "off"
+                        redis.port = %d
+                        peer.port = %d
+                        redis.tls.certificate = "node.pem"
+                        redis.tls.key = "node.key"
+                        """
+                                .formatted(FreePorts.find(2).toArray()));
+        try (var _ = Server.open(Configuration.load(file))) {
+            Supplier<String> status = () -> Said.by("status", "--config", file.toString()).out();
+            eventually(() ->
+                    assertThat(status.get())
+                            .contains(" serves;", "redis.tls.certificate expires at 2"));
+
+            // A node reads no expired certificate of its own, so the chain gets one.
+            shell.run("openssl x509 -in ca.pem -signkey ca.key -days 0 >>node.pem");
+            eventually(() ->
+                    assertThat(status.get())
+                            .contains(
+                                    "has an expired certificate",
+                                    "redis.tls.certificate EXPIRED at 2")
+                            .doesNotContain(" serves"));
+            assertThat(Said.by("status", "--json", "--config", file.toString()).out())
+                    .containsPattern("\"expired\": ?true");
+
+            shell.run("minidote-certificates --renew .");
+            eventually(() ->
+                    assertThat(status.get()).contains(" serves;").doesNotContain("redis.tls"));
         }
     }
 

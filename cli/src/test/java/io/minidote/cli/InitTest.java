@@ -162,6 +162,12 @@ class InitTest {
         assertThat(load("b/s2").text(Setting.SHARD_MAP))
                 .isEqualTo(load("a/s1").text(Setting.SHARD_MAP));
         assertThat(folder.resolve("clients.txt")).hasContent("rediss://127.0.0.1:7001");
+        assertThat(load("b/s2").get(Setting.HTTP_CONSOLES))
+                .containsExactlyInAnyOrder(
+                        "https://10.0.0.1:8080",
+                        "https://10.0.0.1:8081",
+                        "https://10.0.0.2:8080",
+                        "https://10.0.0.2:8081");
         var balancer = Files.readAllLines(folder.resolve("b/haproxy.cfg"));
         assertThat(balancer)
                 .endsWith(

@@ -42,6 +42,12 @@ public interface ReplicaAccess {
     /// Whether clients are served; if not, the progress in words.
     Serving serving();
 
+    /// Whether the view has the data of the cluster, and so its users. A new shard has them before
+    /// it serves.
+    default boolean hasLoaded() {
+        return serving() instanceof Serving.Yes;
+    }
+
     /// Answers [Response.Covered] once the view covers `atLeast`.
     void await(VectorClock atLeast, Instant deadline, Consumer<Response> answer);
 

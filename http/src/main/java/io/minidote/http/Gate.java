@@ -53,11 +53,12 @@ final class Gate {
 
     /// The user that a request names in its header `Authorization`, or `default`.
     ///
-    /// @throws Problem if the password is wrong or missing
+    /// @throws Problem if the password is wrong or missing, or if a starting node can't tell yet
     Optional<LoggedInUser> login(Call call) {
         if (users.isEmpty()) {
             return Optional.empty();
         }
+        var hasLoaded = replica.hasLoaded();
         var data = UserData.of(replica.view());
         var credentials = credentials(call);
         if (credentials.isEmpty()) {
@@ -67,13 +68,22 @@ final class Gate {
             throw new Problem(ProblemType.UNKNOWN_USER, "this node asks for a user and a password");
         }
         var name = credentials.get().user();
+        if (!hasLoaded && users.get().find(data, name).isEmpty()) {
+            throw notLoaded();
+        }
         var isRight = new CompletableFuture<Boolean>();
         users.get()
                 .login(data, name, credentials.get().password(), call.address(), isRight::complete);
         if (!isRight.join()) {
-            throw new Problem(ProblemType.UNKNOWN_USER, "the user or the password is wrong");
+            throw hasLoaded
+                    ? new Problem(ProblemType.UNKNOWN_USER, "the user or the password is wrong")
+                    : notLoaded();
         }
         return Optional.of(users.get().identity(name));
+    }
+
+    private static Problem notLoaded() {
+        return Problem.of(new Response.Loading(Users.NOT_LOADED));
     }
 
     record Credentials(Bytes user, Bytes password) {}

@@ -92,6 +92,21 @@ class ConsoleTest {
     }
 
     @Test
+    void aRealInstallationShowsAChosenKeyAndOffersNoIncrement() throws IOException {
+        try (var node = Node.inMemory(Configuration.defaults(), new MemoryNetwork());
+                var door = HttpDoor.open(HttpDoorOptions.at(0), node)) {
+            browser.open(URI.create("http://localhost:" + door.address().getPort()));
+            browser.awaitPart("body", "Set http.consoles");
+            browser.awaitTexts(".side");
+            browser.fill("#live-key", "orders");
+            browser.click("#live-key + button");
+            browser.await(VALUES, "none");
+            browser.awaitTexts(".side button");
+            show("/");
+        }
+    }
+
+    @Test
     void allShardsAreShown() throws IOException {
         var shards =
                 List.of(
@@ -121,7 +136,10 @@ class ConsoleTest {
                         new Shard("s1", "127.0.0.1", 1, 0, 99),
                         new Shard("s2", "127.0.0.1", 2, 100, 9_999),
                         new Shard("s3", "127.0.0.1", 3, 10_000, 16_383));
-        var sharded = Configuration.defaults().with(Setting.SHARD_MAP, all);
+        var sharded =
+                Configuration.defaults()
+                        .with(Setting.SHARD_MAP, all)
+                        .with(Setting.TEST_FAULTS, true);
         var ports = freePorts(2);
         var consoles = ports.stream().map(port -> "http://localhost:" + port).toList();
         try (var one = Node.inMemory(sharded.with(Setting.SHARD_NAME, "s1"), new MemoryNetwork());

@@ -48,6 +48,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.ObjIntConsumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// One running replica, with its data, its peers and the loop that steps it.
@@ -80,6 +81,7 @@ public final class Node implements ReplicaAccess, AutoCloseable {
 
     private volatile boolean getsShardReports;
     private volatile BooleanSupplier refusesRedisWrites = () -> false;
+    private volatile Supplier<Map<String, Instant>> doorCertificateEnds = Map::of;
 
     /// A node that has not read its data yet: see [#start].
     public Node() {}
@@ -227,6 +229,12 @@ public final class Node implements ReplicaAccess, AutoCloseable {
     public Instant now() {
         var here = runtime;
         return here == null ? Instant.now() : here.loop.timeOfDay();
+    }
+
+    @Override
+    public boolean hasLoaded() {
+        var here = runtime;
+        return here != null && here.isComplete();
     }
 
     @Override
@@ -459,6 +467,15 @@ public final class Node implements ReplicaAccess, AutoCloseable {
     /// [Response.Left], after which the node must be closed, or the reason why it stays.
     public void leave(Instant deadline, Consumer<Response> answer) {
         ask(answer, id -> new Input.Leave(id, clock.deadline(deadline)));
+    }
+
+    /// Lets the status show the expiry of the doors' certificates, by their settings.
+    public void reportCertificates(Supplier<Map<String, Instant>> ends) {
+        doorCertificateEnds = ends;
+    }
+
+    Map<String, Instant> doorCertificateEnds() {
+        return doorCertificateEnds.get();
     }
 
     /// The earliest end in each file of certificates for peers, by its setting.

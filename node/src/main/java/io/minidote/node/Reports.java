@@ -3,6 +3,7 @@ package io.minidote.node;
 import io.minidote.clock.ReplicaId;
 import io.minidote.consensus.GroupOptions;
 import io.minidote.link.Link;
+import io.minidote.node.report.CertificateReport;
 import io.minidote.node.report.FaultsReport;
 import io.minidote.node.report.ShardReport;
 import io.minidote.node.report.ShardStatus;
@@ -49,6 +50,7 @@ final class Reports {
                 runtime.mailbox.dropped(),
                 runtime.malformed(),
                 new FaultsReport(replica, unnamed(node)),
+                certificates(node),
                 runtime.link.map(here -> here.status()),
                 runtime.cuttable.map(here -> here.cuts()).orElseGet(TreeSet::new),
                 loop.capacities().reports(),
@@ -95,6 +97,12 @@ final class Reports {
     static StrongReport strong(Node node, Status status) {
         return StrongReport.of(
                 status, GroupOptions.of(node.configuration().get(Setting.STRONG_VOTERS)));
+    }
+
+    private static CertificateReport certificates(Node node) {
+        var ends = new TreeMap<>(node.certificateEnds());
+        ends.putAll(node.doorCertificateEnds());
+        return new CertificateReport(ends, Instant.now());
     }
 
     private static List<String> unnamed(Node node) {

@@ -52,6 +52,7 @@ record Templates(Plan plan) {
                 redis.port = %4$s
                 http.host = "%3$s"
                 http.port = %5$s
+                http.consoles = "%8$s"
                 %6$s
                 unprotected-ports = "refuse"
                 redis.password-file = "%7$spassword"
@@ -73,7 +74,8 @@ record Templates(Plan plan) {
                                 member.host().isName()
                                         ? "http.names = \"%s\"\n".formatted(member.host())
                                         : "",
-                                member.shard() == 0 ? "" : "../");
+                                member.shard() == 0 ? "" : "../",
+                                consoles());
         if (member.shard() == 0) {
             return text;
         }
@@ -92,6 +94,12 @@ record Templates(Plan plan) {
                                                         + "@"
                                                         + Host.LOOPBACK.at(each.balancer()))
                                         .collect(Collectors.joining(",")));
+    }
+
+    private String consoles() {
+        return plan.members().stream()
+                .map(each -> "https://" + each.host().at(each.http()))
+                .collect(Collectors.joining(","));
     }
 
     private String balancer(String name) {

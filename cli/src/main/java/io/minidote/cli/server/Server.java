@@ -92,6 +92,7 @@ public final class Server implements AutoCloseable {
         var administration = new ServerAdministration(configuration, node);
         var door = door(configuration, node, administration, security);
         node.reportRefusedWrites(door::refusesWrites);
+        node.reportCertificates(security::certificateEnds);
         var http = new Http(Optional.empty(), "");
         try {
             http = http(configuration, new Backend(node, door, security), security);

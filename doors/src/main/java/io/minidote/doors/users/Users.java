@@ -35,6 +35,9 @@ public final class Users implements AutoCloseable {
 
     public static final Bytes DEFAULT = Bytes.of("default");
 
+    /// The reason why a starting node can't check a login or a right.
+    public static final String NOT_LOADED = "the users are not loaded yet";
+
     private static final Logger LOG = LoggerFactory.getLogger(Users.class);
 
     private static final Bytes DELETED = Bytes.of("deleted");
@@ -91,6 +94,12 @@ public final class Users implements AutoCloseable {
                 && user.isPresent()
                 && user.get().isOn()
                 && user.get().needsNoPassword();
+    }
+
+    /// Whether incomplete data can confirm a login. It may lack the user, or the password of a
+    /// `default` that seems to need none.
+    public boolean canConfirm(UserData incomplete, Bytes name) {
+        return name.equals(DEFAULT) ? !areOpen(incomplete) : find(incomplete, name).isPresent();
     }
 
     /// Tells whether a user has this password and may log in. Where that takes a while, or it has

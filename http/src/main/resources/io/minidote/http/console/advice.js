@@ -70,6 +70,10 @@ function* troubles(status) {
     const title = { held: 'has an update that cannot be applied', fork: 'has two histories', dispute: 'is contradicted by other members' }[kind];
     yield [kind === 'dispute' ? 'warn' : 'bad', `${short(replica)} ${title}`, text];
   }
+  for (const { warning, expired } of status.certificates?.filter(each => each.warning) ?? []) {
+    yield [expired ? 'bad' : 'warn', warning,
+      'New connections fail with an expired certificate. Run minidote-certificates --renew, and replace the files.'];
+  }
   if (status.faults.unnamed_certificates.length) {
     yield ['warn', `The certificates of ${status.faults.unnamed_certificates.join(', ')} name no node`,
       'An expelled node can return under another name. minidote-certificates --nodes makes one for each node.'];

@@ -22,9 +22,11 @@ const shown = new Map();
 const MOST = 9;
 
 export function replicasOfKey(state) {
-  key ??= ownKey(state.shards, 'visits');
-  const owner = otherOwner(state.shards, key);
-  const known = owner ? [] : [...state.nodes].filter(([, status]) => status);
+  // Only a cluster for trials gets an example key, and buttons that change it.
+  const isTrial = Boolean(state.pulse?.test_faults);
+  if (isTrial) key ??= ownKey(state.shards, 'visits');
+  const owner = key !== null && otherOwner(state.shards, key);
+  const known = owner || key === null ? [] : [...state.nodes].filter(([, status]) => status);
   const nodes = known.slice(0, MOST)
     .sort((a, b) => a[1].replica.localeCompare(b[1].replica, 'en', { numeric: true }));
   [...shown.keys()].filter(node => !nodes.some(([each]) => each === node)).forEach(unwatch);
@@ -39,13 +41,13 @@ export function replicasOfKey(state) {
       nodes.length > 1 && !values.includes(undefined) && h('span', { class: `small ${agree ? 'good' : 'warn'}`, role: 'status' }, agree ? 'all agree' : 'they differ')),
     h('form', { on: { submit: event => choose(event, state.render) } },
       h('label', { class: 'quiet small', for: 'live-key' }, 'Key'),
-      h('input', { id: 'live-key', name: 'key', value: key, class: 'wide mono', autocomplete: 'off', spellcheck: 'false' }),
+      h('input', { id: 'live-key', name: 'key', value: key ?? '', placeholder: 'a string or a counter', class: 'wide mono', autocomplete: 'off', spellcheck: 'false' }),
       h('button', {}, 'Show')),
     h('div', { class: 'sides', style: { marginTop: '12px' } }, nodes.map(([node, status], i) =>
       h('div', { class: `side ${agree ? '' : 'differs'}`, 'data-key': node },
         h('span', { class: 'quiet small' }, nodes.length > 1 && h('span', { class: `dot color${i % 5}` }), ' ', short(status.replica)),
         h('output', { class: isNumber(values[i]) ? '' : 'text', title: text(values[i] ?? null) }, values[i] === undefined ? '…' : values[i] === null ? 'none' : text(values[i])),
-        h('button', { 'aria-label': `Add 1 at ${short(status.replica)}`, on: { click: () => add(node) } }, '+1')))),
+        isTrial && h('button', { 'aria-label': `Add 1 at ${short(status.replica)}`, on: { click: () => add(node) } }, '+1')))),
     owner && ownerNote(owner, key, address('0', key)),
     problem && h('p', { class: 'conflict' }, problem.message),
     race(nodes),

@@ -47,8 +47,8 @@ public final class Credentials {
     /// The most that is read of one file.
     private static final int MAX_FILE_BYTES = 1 << 20;
 
-    /// Time before the end of a certificate in which the log warns of it.
-    private static final Duration NOTICE = Duration.ofDays(14);
+    /// Time before the end of a certificate in which the log and the status warn of it.
+    public static final Duration NOTICE = Duration.ofDays(14);
 
     private static final String CERTIFICATE = "CERTIFICATE";
     private static final String PRIVATE_KEY = "PRIVATE KEY";

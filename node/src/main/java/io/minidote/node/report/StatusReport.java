@@ -63,6 +63,7 @@ public record StatusReport(
         long dropped,
         long malformed,
         FaultsReport faults,
+        CertificateReport certificates,
         Optional<LinkStatus> link,
         SortedSet<String> cuts,
         Map<String, Capacity> capacities,
@@ -303,6 +304,7 @@ public record StatusReport(
         values.put("set_aside", setAside());
         values.put("trouble", trouble());
         values.put("faults", faults.values());
+        values.put("certificates", certificates.values());
         values.put("refusals", refusals());
         values.put("unprotected", unprotected);
         if (!shards.isEmpty()) {

@@ -57,6 +57,8 @@ public final class StatusText {
                 switch (report.serving()) {
                     case Serving.Yes() when report.comparison().contradiction().isPresent() ->
                             "serves data that the majority contradicts";
+                    case Serving.Yes() when report.certificates().hasExpired() ->
+                            "has an expired certificate, so new connections fail";
                     case Serving.Yes() ->
                             replica.clocks().isWrong(replica.self())
                                     ? "serves with a wrong clock"
@@ -148,6 +150,7 @@ public final class StatusText {
         report.move().obstacle().ifPresent(why -> facts.put("move", why));
         replica.clocks().trouble().ifPresent(trouble -> facts.put("clocks", trouble));
         facts.putAll(report.faults().facts());
+        report.certificates().line().ifPresent(line -> facts.put("tls", line));
         if (!report.unprotected().isEmpty()) {
             facts.put("ports", "UNPROTECTED: " + String.join("; ", report.unprotected()));
         }

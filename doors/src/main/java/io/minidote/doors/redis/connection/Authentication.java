@@ -13,17 +13,26 @@ import io.minidote.doors.users.Users;
 import io.minidote.doors.users.WrongRule;
 import io.minidote.replica.Intent;
 import io.minidote.state.View;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
 
 /// AUTH, HELLO and ACL SETUSER of one client. All later requests wait until the password is checked
 /// or hashed, which takes some time. Runs on the connection's event loop.
+///
+/// A starting node may not know a user or its newest password yet. It refuses no login for that:
+/// the login waits for the data, because libraries fail their queued commands after any error.
 public final class Authentication {
 
     public static final Answer NOT_UPGRADED =
             Answer.error(
                     "users can be changed once all members run this release: earlier ones have no"
                             + " passwords, and let everybody in; minidote status names them");
+
+    /// Maximum time that a login waits for the data. Then it gets LOADING.
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+    private static final Duration LOOK_AGAIN = Duration.ofMillis(50);
 
     /// A result that another thread provides.
     private static final class Awaited<T> {
@@ -34,6 +43,9 @@ public final class Authentication {
     private final ReplyQueue replyQueue;
     private final Updates updates;
     private final Login login;
+
+    /// Cancels the next look of a login that waits for the data.
+    private Runnable cancelLook = () -> {};
 
     Authentication(Client client, ReplyQueue replyQueue, Updates updates) {
         this.client = client;
@@ -47,11 +59,16 @@ public final class Authentication {
     }
 
     public void auth(Request request) {
+        var hasLoaded = client.door().replica().hasLoaded();
         var data = UserData.of(client.replica().view());
         if (request.size() > 3) {
             replyQueue.reply(Errors.SYNTAX);
         } else if (request.size() == 2 && users().areOpen(data)) {
-            replyQueue.reply(Errors.NO_PASSWORD);
+            if (hasLoaded) {
+                replyQueue.reply(Errors.NO_PASSWORD);
+            } else {
+                whenLoaded(() -> auth(request));
+            }
         } else {
             login(
                     request.size() == 2 ? Users.DEFAULT : request.word(1),
@@ -77,22 +94,57 @@ public final class Authentication {
     /// Begins when all earlier requests are answered, because they belong to the previous user.
     private void login(Bytes name, Bytes password, Supplier<Answer> then) {
         replyQueue.whenAlone(() -> {
-            var checked = new Awaited<Boolean>();
-            users().login(
-                            UserData.of(client.replica().view()),
-                            name,
-                            password,
-                            client.clientInfo().remoteHost(),
-                            isRight -> {
-                                checked.come = Optional.of(isRight);
-                                client.wake();
-                            });
-            replyQueue.hold(
-                    () -> checked.come.isPresent(),
-                    () ->
-                            replyQueue.reply(
-                                    checked.come.orElseThrow() ? enter(name, then) : refuse(name)));
+            var hasLoaded = client.door().replica().hasLoaded();
+            var data = UserData.of(client.replica().view());
+            Runnable otherwise =
+                    hasLoaded
+                            ? () -> replyQueue.reply(refuse(name))
+                            : () -> whenLoaded(() -> login(name, password, then));
+            if (hasLoaded || users().canConfirm(data, name)) {
+                check(data, name, password, () -> replyQueue.reply(enter(name, then)), otherwise);
+            } else {
+                otherwise.run();
+            }
         });
+    }
+
+    private void check(UserData data, Bytes name, Bytes password, Runnable right, Runnable wrong) {
+        var checked = new Awaited<Boolean>();
+        users().login(
+                        data,
+                        name,
+                        password,
+                        client.clientInfo().remoteHost(),
+                        isRight -> {
+                            checked.come = Optional.of(isRight);
+                            client.wake();
+                        });
+        replyQueue.hold(
+                () -> checked.come.isPresent(),
+                () -> (checked.come.orElseThrow() ? right : wrong).run());
+    }
+
+    private void whenLoaded(Runnable again) {
+        var deadline = System.nanoTime() + PATIENCE.toNanos();
+        replyQueue.hold(
+                () -> isWaitOver(deadline),
+                () -> {
+                    if (client.door().replica().hasLoaded()) {
+                        again.run();
+                    } else {
+                        replyQueue.reply(Errors.loading(Users.NOT_LOADED));
+                    }
+                });
+    }
+
+    /// If not, the connection is woken for another look.
+    private boolean isWaitOver(long deadline) {
+        cancelLook.run();
+        if (client.door().replica().hasLoaded() || System.nanoTime() - deadline >= 0) {
+            return true;
+        }
+        cancelLook = client.later(LOOK_AGAIN, client::wake);
+        return false;
     }
 
     private Answer enter(Bytes name, Supplier<Answer> then) {

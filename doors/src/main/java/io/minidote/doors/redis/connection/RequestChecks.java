@@ -20,6 +20,7 @@ import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.script.Scripts;
 import io.minidote.doors.users.User;
 import io.minidote.doors.users.UserData;
+import io.minidote.doors.users.Users;
 import io.minidote.replica.ReplicaAccess;
 import java.time.Duration;
 import java.util.Locale;
@@ -159,7 +160,7 @@ final class RequestChecks {
             return Optional.of(Errors.NO_AUTH);
         }
         if (!login.isCertain() && command.has(Trait.FOR_KNOWN_USERS)) {
-            return Optional.of(Errors.loading("the users are not loaded yet"));
+            return Optional.of(Errors.loading(Users.NOT_LOADED));
         }
         var data = UserData.of(door.replica().view());
         var context =

@@ -1,0 +1,131 @@
+package io.minidote.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.minidote.cli.server.Server;
+import io.minidote.doors.redis.RedisDoor;
+import io.minidote.doors.redis.options.Admin;
+import io.minidote.doors.redis.options.NodeInfo;
+import io.minidote.doors.redis.options.RedisDoorOptions;
+import io.minidote.local.FreePorts;
+import io.minidote.node.Configuration;
+import io.minidote.node.Node;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.net.HttpURLConnection;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Logins at a node that does not have its users yet.
+@Tag("slow")
+class EarlyLoginTest {
+
+    @TempDir private Path folder;
+
+    private final List<Socket> sockets = new ArrayList<>();
+    private List<Integer> peerPorts;
+
+    @BeforeEach
+    void storeUsers() throws IOException {
+        peerPorts = FreePorts.find(2);
+        try (var server = Server.open(settings(0, Map.of()));
+                var operator = Peer.at(server.redis().getPort())) {
+            ShardsInTest.eventually(() -> assertThat(server.node().hasLoaded()).isTrue());
+            operator.run("ACL SETUSER app on >pw ~* +@all;ACL SETUSER default >stored");
+        }
+    }
+
+    @AfterEach
+    void disconnect() throws IOException {
+        for (var socket : sockets) {
+            socket.close();
+        }
+    }
+
+    @Test
+    void loginsWaitUntilTheDiskIsRead() throws IOException {
+        try (var node = new Node();
+                var door =
+                        RedisDoor.open(
+                                RedisDoorOptions.at(0), node, Admin.none(), NodeInfo.none())) {
+            var user = send(door.address(), "AUTH app pw\r\nINCR n");
+            var hello = send(door.address(), "HELLO 3 AUTH app pw");
+            var unnamed = send(door.address(), "AUTH stored");
+            var wrong = send(door.address(), "AUTH app other");
+            var seemsOpen = send(door.address(), "AUTH default other\r\nGET n");
+            assertThat(send(door.address(), "PING").readLine()).startsWith("-LOADING");
+
+            node.start(settings(0, Map.of()));
+            assertThat(user.lines().limit(2)).containsExactly("+OK", ":1");
+            assertThat(hello.readLine()).startsWith("%");
+            assertThat(unnamed.readLine()).isEqualTo("+OK");
+            assertThat(wrong.readLine()).startsWith("-WRONGPASS");
+            assertThat(seemsOpen.readLine()).startsWith("-WRONGPASS");
+            assertThat(seemsOpen.readLine()).startsWith("-NOAUTH");
+        }
+    }
+
+    @Test
+    void aJoiningNodeKnowsItsOwnPasswordAndRefusesNoOther() throws IOException {
+        var join = Map.of("join", "127.0.0.1:" + peerPorts.getFirst(), "redis.password", "own");
+        try (var joining = Server.open(settings(1, join))) {
+            var user = send(joining.redis(), "AUTH app pw");
+            var second = send(joining.redis(), "AUTH stored");
+            assertThat(send(joining.redis(), "AUTH own").readLine()).isEqualTo("+OK");
+            assertThat(status(joining, "default:own")).isEqualTo(200);
+            assertThat(status(joining, "default:stored")).isEqualTo(503);
+            assertThat(status(joining, "app:pw")).isEqualTo(503);
+
+            try (var _ = Server.open(settings(0, Map.of()))) {
+                assertThat(user.readLine()).isEqualTo("+OK");
+                assertThat(second.readLine()).isEqualTo("+OK");
+                assertThat(status(joining, "app:pw")).isEqualTo(200);
+                assertThat(status(joining, "app:other")).isEqualTo(401);
+            }
+        }
+    }
+
+    private Configuration settings(int node, Map<String, String> further) throws IOException {
+        var settings = new TreeMap<>(further);
+        settings.putAll(Map.of("redis.port", "0", "http.port", "0", "node.name", "n" + node));
+        settings.put("peer.port", peerPorts.get(node).toString());
+        settings.put("data.dir", folder.resolve("n" + node).toString());
+        return Configuration.load(folder, Optional.empty(), Map.of(), settings);
+    }
+
+    private BufferedReader send(InetSocketAddress door, String requests) throws IOException {
+        var socket = new Socket(door.getAddress(), door.getPort());
+        sockets.add(socket);
+        socket.setSoTimeout(60_000);
+        socket.getOutputStream().write((requests + "\r\n").getBytes(UTF_8));
+        return new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8));
+    }
+
+    private static int status(Server server, String login) throws IOException {
+        var address = URI.create(server.http().replace("HTTP at ", "") + "/v1/status");
+        var request = (HttpURLConnection) address.toURL().openConnection();
+        request.setRequestProperty(
+                "Authorization",
+                "Basic " + Base64.getEncoder().encodeToString(login.getBytes(UTF_8)));
+        try {
+            return request.getResponseCode();
+        } finally {
+            request.disconnect();
+        }
+    }
+}
