@@ -178,6 +178,11 @@ public final class AntiEntropy {
         return peer == null ? VectorClock.EMPTY : peer.clock.orElse(VectorClock.EMPTY);
     }
 
+    public boolean isConnected(ReplicaId replica) {
+        var peer = peers.get(replica);
+        return peer != null && peer.connected;
+    }
+
     /// Whether a replica is connected, and has reported within this time.
     public boolean reaches(ReplicaId replica, Duration within) {
         var peer = peers.get(replica);

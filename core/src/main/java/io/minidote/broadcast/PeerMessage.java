@@ -111,6 +111,12 @@ public sealed interface PeerMessage {
         }
     }
 
+    /// Requests a [Delivered] at once whenever the receiver has more of `clock` on disk: a client
+    /// of the sender waits for it. Format level 4.
+    record AskForReport(VectorClock clock) implements PeerMessage {
+        public static final int LEVEL = 4;
+    }
+
     /// Upper bounds of the updates that silent replicas can have. Sent to the reachable members
     /// while others are silent, and to a returning member before it gets any update.
     ///

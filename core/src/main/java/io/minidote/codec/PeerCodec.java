@@ -61,6 +61,9 @@ public final class PeerCodec {
     private static final int CHAINS = 41;
     private static final int ACCUSED = 42;
 
+    /// Format level 4.
+    private static final int ASK_FOR_REPORT = 60;
+
     /// A probe is written as a pull of the events of an invented origin with this name, and its
     /// echo as the empty answer. So replicas of every release answer it.
     private static final String PROBE = "minidote.probe";
@@ -141,6 +144,10 @@ public final class PeerCodec {
                 out.writeClock(given);
                 out.writeTime(reached);
                 out.writeBoolean(asks);
+            }
+            case PeerMessage.AskForReport(var clock) -> {
+                out.writeByte(ASK_FOR_REPORT);
+                out.writeClock(clock);
             }
             case PeerMessage.Pull(var origin, var from) -> {
                 out.writeByte(PULL);
@@ -283,6 +290,7 @@ public final class PeerCodec {
                                     in.readClock(),
                                     in.readTime(),
                                     in.readBoolean());
+                    case ASK_FOR_REPORT -> new PeerMessage.AskForReport(in.readClock());
                     case PULL -> readPull(in);
                     case PRUNED -> new PeerMessage.Pruned(in.readReplica(), in.readCounter());
                     case ASK_FOR_STATE -> new PeerMessage.AskForState(in.readLong(), readIndex(in));

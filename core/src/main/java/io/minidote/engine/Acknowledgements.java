@@ -6,66 +6,125 @@ import io.minidote.replica.Action;
 import io.minidote.replica.Input;
 import io.minidote.replica.Response;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
 
-/// Requests that wait until other members have an update, too (`WAIT`). They use the reports that
-/// members exchange anyway.
+/// Requests that wait until other members have an update, too (`WAIT`).
+///
+/// The requests for each number of members form a queue, ordered by this replica's entry in their
+/// clocks. A report is compared only with the front of each queue.
 final class Acknowledgements {
+    /// @param own this replica's entry in the clock
+    /// @param number ascending in the order of arrival
+    private record Waiter(Input.Acknowledge request, long own, long number) {}
+
+    private static final Comparator<Waiter> BY_CLOCK =
+            Comparator.comparingLong(Waiter::own).thenComparingLong(Waiter::number);
+    private static final Comparator<Waiter> BY_DEADLINE =
+            Comparator.comparing((Waiter waiter) -> waiter.request().deadline())
+                    .thenComparingLong(Waiter::number);
 
     private final ReplicaContext context;
-    private final List<Input.Acknowledge> waiting = new ArrayList<>();
+
+    /// By the number of members; no queue is empty.
+    private final NavigableMap<Integer, NavigableSet<Waiter>> queues = new TreeMap<>();
+
+    private final NavigableSet<Waiter> byDeadline = new TreeSet<>(BY_DEADLINE);
+    private VectorClock awaited = VectorClock.EMPTY;
+    private long next;
 
     Acknowledgements(ReplicaContext context) {
         this.context = context;
     }
 
     int waiting() {
-        return waiting.size();
+        return byDeadline.size();
+    }
+
+    /// A clock that covers all waiting requests; empty if none waits.
+    VectorClock awaited() {
+        return awaited;
     }
 
     void add(Input.Acknowledge request) {
         var most = context.settings.waitingRequests();
+        var have = have(reports(), request);
         if (!context.serves()) {
             context.reply(request.id(), new Response.Loading(context.progress()));
-        } else if (!answer(request)) {
-            if (waiting.size() >= most) {
-                context.reply(
-                        request.id(),
-                        new Response.Busy(
-                                "limit.waiting-requests",
-                                most + " requests already wait for other members"));
-            } else {
-                waiting.add(request);
-            }
+        } else if (have >= request.members() || isLate(request)) {
+            answer(request, have);
+        } else if (waiting() >= most) {
+            context.reply(
+                    request.id(),
+                    new Response.Busy(
+                            "limit.waiting-requests",
+                            most + " requests already wait for other members"));
+        } else {
+            var waiter = new Waiter(request, request.clock().get(context.self), next++);
+            queues.computeIfAbsent(request.members(), _ -> new TreeSet<>(BY_CLOCK)).add(waiter);
+            byDeadline.add(waiter);
+            awaited = awaited.join(request.clock());
         }
     }
 
     /// Answers the requests that are fulfilled or late, after a report or a tick.
     void answerReady() {
-        if (!waiting.isEmpty()) {
-            waiting.removeIf(this::answer);
+        if (byDeadline.isEmpty()) {
+            return;
+        }
+        var reports = reports();
+        var fulfilled = new ArrayList<Waiter>();
+        queues.headMap(reports.size(), true)
+                .forEach((members, queue) -> {
+                    var reached = reports.get(reports.size() - members).get(context.self);
+                    queue.stream()
+                            .takeWhile(waiter -> waiter.own() <= reached)
+                            .filter(waiter -> have(reports, waiter.request()) >= members)
+                            .forEach(fulfilled::add);
+                });
+        fulfilled.forEach(waiter -> end(waiter, reports));
+        while (!byDeadline.isEmpty() && isLate(byDeadline.getFirst().request())) {
+            end(byDeadline.getFirst(), reports);
         }
     }
 
-    private boolean answer(Input.Acknowledge request) {
-        var have = have(request.clock());
-        var over = have >= request.members() || !request.deadline().isAfter(context.now);
-        if (over) {
-            context.outbox.emit(new Action.Reply(request.id(), new Response.Acknowledged(have)));
-        }
-        return over;
+    private boolean isLate(Input.Acknowledge request) {
+        return !request.deadline().isAfter(context.now);
     }
 
-    /// The number of other members that have reported everything that a clock covers.
-    private int have(VectorClock clock) {
+    private void end(Waiter waiter, List<VectorClock> reports) {
+        queues.computeIfPresent(
+                waiter.request().members(),
+                (_, queue) -> {
+                    queue.remove(waiter);
+                    return queue.isEmpty() ? null : queue;
+                });
+        byDeadline.remove(waiter);
+        if (byDeadline.isEmpty()) {
+            awaited = VectorClock.EMPTY;
+        }
+        answer(waiter.request(), have(reports, waiter.request()));
+    }
+
+    private void answer(Input.Acknowledge request, int have) {
+        context.outbox.emit(new Action.Reply(request.id(), new Response.Acknowledged(have)));
+    }
+
+    /// The reported clocks of the other members, ascending by this replica's entry.
+    private List<VectorClock> reports() {
         var membership = context.published().membership();
-        var have = 0;
-        for (var peer : context.antiEntropy().peers()) {
-            if (membership.contains(peer.replica())
-                    && membership.completed(peer.clock()).covers(clock)) {
-                have++;
-            }
-        }
-        return have;
+        return context.antiEntropy().peers().stream()
+                .filter(peer -> membership.contains(peer.replica()))
+                .map(peer -> membership.completed(peer.clock()))
+                .sorted(Comparator.comparingLong(clock -> clock.get(context.self)))
+                .toList();
+    }
+
+    private static int have(List<VectorClock> reports, Input.Acknowledge request) {
+        return (int) reports.stream().filter(clock -> clock.covers(request.clock())).count();
     }
 }

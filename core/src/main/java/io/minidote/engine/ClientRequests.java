@@ -75,14 +75,18 @@ final class ClientRequests {
 
     /// @param update one or several
     void update(Input.SessionRequest update) {
-        if (!context.serves() && context.isReadable()) {
+        if (!takesUpdates() && context.isReadable()) {
             hold(update);
         } else if (admit(update) && cover(update, context.delivered(), waitingForDelivered)) {
             proceed(update);
         }
     }
 
-    /// The members are comparing what they have of this replica.
+    private boolean takesUpdates() {
+        return context.serves() && !context.copies.isStarting();
+    }
+
+    /// The members are comparing what they have of this replica, or have yet to connect.
     private void hold(Input.SessionRequest update) {
         if (undecided.size() < context.settings.waitingRequests()) {
             undecided.add(update);
@@ -93,7 +97,7 @@ final class ClientRequests {
 
     /// Takes the updates that were held, in their order.
     private void decide() {
-        while (!undecided.isEmpty() && context.serves()) {
+        while (!undecided.isEmpty() && takesUpdates()) {
             update(undecided.remove());
         }
     }

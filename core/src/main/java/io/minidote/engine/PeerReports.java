@@ -110,6 +110,10 @@ final class PeerReports {
             context.send(peer, context.machineClocks.message());
             tellRuns(peer);
         }
+        reportTo(peer);
+    }
+
+    void reportTo(String peer) {
         if (hasData()) {
             context.send(peer, report(peer));
         }

@@ -63,6 +63,7 @@ public final class Replica {
     private final ReissueHandler reissueHandler;
     private final FaultHandler faultHandler;
     private final PeerReports peerReports;
+    private final PromptReports promptReports;
     private final UpgradeHandler upgradeHandler;
     private final JoinHandler joinHandler;
     private final IdentityHandler identityHandler;
@@ -100,6 +101,7 @@ public final class Replica {
                         context, writer, rightsHandler, strongHandler, faultHandler.accusations);
         reissueHandler = new ReissueHandler(context, writer);
         peerReports = new PeerReports(context, writer, clientRequests, removalHandler);
+        promptReports = new PromptReports(context, peerReports);
         upgradeHandler = new UpgradeHandler(context, writer);
         joinHandler = new JoinHandler(context, writer, removalHandler, peerReports, upgradeHandler);
         identityHandler = new IdentityHandler(context, writer, faultHandler.accusations);
@@ -223,6 +225,7 @@ public final class Replica {
         removalHandler.step();
         joinHandler.stepIfDue();
         upgradeHandler.announce();
+        upgradeHandler.announceSite();
         strongHandler.step();
         endBatch();
         release();
@@ -310,6 +313,7 @@ public final class Replica {
             case Input.Notify(var wanted) -> context.keyChangeFeed.want(wanted);
             case Input.Pace(var pause) -> pushPause.setLength(pause);
             case Input.Acknowledge request -> acknowledgements.add(request);
+            case Input.RequireCopies(var rule) -> context.copies.configure(rule);
             case Input.Inspect(var id) -> context.reply(id, new Response.Inspected(status()));
             case Input.Connected(var peer) -> {
                 peerReports.connected(peer);
@@ -371,12 +375,17 @@ public final class Replica {
                 && !context.donor.isBusy()
                 && !context.stateFetcher.isBusy()
                 && context.antiEntropy().isIdle()
-                && acknowledgements.waiting() == 0
+                && !awaitsReports()
                 && clientRequests.isIdle(soon)
                 && expiryCollector.isIdle(soon)
                 && writer.evictor.isIdle()
                 && strongHandler.isIdle()
                 && !peerReports.hasNews();
+    }
+
+    /// Whether a client waits for reports of peers.
+    public boolean awaitsReports() {
+        return acknowledgements.waiting() > 0 || !context.copies.awaited().isEmpty();
     }
 
     /// Whether any step may run a waiting request on strong keys, which may be a long script.
@@ -390,6 +399,7 @@ public final class Replica {
         context.removalDecision.pass(context.steadyTime);
         context.hybridClock.follow(replayed, context.machineClocks.now());
         replayed = HybridTime.ZERO;
+        context.copies.tick();
         clientRequests.tick();
         acknowledgements.answerReady();
         context.donor.tick(context.steadyTime);
@@ -453,6 +463,7 @@ public final class Replica {
                 peerReports.received(from, report);
                 acknowledgements.answerReady();
             }
+            case PeerMessage.AskForReport(var clock) -> promptReports.received(from, clock);
             case PeerMessage.Contacts contacts -> peerReports.received(from, contacts);
             case PeerMessage.Strong strong -> strongHandler.received(from, strong);
             case PeerMessage.Pull pull -> context.antiEntropy().pulled(from, pull);
@@ -532,8 +543,12 @@ public final class Replica {
             context.keyChangeFeed.published(context.published(), context.outbox::emit);
         }
         context.outbox.flush();
+        context.copies.release();
         clientRequests.afterPublish();
         push();
+        promptReports.ask(context.copies.awaited());
+        promptReports.ask(acknowledgements.awaited());
+        promptReports.answer();
         strongHandler.flush();
         peerReports.reportIfDue();
         comparisonHandler.step();
@@ -543,6 +558,7 @@ public final class Replica {
     private void push() {
         if (pushPause.isOver(context.steadyTime, context.outbox)
                 || peerReports.isDue()
+                || awaitsReports()
                 || strongHandler.isUrgent()) {
             for (var own : context.outbox.takeSendable()) {
                 context.antiEntropy().persisted(own);
@@ -600,6 +616,7 @@ public final class Replica {
                         context.donor.bytes()),
                 comparisonHandler.status(),
                 new Status.Lost(context.lostWrites.count(), context.lostWrites.latest()),
+                context.copies.status(),
                 strongHandler.status());
     }
 }

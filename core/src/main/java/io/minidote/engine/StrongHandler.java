@@ -152,7 +152,7 @@ final class StrongHandler implements Writer.StrongPath {
     // --- requests
 
     /// The participant for a request, or null if `refuse` has got the reason.
-    private @Nullable Participant admit(CallId id, Consumer<Object> refuse) {
+    private @Nullable Participant admit(CallId id, boolean writes, Consumer<Object> refuse) {
         writer.endShared();
         var to = current();
         var most = context.settings.waitingRequests();
@@ -171,7 +171,10 @@ final class StrongHandler implements Writer.StrongPath {
                                     "limit.waiting-requests",
                                     most + " requests already wait for the group of strong keys"));
         } else {
-            refusal = to.refusal();
+            refusal =
+                    to.refusal()
+                            .or(() ->
+                                    Optional.ofNullable(writes ? context.copies.refusal() : null));
         }
         open.put(id, true);
         refusal.ifPresent(refuse);
@@ -184,18 +187,26 @@ final class StrongHandler implements Writer.StrongPath {
             reply(request.id(), new Response.UpdatedEach(context.replyClock(), List.of()));
             return;
         }
+        var writes = commands.stream().anyMatch(command -> command.length() > 0);
         var results = new ArrayList<Object>(commands.size());
         Consumer<Object> answer =
                 result -> {
                     count(result);
                     results.add(result);
+                    if (writes && !(result instanceof Response)) {
+                        context.copies.require(request.id());
+                    }
                     if (results.size() == commands.size()) {
                         reply(
                                 request.id(),
                                 new Response.UpdatedEach(context.replyClock(), results));
                     }
                 };
-        var to = admit(request.id(), refusal -> commands.forEach(_ -> answer.accept(refusal)));
+        var to =
+                admit(
+                        request.id(),
+                        writes,
+                        refusal -> commands.forEach(_ -> answer.accept(refusal)));
         if (to != null) {
             commands.forEach(command -> to.call(command, answer));
         }
@@ -224,7 +235,7 @@ final class StrongHandler implements Writer.StrongPath {
         } else if (writes.needsGroup()) {
             run(id, intent);
         } else {
-            var to = admit(id, refusal -> answer(id, refusal));
+            var to = admit(id, true, refusal -> answer(id, refusal));
             if (to != null) {
                 to.call(intent, PATIENCE, result -> answerOrRunHere(id, intent, result));
             }
@@ -237,7 +248,7 @@ final class StrongHandler implements Writer.StrongPath {
             item.answer(new Response.NoQuorum("a key has just become strong: try again"));
             return;
         }
-        var to = admit(id, refusal -> answer(id, refusal));
+        var to = admit(id, true, refusal -> answer(id, refusal));
         if (to != null) {
             to.call(intent, result -> answer(id, result));
         }
@@ -276,7 +287,10 @@ final class StrongHandler implements Writer.StrongPath {
                             new Input.Update(id, VectorClock.EMPTY, context.now, expects.again()));
             case Intent.Outcome.Expects expects ->
                     reply(id, new Response.Updated(context.replyClock(), expects.otherwise()));
-            default -> reply(id, new Response.Updated(context.replyClock(), result));
+            default -> {
+                context.copies.require(id);
+                reply(id, new Response.Updated(context.replyClock(), result));
+            }
         }
     }
 

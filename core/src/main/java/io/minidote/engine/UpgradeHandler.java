@@ -4,6 +4,7 @@ import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.ReplicaId;
 import io.minidote.engine.context.ReplicaContext;
 import io.minidote.engine.write.Writer;
+import io.minidote.membership.MemberSites;
 import io.minidote.membership.Release;
 import io.minidote.membership.Upgrade;
 import java.util.LinkedHashMap;
@@ -91,6 +92,18 @@ final class UpgradeHandler {
         }
         if (!isKnown || common > required || upgrade.acceptedBy(context.self) < release.level()) {
             var _ = issue(context.self, release.level(), Math.max(common, required), largest);
+        }
+    }
+
+    /// Announces the site of this replica, if the members know another one.
+    void announceSite() {
+        var site = context.copies.rule().site();
+        if (!site.equals(context.state.upgrade().sites().of(context.self))
+                && context.serves()
+                && context.membership().remains(context.self)
+                && context.leave.isEmpty()) {
+            var before = context.state.get(Upgrade.key(context.self));
+            var _ = writer.issue(MemberSites.announcement(context.self, before, site));
         }
     }
 

@@ -45,11 +45,13 @@ import java.util.function.Function;
 /// @param accepted the highest level that each member reads
 /// @param required the level that each member requires of replicas that join
 /// @param largest the bytes of the largest transaction that each takes, as far as it has said so
+/// @param sites announced in the same sets
 public record Upgrade(
         SortedSet<ReplicaId> members,
         NavigableMap<ReplicaId, Integer> accepted,
         NavigableMap<ReplicaId, Integer> required,
-        NavigableMap<ReplicaId, Integer> largest) {
+        NavigableMap<ReplicaId, Integer> largest,
+        MemberSites sites) {
 
     /// The format level of this release. The first release has 0.
     public static final int LEVEL = 4;
@@ -88,7 +90,8 @@ public record Upgrade(
             accepted.put(member, Math.max(requires, highest(announced, ACCEPTS)));
             latest(announced).ifPresent(size -> largest.put(member, size.bytes()));
         }
-        return new Upgrade(membership.members(), accepted, required, largest);
+        var sites = MemberSites.read(membership.members(), member -> objects.apply(key(member)));
+        return new Upgrade(membership.members(), accepted, required, largest, sites);
     }
 
     /// The set in which a member's announcements are.

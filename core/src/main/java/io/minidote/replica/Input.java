@@ -172,6 +172,10 @@ public sealed interface Input {
     record Acknowledge(CallId id, VectorClock clock, int members, Instant deadline)
             implements Request {}
 
+    /// Sets the site of this replica, and the copies that its updates need. Comes with the first
+    /// step.
+    record RequireCopies(CopyRule rule) implements Input {}
+
     /// Asks for the replica's status.
     record Inspect(CallId id) implements Request {}
 

@@ -25,6 +25,18 @@ public interface Intent {
         return new Labelled(this::on, bytes, facts().request(), facts());
     }
 
+    /// The same intent, exempt from the [CopyRule].
+    default Intent withoutCopies() {
+        var exempt =
+                new Facts() {
+                    @Override
+                    public CopyNeed copyNeed(Writing writing) {
+                        return CopyNeed.NEVER;
+                    }
+                };
+        return new Labelled(this::on, facts().bytes(), facts().request(), exempt);
+    }
+
     /// The same intent, done once under an id, whichever user and request come with it.
     default Intent once(RequestId id, Function<Object, Bytes> answer) {
         return once(new NamedRequest(id, Optional.empty(), true), answer);
@@ -53,8 +65,8 @@ public interface Intent {
                 facts());
     }
 
-    /// The same request with another function. It keeps [Facts#bytes], [Facts#request] and
-    /// [Facts#firstKey]; [Facts#onlyLooks] and [Facts#isBrief] are false.
+    /// The same request with another function. It keeps [Facts#bytes], [Facts#request],
+    /// [Facts#firstKey] and [Facts#copyNeed]; [Facts#onlyLooks] and [Facts#isBrief] are false.
     default Intent instead(Function<Writing, Outcome> doing) {
         return new Labelled(doing, facts().bytes(), facts().request(), facts());
     }
@@ -85,6 +97,13 @@ public interface Intent {
         /// Whether it is certain to change nothing.
         default boolean onlyLooks() {
             return false;
+        }
+
+        /// Whether its reply waits for copies at other members.
+        ///
+        /// @param writing the transaction that it has run on
+        default CopyNeed copyNeed(Writing writing) {
+            return CopyNeed.IF_CHANGED;
         }
 
         /// Whether it also runs while a move keeps clients from writing.

@@ -28,4 +28,9 @@ record Labelled(
     public Optional<Location> firstKey() {
         return like.firstKey();
     }
+
+    @Override
+    public CopyNeed copyNeed(Writing writing) {
+        return like.copyNeed(writing);
+    }
 }

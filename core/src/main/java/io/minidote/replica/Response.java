@@ -136,6 +136,10 @@ public sealed interface Response {
     /// @param why for example `1 of 3 voters reachable`
     record NoQuorum(String why) implements Response {}
 
-    /// A strong write has no result within `strong.timeout`. It may have happened, or happen later.
+    /// Too few members or sites are reachable for the [CopyRule]. Nothing has changed.
+    record NoReplicas(String why) implements Response {}
+
+    /// A strong write has no result within `strong.timeout`, or an update lacks its copies after
+    /// `write.timeout`. It may have happened, or happen later.
     record Unknown(String why) implements Response {}
 }

@@ -60,6 +60,7 @@ public record Status(
         States states,
         ComparisonStatus comparison,
         Lost lost,
+        CopyStatus copies,
         StrongStatus strong) {
 
     /// Writes of this replica that lost against concurrent ones.

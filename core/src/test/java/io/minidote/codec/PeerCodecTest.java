@@ -362,11 +362,13 @@ class PeerCodecTest {
     }
 
     @Test
-    void goldenBytesOfTheMessagesAboutFaults() {
+    void goldenBytesOfTheMessagesAboutFaultsAndCopies() {
         var chain = new Chain(1, List.of(new Chain.Mark(256, 7), new Chain.Mark(300, -1)));
         Map.of(
                         new PeerMessage.Chains(new TreeMap<>(Map.of(A, chain))),
                         "2901010102" + "80020000000000000007" + "ac02ffffffffffffffff",
+                        new PeerMessage.AskForReport(VectorClock.EMPTY.with(A, 7)),
+                        "3c010107",
                         new PeerMessage.Accused(),
                         "2a")
                 .forEach((message, hex) -> {

@@ -93,4 +93,28 @@ class AcknowledgementsTest {
         assertThat(fresh.answer(ask(fresh, VectorClock.EMPTY, 0, LATER)))
                 .isInstanceOf(Response.Loading.class);
     }
+
+    @Test
+    void peersReportAtOnceWhenAsked() {
+        for (var i = 0; i < 3; i++) {
+            var clock = update();
+            cluster.deliverAll();
+            var name = ask(a, clock, 2, LATER);
+            cluster.deliverAll();
+            assertThat(a.answer(name)).isEqualTo(new Response.Acknowledged(2));
+        }
+    }
+
+    @Test
+    void anUnfulfilledRequestDelaysNoOther() {
+        cluster.isolate("b");
+        var first = update();
+        var forAll = ask(a, first, 2, LATER);
+        var forB = ask(a, first.with(b.id, 1_000), 1, LATER);
+        var later = ask(a, update(), 1, LATER);
+        cluster.deliverAll();
+        assertThat(a.answer(later)).isEqualTo(new Response.Acknowledged(1));
+        assertThat(a.answer(forAll)).isSameAs(Cluster.NOT_YET);
+        assertThat(a.answer(forB)).isSameAs(Cluster.NOT_YET);
+    }
 }

@@ -88,6 +88,7 @@ final class Problem extends RuntimeException {
             case Response.Busy(var limit, var why) ->
                     new Problem(ProblemType.BUSY, why).with("limit", limit);
             case Response.NoQuorum(var why) -> new Problem(ProblemType.NO_QUORUM, why);
+            case Response.NoReplicas(var why) -> new Problem(ProblemType.NO_REPLICAS, why);
             case Response.Unknown(var why) -> new Problem(ProblemType.UNKNOWN_RESULT, why);
             case Response.NoRoom() -> new Problem(ProblemType.FULL, "the disk is full");
             case Response.OutOfMemory(var used, var max) ->

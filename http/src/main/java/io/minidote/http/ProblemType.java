@@ -109,6 +109,11 @@ enum ProblemType {
             "The node reaches no majority for strong keys",
             "Nothing has happened. Reads and updates of other keys still work.",
             "Try again later, or at another node."),
+    NO_REPLICAS(
+            503,
+            "The node reaches too few nodes for write.copies or write.sites",
+            "Nothing has happened. Reads still work.",
+            "Try again later, or at another node."),
     STOPPED(
             503,
             "The node is stopping",
@@ -116,8 +121,8 @@ enum ProblemType {
             "Repeat it at another node with the same `Idempotency-Key`."),
     UNKNOWN_RESULT(
             504,
-            "An update of strong keys has no result in time",
-            "It may have happened, or happen later.",
+            "An update has no result in time",
+            "It has exceeded strong.timeout or write.timeout. It may have happened, or happen later.",
             "Repeat it with the same `Idempotency-Key`, at any node."),
     TOO_LONG(
             507,

@@ -95,7 +95,7 @@ final class LockRequests {
                         new NotDone.Busy(
                                 "the lock " + this,
                                 "it has another holder; wait longer, or try again");
-            } catch (NotDone.NoQuorum | NotDone.Unknown failed) {
+            } catch (NotDone.NoQuorum | NotDone.NoReplicas | NotDone.Unknown failed) {
                 obstacle = failed;
             }
             var left = limit - (System.nanoTime() - began);

@@ -104,6 +104,10 @@ public abstract sealed class NotDone extends RuntimeException {
             super("this replica is still loading: " + progress);
         }
 
+        private Loading(Response.NoReplicas refusal) {
+            super(refusal.why() + "; nothing has happened");
+        }
+
         private Loading(Response.NoQuorum refusal) {
             super("no quorum for strong keys: " + refusal.why() + "; nothing has happened");
         }
@@ -115,6 +119,16 @@ public abstract sealed class NotDone extends RuntimeException {
         private static final long serialVersionUID = 1;
 
         NoQuorum(Response.NoQuorum refusal) {
+            super(refusal);
+        }
+    }
+
+    /// The replica reaches too few nodes for `write.copies` or `write.sites`. It serves reads. Try
+    /// again later, or at another replica.
+    public static final class NoReplicas extends Loading {
+        private static final long serialVersionUID = 1;
+
+        NoReplicas(Response.NoReplicas refusal) {
             super(refusal);
         }
     }
@@ -160,7 +174,9 @@ public abstract sealed class NotDone extends RuntimeException {
         }
     }
 
-    /// An update of strong keys has no result within `strong.timeout`; the node continues to run.
+    /// An update of strong keys has no result within `strong.timeout`, or an update lacks its
+    /// copies after `write.timeout`. The node continues to run.
+    ///
     /// The update may have happened, or happen later. Repeat it only with its request id.
     public static final class Unknown extends Stopped {
         private static final long serialVersionUID = 1;
@@ -179,6 +195,7 @@ public abstract sealed class NotDone extends RuntimeException {
             case Response.Loading(var progress) -> new Loading(progress);
             case Response.Busy(var limit, var why) -> new Busy(limit, why);
             case Response.NoQuorum refusal -> new NoQuorum(refusal);
+            case Response.NoReplicas refusal -> new NoReplicas(refusal);
             case Response.Unknown(var why) -> new Unknown(why);
             case Response.NoRoom() -> new NoRoom();
             case Response.OutOfMemory(var used, var max) -> new OutOfMemory(used, max);

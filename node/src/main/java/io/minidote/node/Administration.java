@@ -267,6 +267,7 @@ public final class Administration {
         return switch (response) {
             case Response.Refused(var why) -> refused("%s", why);
             case Response.Stopped(var why) -> refused("%s", why);
+            case Response.NoReplicas(var why) -> refused("no %s now: %s", word, why);
             default -> refused("no %s now: %s", word, response);
         };
     }

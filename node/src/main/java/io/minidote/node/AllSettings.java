@@ -8,6 +8,7 @@ interface AllSettings
                 PeerSettings,
                 DataSettings,
                 LimitSettings,
+                CopySettings,
                 StrongSettings,
                 NodeSettings,
                 ShardSettings {
@@ -16,6 +17,7 @@ interface AllSettings
     List<Setting<?>> ALL =
             List.of(
                     NODE_NAME,
+                    NODE_SITE,
                     DATA_DIR,
                     PATHS_RELATIVE_TO,
                     REDIS_HOST,
@@ -54,6 +56,9 @@ interface AllSettings
                     JOIN,
                     JOIN_EXPECT,
                     COMPARE_EVERY,
+                    WRITE_COPIES,
+                    WRITE_SITES,
+                    WRITE_TIMEOUT,
                     STRONG_KEYS,
                     STRONG_VOTERS,
                     STRONG_TIMEOUT,

@@ -11,6 +11,7 @@ import io.minidote.link.TlsFiles;
 import io.minidote.membership.Bans;
 import io.minidote.membership.Release;
 import io.minidote.membership.Seeds;
+import io.minidote.replica.CopyRule;
 import io.minidote.replica.ExpirySettings;
 import io.minidote.replica.Settings;
 import io.minidote.replica.WatchLimits;
@@ -115,6 +116,7 @@ public final class Configuration {
         var configuration = new Configuration(chosen);
         configuration.demandPlace();
         var _ = configuration.shards();
+        var _ = configuration.copies();
         return configuration;
     }
 
@@ -480,8 +482,23 @@ public final class Configuration {
                 get(Setting.STRONG_TIMEOUT),
                 get(Setting.STRONG_KEYS),
                 GroupOptions.of(get(Setting.STRONG_VOTERS)),
+                copies(),
                 fresh -> replica(fresh, eviction),
                 this::logOptions);
+    }
+
+    private CopyRule copies() {
+        var sites = get(Setting.WRITE_SITES);
+        if (sites > 1 && get(Setting.NODE_SITE).isEmpty()) {
+            throw wrong(
+                    "write.sites is %s, but node.site is not set: name the site of each node",
+                    shown(Setting.WRITE_SITES));
+        }
+        return new CopyRule(
+                get(Setting.NODE_SITE),
+                get(Setting.WRITE_COPIES),
+                sites,
+                get(Setting.WRITE_TIMEOUT));
     }
 
     Bans bans() {

@@ -40,6 +40,16 @@ record SettingType<T>(String right, Function<String, T> parse, Function<T, Strin
     static final SettingType<String> NAME =
             text("1 to 64 letters, digits, dots, dashes and underscores", ReplicaId::isName);
 
+    /// In lower case, so that `Berlin` and `berlin` are one site. Empty for none.
+    static final SettingType<String> SITE =
+            new SettingType<>(
+                    "up to 64 letters, digits, dots, dashes and underscores",
+                    text -> {
+                        require(text.isEmpty() || ReplicaId.isName(text));
+                        return text.toLowerCase(Locale.ROOT);
+                    },
+                    site -> site);
+
     /// Any text; what it is, is shown nowhere.
     static final SettingType<String> SECRET = text("a password", _ -> true);
 

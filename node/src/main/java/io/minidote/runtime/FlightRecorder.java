@@ -84,6 +84,7 @@ final class FlightRecorder {
             case Input.Pace(var pause) -> Entry.of("pace", pause);
             case Input.Acknowledge asked ->
                     Entry.of("acknowledge", asked.members(), "times", asked.clock());
+            case Input.RequireCopies(var rule) -> Entry.of("require", rule);
             case Input.Inspect _ -> Entry.of("inspect");
             case Input.Connected(var peer) -> Entry.of("connected", peer);
             case Input.Disconnected(var peer) -> Entry.of("disconnected", peer);

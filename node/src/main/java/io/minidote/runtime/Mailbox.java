@@ -159,6 +159,7 @@ public final class Mailbox {
             case PeerMessage.Updates _,
                     PeerMessage.Brief _,
                     PeerMessage.Delivered _,
+                    PeerMessage.AskForReport _,
                     PeerMessage.Consensus _ ->
                     true;
             default -> false;

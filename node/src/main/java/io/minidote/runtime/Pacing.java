@@ -32,9 +32,9 @@ final class Pacing {
 
     private long pauseNanos;
 
-    /// Until then messages don't wait for clients, because clients of strong keys wait for
-    /// messages.
-    private long strongUntil;
+    /// Until then messages don't wait for clients, because clients wait for messages: for strong
+    /// keys, or for copies.
+    private long urgentUntil;
 
     private long decidedAt;
     private long nanosInTurns;
@@ -46,7 +46,7 @@ final class Pacing {
 
         decidedAt = now;
         clientsExpectedUntil = now;
-        strongUntil = now;
+        urgentUntil = now;
     }
 
     /// Whether messages of peers should wait for the next turn of clients. For any thread.
@@ -66,12 +66,17 @@ final class Pacing {
         return pauseNanos;
     }
 
+    /// A client waits for messages, so the next ones must not wait for clients.
+    void hurry(long now) {
+        urgentUntil = now + LONGEST_PAUSE_NANOS;
+    }
+
     /// Counts a turn.
     void count(long began, long ended, List<Mailbox.Mail> mails) {
         var before = requests;
         for (var mail : mails) {
-            if (isStrong(mail)) {
-                strongUntil = ended + LONGEST_PAUSE_NANOS;
+            if (isAwaited(mail)) {
+                hurry(ended);
             }
             if (mail instanceof Mailbox.Mail.Request) {
                 requests++;
@@ -81,7 +86,7 @@ final class Pacing {
         }
         if (requests > before) {
             turnsOfClients++;
-            clientsExpectedUntil = ended - strongUntil < 0 ? ended : ended + pauseNanos;
+            clientsExpectedUntil = ended - urgentUntil < 0 ? ended : ended + pauseNanos;
         }
         nanosInTurns += ended - began;
         if (ended - decidedAt >= PERIOD_NANOS) {
@@ -89,11 +94,15 @@ final class Pacing {
         }
     }
 
-    private static boolean isStrong(Mailbox.Mail mail) {
+    private static boolean isAwaited(Mailbox.Mail mail) {
         return mail instanceof Mailbox.Mail.Request request
                         && request.input() instanceof Input.Strong
                 || mail instanceof Mailbox.Mail.Message message
-                        && message.input().envelope().message() instanceof PeerMessage.Strong;
+                        && isAwaited(message.input().envelope().message());
+    }
+
+    private static boolean isAwaited(PeerMessage message) {
+        return message instanceof PeerMessage.Strong || message instanceof PeerMessage.AskForReport;
     }
 
     private static int transactions(PeerMessage message) {

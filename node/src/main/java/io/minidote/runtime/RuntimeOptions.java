@@ -2,6 +2,7 @@ package io.minidote.runtime;
 
 import io.minidote.consensus.GroupOptions;
 import io.minidote.membership.Bans;
+import io.minidote.replica.CopyRule;
 import io.minidote.replica.Settings;
 import io.minidote.state.StrongRule;
 import io.minidote.storage.LogOptions;
@@ -49,6 +50,7 @@ public record RuntimeOptions(
         Duration strongTimeout,
         List<StrongRule> strongKeys,
         GroupOptions group,
+        CopyRule copies,
         LongFunction<Settings> replica,
         LongFunction<LogOptions> log) {
 

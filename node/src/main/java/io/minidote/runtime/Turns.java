@@ -103,6 +103,7 @@ final class Turns {
         inputs.add(new Input.Notify(node.gateway.isNoticing()));
         inputs.add(new Input.StrongTimeout(node.options.strongTimeout()));
         inputs.add(new Input.WantRules(node.options.strongKeys()));
+        inputs.add(new Input.RequireCopies(node.options.copies()));
         inputs.add(new Input.Ban(node.options.bans()));
         inputs.add(new Input.Expelled(toldExpelled));
         inputs.addAll(holds.values());
@@ -192,6 +193,9 @@ final class Turns {
         perform(actions);
         node.gateway.endTurn();
         var finished = System.nanoTime();
+        if (node.incarnation().replica().awaitsReports()) {
+            pacing.hurry(finished);
+        }
         pacing.count(began, finished, mails);
         longTurns.count(began, stepped, finished, actions);
         if (renewing.isPresent()) {
@@ -373,10 +377,10 @@ final class Turns {
         var why = "reading the data again: " + failed.getMessage();
         LOG.error(why, failed);
         holds.put(failed.held().update().replica(), new Input.Hold(failed.held()));
-        // A strong request that waits may still be carried out.
+        // A strong request that waits may still be carried out. One that waits for copies has been.
         node.endIncarnation(
                 why,
-                node.gateway.view().strong().isEmpty()
+                node.gateway.view().strong().isEmpty() && node.options.copies().isLocal()
                         ? new Response.Loading(why)
                         : new Response.Stopped(why));
         beginIncarnation();

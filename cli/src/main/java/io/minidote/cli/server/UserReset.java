@@ -47,7 +47,8 @@ final class UserReset {
                             LOG.error("--reset-users has not deleted the users: {}", response);
                         }
                     };
-            replica.update(VectorClock.EMPTY, Instant.now().plus(PATIENCE), reset, told);
+            replica.update(
+                    VectorClock.EMPTY, Instant.now().plus(PATIENCE), reset.withoutCopies(), told);
             replica.flush();
         } catch (InterruptedException stopping) {
             LOG.debug("the node has stopped before its users were deleted");

@@ -74,6 +74,7 @@ public final class ReplicaContext {
     public final KeyChangeFeed keyChangeFeed;
     public final BlockedUpdates blockedUpdates;
     public final RightsDemand rightsDemand;
+    public final WriteCopies copies = new WriteCopies(this);
     public final Transit transit;
     public final Donor donor;
     public final StateFetcher stateFetcher;
@@ -471,7 +472,10 @@ public final class ReplicaContext {
         if (to instanceof BatchItem item) {
             item.answer(response);
         } else {
-            outbox.hold(new Action.Reply(to, response));
+            var reply = new Action.Reply(to, response);
+            if (!copies.hold(reply)) {
+                outbox.hold(reply);
+            }
         }
     }
 

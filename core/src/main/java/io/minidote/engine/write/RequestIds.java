@@ -22,7 +22,8 @@ public final class RequestIds {
     }
 
     /// Answers a repeated request with the first reply, whichever replica gave that. If the first
-    /// one is not on disk yet, the answer waits for it. Refuses another request under a used id.
+    /// one is not on disk yet or lacks copies, the answer waits. Refuses another request under a
+    /// used id.
     ///
     /// @return whether the request is answered
     public boolean answerAgain(CallId id, Intent intent) {
@@ -32,6 +33,7 @@ public final class RequestIds {
                         .flatMap(request -> request.outcomeIn(context.state.answers()));
         known.ifPresent(outcome -> {
             if (outcome instanceof Intent.Outcome.Done(var first)) {
+                context.copies.require(id);
                 shared.updated(id, first);
             } else if (outcome instanceof Intent.Outcome.Refused(var why)) {
                 context.reply(id, new Response.Refused(why));

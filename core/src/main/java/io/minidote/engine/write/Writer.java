@@ -20,6 +20,7 @@ import io.minidote.membership.Shareholder;
 import io.minidote.membership.Upgrade;
 import io.minidote.replica.CallId;
 import io.minidote.replica.Change;
+import io.minidote.replica.CopyNeed;
 import io.minidote.replica.Input;
 import io.minidote.replica.Intent;
 import io.minidote.replica.Response;
@@ -203,6 +204,7 @@ public final class Writer {
             execute(item, null, batch.intent(i)).ifPresent(what -> item.done(what.otherwise()));
             serveBlocked();
         }
+        context.copies.endBatch(updates.id());
         // The response takes the list of `List.of` as it is, and would copy any other twice.
         shared.answer(updates.id(), clock -> new Response.UpdatedEach(clock, List.of(results)));
         return true;
@@ -352,9 +354,18 @@ public final class Writer {
     ///
     /// @return false if it is not answered, because it needs parts
     private boolean commit(CallId id, TransactionBuilder builder, Intent intent, Object result) {
+        var need =
+                context.copies.rule().isLocal() ? CopyNeed.NEVER : intent.facts().copyNeed(builder);
         var _ = builder.end();
         var once = ids.record(intent, result, builder);
+        var needsCopies =
+                need == CopyNeed.ALWAYS
+                        || need == CopyNeed.IF_CHANGED
+                                && (once.isPresent() || !builder.effects().isEmpty());
         var early = strong.get().refusal(builder.effects());
+        if (early == null && needsCopies) {
+            early = context.copies.refusal();
+        }
         var refusal = early == null ? install(builder, once) : early;
         if (refusal == NEEDS_PARTS) {
             return false;
@@ -363,6 +374,9 @@ public final class Writer {
             outOfMemory += refusal instanceof Response.OutOfMemory ? 1 : 0;
             context.reply(id, refusal);
             return true;
+        }
+        if (needsCopies) {
+            context.copies.require(id);
         }
         replyUpdated(id, result);
         // The clock of a batch covers its later items anyway.

@@ -304,7 +304,7 @@ final class Session {
             case Response.Busy _ -> run.tally.add(Count.BUSY);
             case Response.NoRoom() -> run.tally.add(Count.NO_ROOM);
             case Response.OutOfMemory _ -> run.tally.add(Count.OUT_OF_MEMORY);
-            case Response.NoQuorum _ -> {}
+            case Response.NoQuorum _, Response.NoReplicas _ -> {}
             case Response.Stopped _, Response.Unknown _ -> run.tally.add(Count.ANSWER_LOST);
         }
     }

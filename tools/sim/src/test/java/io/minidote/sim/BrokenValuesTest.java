@@ -198,6 +198,7 @@ class BrokenValuesTest {
                 status.states(),
                 status.comparison(),
                 new Status.Lost(status.lost().count(), twice),
+                status.copies(),
                 status.strong());
     }
 

@@ -182,6 +182,11 @@ public final class Errors {
                     new Answer.Failure("BUSY %s (%s)".formatted(why, limit));
             case Response.NoQuorum(var why) ->
                     new Answer.Failure("LOADING NOQUORUM " + why + NOTHING_HAPPENED);
+            case Response.NoReplicas(var why) ->
+                    new Answer.Failure(
+                            "NOREPLICAS Not enough good replicas to write: "
+                                    + why
+                                    + NOTHING_HAPPENED);
             case Response.Unknown(var why) -> new Answer.Failure("UNKNOWN " + why);
             case Response.NoRoom() ->
                     new Answer.Failure(

@@ -11,6 +11,7 @@ import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.strong.Forwarded;
 import io.minidote.doors.redis.strong.Placement;
 import io.minidote.doors.users.User;
+import io.minidote.replica.CopyNeed;
 import io.minidote.replica.Intent;
 import io.minidote.replica.Writing;
 import io.minidote.state.Location;
@@ -135,6 +136,11 @@ final class CommandCall extends WriterCall {
     @Override
     public boolean onlyLooks() {
         return onlyLooks;
+    }
+
+    @Override
+    public CopyNeed copyNeed(Writing writing) {
+        return copyNeed(route.command(), request, writing);
     }
 
     @Override

@@ -22,12 +22,14 @@ import io.minidote.doors.redis.protocol.Limits;
 import io.minidote.doors.redis.strong.Forwarded;
 import io.minidote.doors.redis.strong.Placement;
 import io.minidote.doors.users.User;
+import io.minidote.replica.CopyNeed;
 import io.minidote.replica.Writing;
 import io.minidote.shard.Slots;
 import io.minidote.state.Location;
 import io.minidote.state.StrongKeys;
 import io.minidote.state.View;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiPredicate;
@@ -380,6 +382,14 @@ final class Multi extends WriterCall {
     @Override
     boolean changesUsers() {
         return changesUsers;
+    }
+
+    @Override
+    public CopyNeed copyNeed(Writing writing) {
+        return queue.stream()
+                .map(each -> copyNeed(each.command(), each.request(), writing))
+                .max(Comparator.naturalOrder())
+                .orElse(CopyNeed.NEVER);
     }
 
     @Override

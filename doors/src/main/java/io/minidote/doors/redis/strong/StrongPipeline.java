@@ -181,7 +181,12 @@ public final class StrongPipeline {
                     requests.forEach(request -> Scripts.share(writing, request));
                     return new Intent.Outcome.Done(Answer.OK);
                 };
-        asker.replica().update(asker.seen(), asker.deadline(), share, sending(true, _ -> {}));
+        asker.replica()
+                .update(
+                        asker.seen(),
+                        asker.deadline(),
+                        share.withoutCopies(),
+                        sending(true, _ -> {}));
     }
 
     /// Local steps run here after all if the group has refused them and all steps behind them.
@@ -191,7 +196,7 @@ public final class StrongPipeline {
             results.add(LeaderReply.read(response, results.size(), step.sender));
         }
         var refusedFrom = run.size();
-        while (refusedFrom > 0 && results.get(refusedFrom - 1) instanceof Response.NoQuorum) {
+        while (refusedFrom > 0 && isRefused(results.get(refusedFrom - 1))) {
             refusedFrom--;
         }
         var again = new ArrayList<PipelineStep>();
@@ -211,6 +216,10 @@ public final class StrongPipeline {
             step.end(response, result);
         }
         again.reversed().forEach(steps::addFirst);
+    }
+
+    private static boolean isRefused(Object result) {
+        return result instanceof Response.NoQuorum || result instanceof Response.NoReplicas;
     }
 
     // --- at this replica
@@ -255,6 +264,11 @@ public final class StrongPipeline {
     }
 
     private void ranLocally(List<PipelineStep> run, LocalRun batch, Response response) {
+        if (response instanceof Response.Unknown && run.getFirst().sender.id().isEmpty()) {
+            lost = response;
+            run.forEach(step -> step.end(response, response));
+            return;
+        }
         var completed = batch.completed();
         for (var i = 0; i < completed; i++) {
             run.get(i)

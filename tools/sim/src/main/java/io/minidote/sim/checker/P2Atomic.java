@@ -66,6 +66,7 @@ final class P2Atomic extends Checker {
                     Response.Busy _,
                     Response.NoRoom _,
                     Response.NoQuorum _,
+                    Response.NoReplicas _,
                     Response.NotReissued _,
                     Response.Changed _,
                     Response.OutOfMemory _ ->
