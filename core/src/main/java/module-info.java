@@ -76,6 +76,7 @@ module io.minidote.core {
             io.minidote.search,
             io.minidote.sim;
     exports io.minidote.move to
+            io.minidote.sim,
             io.minidote.doors;
     exports io.minidote.shard to
             io.minidote.benchmark,

@@ -27,11 +27,13 @@ import picocli.CommandLine.TypeConversionException;
                     + " the promises. Equal seeds give equal runs. Exits with 1 at the first seed that"
                     + " breaks a promise, with the command that repeats it.",
             "",
+            "Each seed from 100000000 on draws its own features and kinds of faults. Lower seeds have fixed ones.",
+            "",
             "Examples:",
             "  minidote simulate",
-            "  minidote simulate --seed 65",
-            "  minidote simulate --seeds 1..10000",
-            "  minidote simulate --seeds 1..100 --replicas 5 --steps 20000",
+            "  minidote simulate --seed 100000065",
+            "  minidote simulate --seeds 100000000..100004999",
+            "  minidote simulate --replicas 5 --steps 20000",
             "  minidote simulate --measure 3,10,30,100"
         })
 public final class SimulateCommand implements PluginCommand {
@@ -82,11 +84,11 @@ public final class SimulateCommand implements PluginCommand {
     @Option(
             names = {"--seed", "--seeds"},
             paramLabel = "N[..M]",
-            defaultValue = "1..10",
+            defaultValue = SimulationOptions.DRAWN_FROM + ".." + (SimulationOptions.DRAWN_FROM + 9),
             converter = SeedsConverter.class,
             description =
                     "One seed, or a range with one run for each (default:" + " ${DEFAULT-VALUE}).")
-    private Seeds seeds = new Seeds(1, 10);
+    private Seeds seeds = new Seeds(SimulationOptions.DRAWN_FROM, SimulationOptions.DRAWN_FROM + 9);
 
     @Option(
             names = "--replicas",

@@ -42,7 +42,7 @@ final class CacheClient {
         var policies = EvictionPolicy.values();
         var eviction = new Eviction();
         eviction.policy(policies[1 + Math.floorMod(salt, policies.length - 1)]);
-        eviction.cover(BUCKET::equals);
+        eviction.cover(bucket -> bucket.equals(BUCKET) || bucket.equals(Workload.EVICTABLE));
         return eviction;
     }
 
@@ -67,7 +67,7 @@ final class CacheClient {
                 };
         var at = nodes.pick(chance);
         at.ask(
-                P8Available.CACHE,
+                run.is(Setup.Kind.ONLY_CACHE) ? P8Available.CACHE : "cache beside other data",
                 Event.Kind.UPDATE,
                 VectorClock.EMPTY,
                 Duration.ofSeconds(1),

@@ -12,13 +12,14 @@ public final class Campaign {
     private Campaign() {}
 
     /// Runs the seeds from `first` to `last`, and reports the progress. Stops at a failure, and
-    /// ends with the number of each event.
+    /// ends with the number of each event, and of the runs in which two features met.
     ///
     /// @param like the options of each run, except for the seed
     /// @return whether all promises held
     public static boolean run(SimulationOptions like, long first, long last, Appendable out)
             throws IOException {
         var tally = new Tally();
+        var pairs = new Pairs();
         var events = 0L;
         for (var from = first; from <= last; from += TOLD_EVERY) {
             var to = Math.min(from + TOLD_EVERY - 1, last);
@@ -35,6 +36,7 @@ public final class Campaign {
                             .toList();
             for (var result : results) {
                 tally.add(result.tally());
+                pairs.add(result);
                 events += result.events();
                 if (result.failure().isPresent()) {
                     out.append(result.report());
@@ -46,6 +48,9 @@ public final class Campaign {
             }
         }
         tally.print(out);
+        if (first < last) {
+            pairs.print(out);
+        }
         var seeds = last - first + 1;
         out.append(
                 "%,d %s held, %,d events%n"

@@ -59,7 +59,10 @@ final class CounterClient {
         }
         var brings = refused == 0 && chance.percent(30);
         var change = brings ? Stock.add(5 * wanted) : Stock.sell(wanted);
-        var batch = batches.apply(Change.all(List.of(change)));
+        var batch =
+                batches.apply(
+                        Change.all(
+                                run.has(Feature.BOUNDED_COUNTERS) ? List.of(change) : List.of()));
         at.ask(
                 "buyer",
                 Event.Kind.UPDATE,
@@ -71,7 +74,7 @@ final class CounterClient {
                 new Asker() {
                     @Override
                     public void answered(Response response) {
-                        if (!brings) {
+                        if (!brings && run.has(Feature.BOUNDED_COUNTERS)) {
                             take(response);
                         }
                         comeBack();

@@ -5,6 +5,9 @@ import io.minidote.replica.Input;
 import io.minidote.sim.checker.Event;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.IntPredicate;
+import java.util.function.IntSupplier;
+import java.util.stream.IntStream;
 
 /// Injects faults into the network, the disks, the clocks and the nodes.
 final class FaultInjector {
@@ -12,7 +15,21 @@ final class FaultInjector {
     private static final int MOST_UPHEAVALS = 4;
     private static final int UPHEAVAL = 15;
     private static final int MOST_DAMAGES = 3;
+    private static final long LATEST_BEGIN_MICROS = 2_000_000;
     private static final long LULL_MICROS = 500_000;
+
+    /// The kind of each case of [#upheave].
+    private static final List<Feature> UPHEAVALS =
+            List.of(
+                    Feature.LOST_DISKS,
+                    Feature.JOINS,
+                    Feature.JOINS,
+                    Feature.LEAVES,
+                    Feature.LOST_DISKS,
+                    Feature.COPIED_DISKS,
+                    Feature.COPIED_DISKS,
+                    Feature.FORGETTING,
+                    Feature.FORGETTING);
 
     private final Run run;
     private final Nodes nodes;
@@ -42,10 +59,20 @@ final class FaultInjector {
         this.operator = operator;
         this.chance = chance;
         this.damage = damage;
-        if (run.isOnlySlow) {
+        if (run.is(Setup.Kind.ONLY_SLOW)) {
             calmMicros = 0;
             joinAndCut();
-        } else if (run.groups.engine == Groups.Engine.NONE) {
+        } else if (run.is(Setup.Kind.DRAWN)) {
+            calmMicros = chance.pick(List.of(60_000L, 150_000L, 400_000L));
+            if (chance.percent(15)) {
+                begin();
+            } else {
+                beginWhenServing();
+            }
+            if (run.has(Feature.MIXED_RELEASES)) {
+                nodes.forEach(this::upgradeLater);
+            }
+        } else if (run.setup.engine() == Groups.Engine.NONE) {
             calmMicros = chance.pick(List.of(40_000L, 120_000L, 400_000L));
             next();
             nextDamage();
@@ -55,6 +82,32 @@ final class FaultInjector {
             run.agenda.in(start, this::next);
             run.agenda.in(start + 4 * calmMicros, this::nextDamage);
         }
+    }
+
+    private void begin() {
+        next();
+        nextDamage();
+    }
+
+    /// Faults from the first moment on often keep a cluster or its group from ever working.
+    private void beginWhenServing() {
+        if (run.tally.of(run.has(Feature.STRONG_KEYS) ? Count.STRONG_DECIDED : Count.UPDATED) > 0
+                || run.agenda.micros() > LATEST_BEGIN_MICROS) {
+            begin();
+        } else {
+            run.agenda.in(50_000, this::beginWhenServing);
+        }
+    }
+
+    private void upgradeLater(SimulatedNode node) {
+        run.agenda.in(
+                chance.between(300_000, 2_000_000),
+                () -> {
+                    if (!over) {
+                        node.finishUpgrade();
+                        run.agenda.in(chance.between(5_000, 100_000), node::start);
+                    }
+                });
     }
 
     /// Lets a state and answers to pulls cross the slow links, too.
@@ -96,7 +149,7 @@ final class FaultInjector {
         run.agenda.in(
                 damage.between(calmMicros, 12 * calmMicros),
                 () -> {
-                    if (!over && damages < MOST_DAMAGES) {
+                    if (!over && damages < MOST_DAMAGES && run.has(Feature.DAMAGED_DISKS)) {
                         damage(nodes.pick(damage));
                         nextDamage();
                     }
@@ -111,7 +164,8 @@ final class FaultInjector {
         over = true;
         network.calm();
         if (nodes.size() > 2
-                && !run.isOnlySlow
+                && run.has(Feature.CUTS)
+                && !run.is(Setup.Kind.ONLY_SLOW)
                 && operator.isDone()
                 && nodes.stream().anyMatch(SimulatedNode::hasServed)
                 && nodes.stream().allMatch(FaultInjector::isSettled)
@@ -180,12 +234,32 @@ final class FaultInjector {
         run.agenda.in(200_000, this::raise);
     }
 
+    private static int draw(IntSupplier any, IntPredicate isAllowed) {
+        return IntStream.generate(any).filter(isAllowed).findFirst().orElseThrow();
+    }
+
+    private int anyStrike() {
+        return run.has(Feature.STRONG_KEYS) && chance.percent(8) ? UPHEAVAL : chance.below(19);
+    }
+
+    /// Whether the run has the kind of a case of [#strike].
+    private boolean allowsStrike(int strike) {
+        return switch (strike) {
+            case 0, 1, 2, 3 -> run.has(Feature.CRASHES);
+            case 4, 5, 6, 14 -> run.has(Feature.CUTS);
+            case 7, 12 -> run.has(Feature.UNRELIABLE_LINKS) || !run.is(Setup.Kind.DRAWN);
+            case 9 -> run.has(Feature.FULL_DISKS);
+            case 10 -> run.has(Feature.CLOCK_JUMPS);
+            case 13 -> run.has(Feature.DISK_ERRORS);
+            case UPHEAVAL, 16 -> UPHEAVALS.stream().anyMatch(run::has);
+            default -> true;
+        };
+    }
+
     private void strike() {
         var node = nodes.pick(chance);
         var other = nodes.pick(chance);
-        switch (run.groups.engine != Groups.Engine.NONE && chance.percent(8)
-                ? UPHEAVAL
-                : chance.below(19)) {
+        switch (draw(this::anyStrike, this::allowsStrike)) {
             case 0 -> crash(node, true);
             case 1 -> crash(node, false);
             case 2 -> {
@@ -226,7 +300,7 @@ final class FaultInjector {
 
     /// Lets nodes join, leave, or change their identity.
     private void upheave(SimulatedNode node) {
-        switch (chance.below(9)) {
+        switch (draw(() -> chance.below(UPHEAVALS.size()), it -> run.has(UPHEAVALS.get(it)))) {
             case 0 -> wipe(node);
             case 1, 2 -> operator.join();
             case 3 -> operator.leave(node);

@@ -23,7 +23,6 @@ final class Groups {
     }
 
     private final Run run;
-    Engine engine = Engine.NONE;
     final Map<ReplicaId, LateLog> lateLogs = new TreeMap<>();
 
     /// For each group, the latest status of its latest leader; before that, its first status.

@@ -19,7 +19,7 @@ import java.util.function.BiFunction;
 /// and can be cut. The network carries sealed bytes and alters some of them. Chunks of states have
 /// a seal of their own; some are altered before the message is sealed.
 ///
-/// With [SlowLinks], only a cut or a full queue loses messages.
+/// [SlowLinks] neither repeat nor reorder messages.
 final class Network {
 
     private static final long LATE_MICROS = 1_500_000;
@@ -69,11 +69,19 @@ final class Network {
         lateness = chance.pick(List.of(0.0, 0.5, 3.0));
         alteration = chance.pick(List.of(0.0, 2.0, 20.0));
         usualMicros = chance.pick(List.of(300L, 3_000L, 20_000L));
+        if (!run.has(Feature.UNRELIABLE_LINKS)) {
+            loss = 0;
+            repetition = 0;
+            lateness = 0;
+        }
+        if (!run.has(Feature.DAMAGED_MESSAGES)) {
+            alteration = 0;
+            noisiness = 0;
+        }
     }
 
-    /// Gives all links a bandwidth and a queue, in place of their random faults.
+    /// Gives all links a bandwidth and a queue.
     void slowDown(Chance ofLinks) {
-        calm();
         slowLinks =
                 Optional.of(
                         new SlowLinks(
@@ -142,7 +150,7 @@ final class Network {
                             to,
                             envelope,
                             packet.sealed().length(),
-                            () -> arrive(to, packet, direction));
+                            () -> arrive(to, withNoise(packet), direction));
             return;
         }
         var isReport = envelope.message() instanceof PeerMessage.Delivered;

@@ -53,7 +53,7 @@ final class NodeGroup implements Group.Host {
     }
 
     void perform(Action.ToGroup action) throws IOException {
-        if (run.groups.engine == Groups.Engine.LIBRARY) {
+        if (run.setup.engine() == Groups.Engine.LIBRARY) {
             library.perform(action);
             return;
         }

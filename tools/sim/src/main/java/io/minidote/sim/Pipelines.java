@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /// Batches of an intent and small updates behind it, on a few keys of one type each. So all kinds
 /// of updates follow each other at one key, in the sections of one transaction.
@@ -30,26 +29,24 @@ final class Pipelines {
 
     private Pipelines() {}
 
-    /// Makes the batches of a run. Runs with odd seeds have no further updates: two rare faults
-    /// that tests search for were found only in such runs.
-    static Function<Intent, Batch> maker(long seed, Chance chance) {
-        return first -> seed % 2 == 0 ? behind(first, chance) : Batch.of(List.of(first));
+    /// Makes the batches of a run from their first updates.
+    static Function<Intent, Batch> maker(Run run, Workload workload, Chance chance) {
+        if (!run.has(Feature.PIPELINES)) {
+            return first -> Batch.of(List.of(first));
+        }
+        return first -> {
+            run.tally.add(Count.PIPELINED);
+            return behind(
+                    first,
+                    run.has(Feature.DOCUMENTS) ? workload::document : () -> intent(any(chance)),
+                    chance);
+        };
     }
 
-    /// Makes batches whose further updates come from `more`.
-    static Function<Intent, Batch> maker(Supplier<Intent> more, Chance chance) {
-        return first ->
-                Batch.of(
-                        Stream.concat(
-                                        Stream.of(first),
-                                        Stream.generate(more).limit(chance.below(MOST + 1)))
-                                .toList());
-    }
-
-    private static Batch behind(Intent first, Chance chance) {
+    private static Batch behind(Intent first, Supplier<Intent> more, Chance chance) {
         var intents = new ArrayList<>(List.of(first));
         for (var left = chance.below(MOST + 1); left > 0; left--) {
-            intents.add(intent(any(chance)));
+            intents.add(more.get());
         }
         return Batch.of(intents);
     }

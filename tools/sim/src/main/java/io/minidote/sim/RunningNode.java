@@ -113,6 +113,9 @@ final class RunningNode {
     /// The number of frames when a snapshot was last requested.
     private long captured;
 
+    /// The number of evicted keys that the run has counted.
+    private long evicted;
+
     private boolean wakeScheduled;
     private boolean syncScheduled;
 
@@ -137,7 +140,10 @@ final class RunningNode {
         disk = new NodeDisk(node, settings.release(), log, snapshots, heads, this::take);
         revisits = new Revisits(run, self, log, snapshots);
         comparisons = new ComparisonTraffic(run.agenda, new Chance(settings.freshCluster()));
-        if (run.isPaced && settings.release() != Release.EARLIER) {
+        if (settings.release() != Release.ANNOUNCED) {
+            run.tally.add(Count.EARLIER_RELEASE_STARTED);
+        }
+        if (run.has(Feature.PACED_PUSHES) && settings.release() != Release.EARLIER) {
             run.tally.add(Count.PUSHES_PACED);
             inbox.add(new Input.Pace(Duration.ofMillis(chance.between(1, 20))));
         }
@@ -183,7 +189,9 @@ final class RunningNode {
                         WATCHES,
                         EXPIRING,
                         node.release(),
-                        node.run().isCache ? CacheClient.eviction(salt) : new Eviction());
+                        node.run().has(Feature.EVICTION)
+                                ? CacheClient.eviction(salt)
+                                : new Eviction());
         var subject = maker.make(node.self(), settings, node.altered(saved));
         var heads = new HashMap<>(saved.heads());
         var log =
@@ -202,7 +210,7 @@ final class RunningNode {
                         },
                         Progress.SILENT);
         var life = new RunningNode(node, settings, subject, log, snapshots, heads);
-        if (node.run().groups.engine != Groups.Engine.NONE) {
+        if (node.run().setup.engine() != Groups.Engine.NONE) {
             life.group = Optional.of(new NodeGroup(node, life, maker, disk, freshCluster));
         }
         return life;
@@ -484,6 +492,8 @@ final class RunningNode {
 
     private void measured(Response response) {
         if (response instanceof Response.Inspected(var status)) {
+            run.tally.add(Count.EVICTED, settings.eviction().evicted() - evicted);
+            evicted = settings.eviction().evicted();
             run.tell(
                     new Event.Measured(
                             self,

@@ -42,10 +42,6 @@ final class SimulatedNode {
     /// Minimum bytes of a segment's header.
     private static final int SEGMENT_HEADER = 56;
 
-    /// A limit that clients soon reach. Updates of other replicas always fit, or nothing would
-    /// converge at the end.
-    private static final MemoryLimit LITTLE_MEMORY = new MemoryLimit(20_000, 1L << 40);
-
     private final String name;
     private List<String> peers;
     private final Nodes nodes;
@@ -72,7 +68,7 @@ final class SimulatedNode {
     private UnaryOperator<SavedState> alteration = UnaryOperator.identity();
     private Optional<RunningNode> running = Optional.empty();
 
-    private Release release = Release.ANNOUNCED;
+    private Release release;
 
     /// Whether the cluster has forgotten an earlier replica of this node, and so exists.
     private boolean startedOver;
@@ -124,10 +120,8 @@ final class SimulatedNode {
                         Duration.ofMillis(chance.pick(List.of(100L, 2_000L, 1_000_000L))),
                         0,
                         Duration.ZERO);
-        if (run.isMixed) {
-            release = run.earlierReleases.get(Math.floorMod(salt, run.earlierReleases.size()));
-        }
-        memory = salt % 8 == 0 ? LITTLE_MEMORY : MemoryLimit.NONE;
+        release = run.setup.firstRelease(salt);
+        memory = run.setup.memory(salt);
         disk = new SimulatedDisk(chance.seed());
         seenDisk = maker.disk(disk);
         self = maker.identity(name, chance.seed());
@@ -174,7 +168,7 @@ final class SimulatedNode {
     }
 
     MemoryLimit memory() {
-        return run.isCache ? CacheClient.MEMORY : memory;
+        return memory;
     }
 
     DriftingClock clock() {

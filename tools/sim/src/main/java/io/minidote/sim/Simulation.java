@@ -2,7 +2,6 @@ package io.minidote.sim;
 
 import io.minidote.clock.ReplicaId;
 import io.minidote.membership.Membership;
-import io.minidote.membership.Release;
 import io.minidote.sim.checker.Checker;
 import io.minidote.sim.checker.Checkers;
 import io.minidote.sim.checker.Event;
@@ -31,50 +30,11 @@ public final class Simulation {
     /// restoring of a disk, may end that state again.
     private static final long LAST_REPORTS_MICROS = 500_000;
 
-    /// Number of seeds of which one runs until clocks have been compared: virtual time takes real
-    /// time.
-    private static final int CLOCKS_LOOKED_AT = 4;
-
     /// Time that replicas need to notice a corrected clock.
     private static final long CLOCKS_COMPARED_MICROS = 7_000_000;
 
     private static final int TAKERS = 4;
     private static final int FOLLOWERS = 3;
-
-    /// Number of seeds of which one has nodes of two releases. From [#DOCUMENTS_FROM] on, the even
-    /// ones among them begin with the latest earlier release.
-    private static final int MIXED_EVERY = 5;
-
-    /// From this seed on, every third one has nodes that pause between pushes. Tests depend on the
-    /// exact runs of lower seeds.
-    static final long PACED_FROM = 10_000_000;
-
-    /// From there on, the last of this number of seeds has full caches, and only a [CacheClient].
-    static final int CACHE_EVERY = 11;
-
-    /// This and the next million seeds have strong keys: even ones with the real library, odd ones
-    /// with a [LateLog]. They have twice the steps.
-    static final long STRONG_FROM = 14_000_000;
-
-    /// Number of these seeds of which one has all other clients, too. The others have one session.
-    private static final int ALL_CLIENTS_EVERY = 9;
-
-    /// This and the next million seeds have [SlowLinks]: odd ones beside all other faults, even
-    /// ones without them. They have four times the steps, because each piece on a link takes two.
-    static final long SLOW_FROM = 17_000_000;
-
-    /// The rest of those seeds have strong keys, too.
-    static final long SLOW_AND_STRONG_FROM = 17_900_000;
-
-    /// This and the next million seeds also change JSON documents.
-    static final long DOCUMENTS_FROM = 19_000_000;
-
-    /// The rest of those seeds have strong keys, too.
-    static final long DOCUMENTS_AND_STRONG_FROM = 19_900_000;
-
-    /// In the first million from [#PACED_FROM], the second of this number of seeds also has a
-    /// [LimitClient].
-    static final int LIMIT_EVERY = 4;
 
     private static final String NO_PROMISE = "no promise, but";
 
@@ -92,43 +52,16 @@ public final class Simulation {
     private final LimitClient limitClient;
     private final FaultInjector faultInjector;
     private final Optional<StrongOperator> strongOperator;
+    private final MoveOperator moveOperator;
     private long events;
 
     private Simulation(SimulationOptions options, Subject.Maker maker, List<Checker> checkers) {
         this.options = options;
         var chance = new Chance(options.seed());
         var damage = new Chance(~options.seed());
-        var isSlow = hasSlowLinks();
-        var hasDocuments = options.seed() / 1_000_000 == DOCUMENTS_FROM / 1_000_000;
-        var isStrong =
-                options.seed() / 1_000_000 == STRONG_FROM / 1_000_000 && options.faulty().isEmpty()
-                        || isSlow && options.seed() >= SLOW_AND_STRONG_FROM
-                        || hasDocuments
-                                && options.seed() >= DOCUMENTS_AND_STRONG_FROM
-                                && options.faulty().isEmpty();
-        var isOnlySlow = isSlow && options.seed() % 2 == 0;
-        var isPaced = options.seed() >= PACED_FROM && options.seed() % 3 == 0;
-        run =
-                new Run(
-                        checkers,
-                        options.seed() % MIXED_EVERY == 0 && !isStrong && !isOnlySlow,
-                        isPaced,
-                        options.seed() >= PACED_FROM
-                                && (options.seed() - PACED_FROM) % CACHE_EVERY == CACHE_EVERY - 1
-                                && options.faulty().isEmpty()
-                                && !isStrong
-                                && !isSlow);
-        if (isStrong) {
-            run.groups.engine =
-                    options.seed() % 2 == 0 ? Groups.Engine.LIBRARY : Groups.Engine.LATE_LOG;
-        }
+        run = new Run(checkers, Setup.of(options));
         network = new Network(run, chance.split(), damage.split(), maker);
-        if (options.seed() >= DOCUMENTS_FROM && options.seed() % 2 == 0) {
-            run.earlierReleases = List.of(Release.LEVEL_THREE);
-        }
-        run.hasSlowLinks = isSlow;
-        run.isOnlySlow = isOnlySlow;
-        if (isSlow) {
+        if (run.has(Feature.SLOW_LINKS)) {
             network.slowDown(new Chance(options.seed() + 10).split());
         }
         nodes = new Nodes(options.replicas(), run, network, chance.split(), maker);
@@ -137,13 +70,16 @@ public final class Simulation {
                 new Workload(
                         chance.split(),
                         new DriftingClock(run.agenda, 0, Duration.ZERO),
-                        hasDocuments);
+                        run.has(Feature.DOCUMENTS));
         var clients = chance.between(options.replicas(), 2L * options.replicas());
         for (var client = 1; client <= clients; client++) {
             sessions.add(new Session(client, nodes, workload, run, chance.split()));
         }
         var others = new Chance(options.seed() + 1);
-        var _ = new Listener(nodes, run, others.split());
+        var ofListener = others.split();
+        if (run.has(Feature.WATCHES)) {
+            var _ = new Listener(nodes, run, ofListener);
+        }
         for (var taker = 1; taker <= TAKERS; taker++) {
             takers.add(new QueueConsumer(taker, nodes, run, others.split()));
         }
@@ -153,9 +89,7 @@ public final class Simulation {
                         nodes,
                         run,
                         ofBuyer.split(),
-                        hasDocuments
-                                ? Pipelines.maker(workload::document, ofBuyer.split())
-                                : Pipelines.maker(options.seed(), ofBuyer.split()));
+                        Pipelines.maker(run, workload, ofBuyer.split()));
         expiryClient =
                 new ExpiryClient(
                         nodes,
@@ -174,16 +108,13 @@ public final class Simulation {
                         run, nodes, sessions, network, operator, chance.split(), damage.split());
 
         strongOperator =
-                isStrong
+                run.has(Feature.STRONG_KEYS)
                         ? Optional.of(new StrongOperator(run, nodes, chance.split(), workload))
                         : Optional.empty();
+        moveOperator = new MoveOperator(run, nodes, Feature.MOVE_HOLD.chance(options.seed()));
         for (var node : nodes) {
             run.agenda.in(chance.between(0, 300_000), node::start);
         }
-    }
-
-    private boolean hasSlowLinks() {
-        return options.seed() / 1_000_000 == SLOW_FROM / 1_000_000 && options.faulty().isEmpty();
     }
 
     /// Runs the real replica with all checkers.
@@ -223,42 +154,56 @@ public final class Simulation {
         buyer.stop();
         expiryClient.stop();
         limitClient.stop();
+        cacheClient.stop();
+        moveOperator.stop();
+    }
+
+    /// Leaves the clients of the run's features. Some clients begin when they are made.
+    private void chooseClients() {
+        if (!run.has(Feature.MANY_SESSIONS)) {
+            sessions.stream().skip(run.is(Setup.Kind.ONLY_CACHE) ? 0 : 1).forEach(Session::stop);
+        }
+        if (!run.has(Feature.QUEUES)) {
+            takers.forEach(QueueConsumer::stop);
+        }
+        if (!run.has(Feature.STREAMS)) {
+            followers.forEach(JournalReader::stop);
+        }
+        if (!run.has(Feature.BOUNDED_COUNTERS) && !run.has(Feature.PIPELINES)) {
+            buyer.stop();
+        }
+        if (!run.has(Feature.EXPIRY)) {
+            expiryClient.stop();
+        }
+        if (run.has(Feature.EVICTION)) {
+            cacheClient.act();
+        }
+        if (run.has(Feature.RATE_LIMITS)) {
+            limitClient.start();
+        }
+        if (run.has(Feature.MOVE_HOLD)) {
+            moveOperator.act();
+        }
     }
 
     private void live() {
-        if (strongOperator.isPresent() && options.seed() % ALL_CLIENTS_EVERY != 0) {
-            sessions.stream().skip(1).forEach(Session::stop);
-            takers.forEach(QueueConsumer::stop);
-            followers.forEach(JournalReader::stop);
-            buyer.stop();
-            expiryClient.stop();
-        }
-        if (run.isCache) {
-            stopClients();
-            cacheClient.act();
-        }
-        if (options.seed() / 1_000_000 == PACED_FROM / 1_000_000
-                && options.seed() % LIMIT_EVERY == 1) {
-            limitClient.start();
-        }
-        while (events
-                < options.steps() * (hasSlowLinks() ? 4L : strongOperator.isPresent() ? 2L : 1L)) {
+        chooseClients();
+        while (events < run.setup.events(options.steps())) {
             next();
         }
         faultInjector.stop();
         stopClients();
-        cacheClient.stop();
         strongOperator.ifPresent(it -> it.stop(faultInjector.everyLinkWorks()));
         awaitQuiet();
         run.tell(new Event.Ended(outcomes(), faultInjector.everyLinkWorks()));
-        if (options.seed() % CLOCKS_LOOKED_AT == 0 && faultInjector.everyLinkWorks()) {
+        if (run.setup.looksAtClocks() && faultInjector.everyLinkWorks()) {
             lookAtClocks();
         }
         options.faulty().ifPresent(this::turnFaulty);
     }
 
     private void awaitQuiet() {
-        for (var round = 0; round < (hasSlowLinks() ? SLOW_ROUNDS : 1); round++) {
+        for (var round = 0; round < (run.has(Feature.SLOW_LINKS) ? SLOW_ROUNDS : 1); round++) {
             var starts = starts();
             if (becomesQuiet() || starts == starts()) {
                 return;
@@ -328,6 +273,7 @@ public final class Simulation {
         var clock = nodes.iterator().next().published().clock();
         return !clock.isEmpty()
                 && operator.isDone()
+                && moveOperator.isDone()
                 && strongOperator.map(StrongOperator::isDone).orElse(true)
                 && nodes.stream()
                         .allMatch(node ->

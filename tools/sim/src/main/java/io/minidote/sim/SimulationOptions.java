@@ -12,6 +12,9 @@ public record SimulationOptions(long seed, int replicas, int steps, Optional<Mem
 
     public static final int MAX_REPLICAS = 16;
 
+    /// From this seed on, each one draws its features and its kinds of faults.
+    public static final long DRAWN_FROM = 100_000_000;
+
     private static final int REPLICAS = 3;
     private static final int STEPS = 5_000;
 

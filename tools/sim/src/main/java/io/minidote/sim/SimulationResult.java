@@ -23,12 +23,13 @@ public record SimulationResult(
     /// The report for people.
     public String report() {
         return failure.map(broken ->
-                        "seed %d broke %s%n%s%n%ssee it again: %s%n"
+                        "seed %d broke %s%n%s%n%sthe run had %s%nsee it again: %s%n"
                                 .formatted(
                                         options.seed(),
                                         broken.promise(),
                                         broken.why(),
                                         broken.lastSteps(),
+                                        Setup.of(options).features(),
                                         options.command()))
                 .orElseGet(() -> "seed %d held%n".formatted(options.seed()));
     }

@@ -52,6 +52,7 @@ final class SlowLinks {
                     arrive.run();
                 };
         if (line(from, to).offer(envelope.message(), length, passed)) {
+            run.tally.add(Count.MESSAGE_QUEUED);
             run.tell(new Event.Queued(to, envelope));
         } else {
             run.tally.add(Count.MESSAGE_LOST);

@@ -109,7 +109,7 @@ final class StrongOperator {
                                         : new Input.RemoveRule(id, Decision.RULE),
                         Asker.NOBODY);
             }
-        } else if (++rounds % PATIENCE == 0) {
+        } else if (++rounds % patience(node, members) == 0) {
             node.published()
                     .strong()
                     .group()
@@ -117,6 +117,7 @@ final class StrongOperator {
                             run.tell(
                                     new Event.GroupStuck(
                                             group, run.groups.hasLostMajority(group, members))));
+            rounds = 0;
             restart(node);
             isDone = isChain;
         } else {
@@ -126,10 +127,20 @@ final class StrongOperator {
         }
     }
 
+    /// A group without a majority is excused anyway, so a long wait for it would test nothing.
+    private int patience(SimulatedNode node, Set<ReplicaId> members) {
+        var isLost =
+                node.published()
+                        .strong()
+                        .group()
+                        .filter(group -> run.groups.hasLostMajority(group, members));
+        return isLost.isPresent() && run.is(Setup.Kind.DRAWN) ? PATIENCE / 10 : PATIENCE;
+    }
+
     /// A strong call waits for the updates that it depends on, and those may queue on a slow link.
     /// Further calls would only lengthen that queue.
     private boolean hasBacklog() {
-        return run.hasSlowLinks
+        return run.has(Feature.SLOW_LINKS)
                 && nodes.stream().map(node -> node.published().clock()).distinct().count() > 1;
     }
 

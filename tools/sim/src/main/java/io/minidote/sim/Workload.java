@@ -26,7 +26,10 @@ import java.util.stream.IntStream;
 /// replicas conflict, and marks that the checkers recognise.
 final class Workload {
 
-    private static final List<Bytes> BUCKETS = List.of(Bytes.of("0"), Bytes.of("1"));
+    /// The bucket whose keys a cache may evict.
+    static final Bytes EVICTABLE = Bytes.of("1");
+
+    private static final List<Bytes> BUCKETS = List.of(Bytes.of("0"), EVICTABLE);
     private static final List<Bytes> KEYS = List.of(Bytes.of("x"), Bytes.of("y"));
 
     /// The key whose objects sometimes expire.

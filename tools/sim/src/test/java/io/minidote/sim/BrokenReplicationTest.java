@@ -130,7 +130,7 @@ class BrokenReplicationTest {
     @Test
     void lateDataAreSentAgain() {
         checker("nothing sent twice")
-                .in(seed -> SimulationOptions.of(Simulation.SLOW_FROM + 2 * seed))
+                .in(seed -> SimulationOptions.of(Setup.SLOW_FROM + 2 * seed))
                 .notices(
                         breaking(real ->
                                 new Broken(real) {

@@ -28,8 +28,7 @@ class BrokenStrongTest {
     private static final BrokenReplicas.Search SEARCH =
             BrokenReplicas.checker("P14 linearizable")
                     .within(30)
-                    .in(seed ->
-                            new SimulationOptions(Simulation.STRONG_FROM + 2 * seed + 1, 3, 3_000));
+                    .in(seed -> new SimulationOptions(Setup.STRONG_FROM + 2 * seed + 1, 3, 3_000));
 
     @Test
     void anAdditionRemovesTheContentThatHasExpiredAtItsReplica() {

@@ -108,7 +108,7 @@ class BrokenValuesTest {
     void laterItemsOfACartAreNotShown() {
         checker("no item is lost")
                 .from(1)
-                .in(seed -> SimulationOptions.of(Simulation.DOCUMENTS_FROM + seed))
+                .in(seed -> SimulationOptions.of(Setup.DOCUMENTS_FROM + seed))
                 .notices(
                         breaking(real ->
                                 new Broken(real) {

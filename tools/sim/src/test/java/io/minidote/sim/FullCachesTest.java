@@ -17,8 +17,7 @@ import org.junit.jupiter.api.Test;
 class FullCachesTest {
 
     private static SimulationOptions caches(long number) {
-        return SimulationOptions.of(
-                Simulation.PACED_FROM + (number + 1) * Simulation.CACHE_EVERY - 1);
+        return SimulationOptions.of(Setup.PACED_FROM + (number + 1) * Setup.CACHE_EVERY - 1);
     }
 
     @Test

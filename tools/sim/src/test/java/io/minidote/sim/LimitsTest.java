@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class LimitsTest {
 
     private static SimulationOptions options(long number) {
-        return SimulationOptions.of(Simulation.PACED_FROM + 1 + number * Simulation.LIMIT_EVERY);
+        return SimulationOptions.of(Setup.PACED_FROM + 1 + number * Setup.LIMIT_EVERY);
     }
 
     /// Replicas whose requests get a wrong shareholder.

@@ -16,7 +16,7 @@ class ManyMembersTest {
     @Test
     void eachGetsTheStateAsSoonAsThereIsRoom() {
         var chance = new Chance(1);
-        var run = new Run(Checkers.all(), false);
+        var run = new Run(Checkers.all(), Setup.PLAIN);
         var network = new Network(run, chance.split(), chance.split(), Subject::real);
         var nodes = new Nodes(NODES, run, network, chance.split(), Subject::real);
         nodes.forEach(node -> run.agenda.in(0, node::start));

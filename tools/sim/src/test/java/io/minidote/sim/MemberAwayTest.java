@@ -59,7 +59,7 @@ class MemberAwayTest {
         var chance = new Chance(seed);
         var checkers = new ArrayList<>(Checkers.all());
         checkers.add(new SessionsStayFew());
-        var run = new Run(checkers, false);
+        var run = new Run(checkers, Setup.PLAIN);
         var network = new Network(run, chance.split(), chance.split(), maker);
         var nodes = new Nodes(3, run, network, chance.split(), maker);
         nodes.forEach(node -> run.agenda.in(0, node::start));

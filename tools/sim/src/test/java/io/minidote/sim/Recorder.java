@@ -115,7 +115,7 @@ final class Recorder extends Checker {
         return switch (request.kind()) {
             case UPDATE, COMMIT -> !request.marks().isEmpty();
             case READ, OPEN -> true;
-            case TAKE, ABORT, INSPECT, FORGET, LEAVE, STRONG, AGAIN -> false;
+            case TAKE, ABORT, INSPECT, FORGET, LEAVE, STRONG, MOVE, AGAIN -> false;
         };
     }
 

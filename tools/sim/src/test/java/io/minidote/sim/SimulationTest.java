@@ -28,19 +28,22 @@ class SimulationTest {
         }
 
         for (var i = 0; i < SEEDS / 4; i++) {
-            runs.add(SimulationOptions.of(Simulation.PACED_FROM + i));
+            runs.add(SimulationOptions.of(Setup.PACED_FROM + i));
         }
         for (var i = 0; i < SEEDS / 6; i++) {
-            runs.add(SimulationOptions.of(Simulation.STRONG_FROM + i));
+            runs.add(SimulationOptions.of(Setup.STRONG_FROM + i));
         }
         for (var i = 0; i < SEEDS / 10; i++) {
-            runs.add(SimulationOptions.of(Simulation.SLOW_FROM + i));
-            runs.add(SimulationOptions.of(Simulation.DOCUMENTS_FROM + i));
+            runs.add(SimulationOptions.of(Setup.SLOW_FROM + i));
+            runs.add(SimulationOptions.of(Setup.DOCUMENTS_FROM + i));
         }
         for (var i = 0; i < SEEDS / 40; i++) {
-            runs.add(SimulationOptions.of(Simulation.DOCUMENTS_AND_STRONG_FROM + i));
+            runs.add(SimulationOptions.of(Setup.DOCUMENTS_AND_STRONG_FROM + i));
         }
 
+        for (var i = 0; i < SEEDS; i++) {
+            runs.add(SimulationOptions.of(SimulationOptions.DRAWN_FROM + i));
+        }
         var tally = new Tally();
         for (var result : results(runs)) {
             assertThat(result.failure()).as(result.report()).isEmpty();

@@ -26,6 +26,7 @@ public final class Checkers {
                 new P12Intact(),
                 new P14Linearizable(),
                 new OnlyTheGroupEndsLives(),
+                new HoldStopsWrites(),
                 new OneDotOnePayload(),
                 new NoFalseAlarm(),
                 new FaultIsNoticed(),

@@ -71,7 +71,11 @@ final class EachServedInTurn extends Checker {
             case Event.Published(var at, var view) -> {
                 unpublished.computeIfPresent(
                         at, (_, dot) -> view.clock().contains(dot) ? null : dot);
-                showing.put(at, view.read(Pile.THERE).exists() && !unpublished.containsKey(at));
+                showing.put(
+                        at,
+                        view.read(Pile.THERE).exists()
+                                && view.move().takesWrites()
+                                && !unpublished.containsKey(at));
             }
             case Event.Stepped(var at, var micros, _, _) -> {
                 if (showing.getOrDefault(at, false)) {

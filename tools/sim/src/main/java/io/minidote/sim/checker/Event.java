@@ -261,6 +261,11 @@ public sealed interface Event {
             marks = List.copyOf(marks);
             known = List.copyOf(known);
         }
+
+        /// Whether it waits during the hold of a move.
+        boolean mayBeHeld() {
+            return kind == Kind.UPDATE || kind == Kind.TAKE || kind == Kind.COMMIT;
+        }
     }
 
     enum Kind {
@@ -277,6 +282,8 @@ public sealed interface Event {
         LEAVE,
         /// A request of the operator about strong keys.
         STRONG,
+        /// A step of a move to another database.
+        MOVE,
         AGAIN
     }
 }

@@ -1,6 +1,7 @@
 package io.minidote.sim.checker;
 
 import io.minidote.clock.ReplicaId;
+import io.minidote.state.Move;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -17,6 +18,15 @@ final class P11Bounded extends Checker {
     /// How often in a row each has named no member.
     private final Map<ReplicaId, Integer> unnamed = new HashMap<>();
 
+    /// The unanswered writes at each replica. During the hold of a move the status counts them as
+    /// waiting, and the node bounds them by `limit.queue-bytes`.
+    private final Map<ReplicaId, Integer> writes = new HashMap<>();
+
+    private final Map<ReplicaId, Move> moves = new HashMap<>();
+
+    /// Whether a hold lasts in the latest view of each replica, or may have ended with it.
+    private final Map<ReplicaId, Boolean> holding = new HashMap<>();
+
     P11Bounded() {
         super("P11 bounded");
     }
@@ -24,6 +34,16 @@ final class P11Bounded extends Checker {
     @Override
     public void on(Event event) {
         switch (event) {
+            case Event.Asked(var at, var request) when request.mayBeHeld() ->
+                    writes.merge(at, 1, Integer::sum);
+            case Event.Answered(var at, var request, _, _) when request.mayBeHeld() ->
+                    writes.merge(at, -1, Integer::sum);
+            case Event.Stopped(var at) -> writes.remove(at);
+            case Event.Published(var at, var view) ->
+                    holding.put(
+                            at,
+                            !view.move().equals(moves.put(at, view.move()))
+                                    || !view.move().takesWrites());
             case Event.Measured measured -> look(measured);
             case Event.Pruned(var at, var bytes, var most, var heldBack, var retention) -> {
                 within(at, "log.retention.bytes: for others", heldBack, retention);
@@ -37,11 +57,12 @@ final class P11Bounded extends Checker {
         var at = measured.at();
         var status = measured.status();
         var limits = measured.settings().limits();
+        long held = holding.getOrDefault(at, false) ? writes.getOrDefault(at, 0) : 0;
         within(at, "limit.waiting", status.waitingBytes(), limits.waitingBytes());
         within(
                 at,
                 "limit.waiting-requests",
-                status.waitingRequests(),
+                status.waitingRequests() - held,
                 measured.settings().waitingRequests());
         within(
                 at,

@@ -2,6 +2,7 @@ package io.minidote.sim.checker;
 
 import io.minidote.clock.ReplicaId;
 import io.minidote.replica.Response;
+import io.minidote.state.Move;
 import io.minidote.transaction.Transaction;
 import java.time.Instant;
 import java.util.HashMap;
@@ -16,7 +17,7 @@ import java.util.Set;
 ///
 /// Looked at: requests for nothing a replica lacks are answered within [#PATIENCE_MICROS], and not
 /// with an excuse; others, and those that wait for something to come, soon after their deadline.
-/// Counted are answers while cut off.
+/// Counted are answers while cut off. The time of a write counts from the end of a move's hold.
 public final class P8Available extends Checker {
 
     /// The client whose nodes have an eviction policy, and so always have memory.
@@ -30,8 +31,12 @@ public final class P8Available extends Checker {
         /// When its deadline was first seen to have passed.
         long lateSince = Long.MAX_VALUE;
 
+        /// When it was asked, or last seen during a hold.
+        long since;
+
         public Waiting(Event.Request request) {
             this.request = request;
+            since = request.micros();
         }
     }
 
@@ -45,6 +50,7 @@ public final class P8Available extends Checker {
 
     private long now;
     private final Set<ReplicaId> cutOff = new HashSet<>();
+    private final Set<ReplicaId> holding = new HashSet<>();
 
     P8Available() {
         super("P8 available");
@@ -61,7 +67,8 @@ public final class P8Available extends Checker {
                 if (complete.getOrDefault(at, Long.MAX_VALUE) < request.micros()
                         && isAnybodys(request.kind())) {
                     require(
-                            !(response instanceof Response.Loading),
+                            !(response instanceof Response.Loading(var why))
+                                    || why.equals(Move.HELD) && request.mayBeHeld(),
                             "%s had been complete, and answered %s with %s",
                             at,
                             request.kind(),
@@ -80,6 +87,9 @@ public final class P8Available extends Checker {
                     complete.putIfAbsent(at, now);
                 }
             }
+            case Event.Published(var at, var view) when view.move().takesWrites() ->
+                    holding.remove(at);
+            case Event.Published(var at, _) -> holding.add(at);
             case Event.Stopped(var at) -> waiting.remove(at);
             case Event.Appended(_, var tagged) -> {
                 switch (tagged.payload()) {
@@ -126,7 +136,7 @@ public final class P8Available extends Checker {
     private static boolean isAnybodys(Event.Kind kind) {
         return switch (kind) {
             case UPDATE, TAKE, READ, OPEN, COMMIT, ABORT, INSPECT -> true;
-            case FORGET, LEAVE, STRONG, AGAIN -> false;
+            case FORGET, LEAVE, STRONG, MOVE, AGAIN -> false;
         };
     }
 
@@ -138,7 +148,11 @@ public final class P8Available extends Checker {
 
     private void look(ReplicaId at, Waiting each, long micros, Instant clock, boolean isCutOff) {
         var request = each.request;
-        if (clock.isBefore(request.deadline())) {
+        var isHeld = holding.contains(at) && request.mayBeHeld();
+        if (isHeld) {
+            each.since = micros;
+        }
+        if (isHeld || clock.isBefore(request.deadline())) {
             each.lateSince = Long.MAX_VALUE;
         } else if (each.lateSince == Long.MAX_VALUE) {
             each.lateSince = micros;
@@ -147,7 +161,7 @@ public final class P8Available extends Checker {
                 !request.covered()
                         || request.kind() == Event.Kind.TAKE
                         || !isAnybodys(request.kind())
-                        || micros <= request.micros() + PATIENCE_MICROS,
+                        || micros <= each.since + PATIENCE_MICROS,
                 "%s%s has everything for %s %d of %d µs, and has not answered at %d µs",
                 at,
                 isCutOff ? ", cut off," : "",

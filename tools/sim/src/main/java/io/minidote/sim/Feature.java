@@ -1,0 +1,79 @@
+package io.minidote.sim;
+
+import java.util.Locale;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/// A feature of the database or a kind of fault, which a run has or lacks.
+///
+/// Each is drawn from the seed and its own name. So a new constant changes only the runs that have
+/// it.
+enum Feature {
+    STRONG_KEYS(45, Count.STRONG_DECIDED),
+    MANY_SESSIONS(35, Count.UPDATED),
+    DOCUMENTS(40, "no item is lost"),
+    EXPIRY(40, "lives end with their values"),
+    EVICTION(30, Count.EVICTED),
+    MEMORY_LIMIT(30, Count.OUT_OF_MEMORY),
+    QUEUES(40, Count.TAKEN),
+    STREAMS(30, "nothing unread"),
+    WATCHES(50, Count.HEARD),
+    BOUNDED_COUNTERS(40, Count.SOLD),
+    PIPELINES(40, Count.PIPELINED),
+    RATE_LIMITS(30, "within the limit"),
+    MOVE_HOLD(30, Count.WRITES_HELD),
+    MIXED_RELEASES(25, Count.EARLIER_RELEASE_STARTED),
+    PACED_PUSHES(30, Count.PUSHES_PACED),
+
+    SLOW_LINKS(15, Count.MESSAGE_QUEUED),
+    UNRELIABLE_LINKS(50, Count.MESSAGE_LOST, Count.MESSAGE_REPEATED, Count.MESSAGE_LATE),
+    DAMAGED_MESSAGES(40, Count.MESSAGE_ALTERED, Count.CHUNK_ALTERED),
+    CUTS(60, Count.LINK_CUT, Count.LINK_CUT_ONE_WAY, Count.REPLICA_CUT_OFF, Count.PARTITIONED),
+    CRASHES(60, Count.POWER_LOST, Count.PROCESS_KILLED),
+    DISK_ERRORS(50, Count.SYNC_FAILED, Count.WRITE_FAILED),
+    FULL_DISKS(50, Count.DISK_FULL),
+    DAMAGED_DISKS(25, Count.DISK_DAMAGED),
+    CLOCK_JUMPS(50, Count.CLOCK_JUMPED_AHEAD, Count.CLOCK_JUMPED_BACK),
+    JOINS(40, Count.NODE_JOINED),
+    LEAVES(50, Count.LEFT, Count.STAYED),
+    LOST_DISKS(40, Count.DISK_WIPED, Count.NODE_DESTROYED),
+    COPIED_DISKS(40, Count.DISK_RESTORED, Count.DISK_COPIED),
+    FORGETTING(40, Count.GIVEN_UP, Count.GIVEN_UP_EACH_OTHER);
+
+    private final int percent;
+
+    @SuppressWarnings("ImmutableEnumChecker") // a function without state
+    private final Predicate<Tally> hasOccurred;
+
+    /// @param percent the share of the seeds that draw it
+    /// @param signs the events of which one shows that it has occurred
+    Feature(int percent, Count... signs) {
+        this.percent = percent;
+        hasOccurred = tally -> Stream.of(signs).anyMatch(sign -> tally.of(sign) > 0);
+    }
+
+    /// @param promise that of the checker whose checks show that it has occurred
+    Feature(int percent, String promise) {
+        this.percent = percent;
+        hasOccurred = tally -> tally.checks().getOrDefault(promise, 0L) > 0;
+    }
+
+    boolean isDrawnBy(long seed) {
+        return chance(seed).split().percent(percent);
+    }
+
+    /// Random numbers that no other part of the run uses.
+    Chance chance(long seed) {
+        return new Chance(new Chance(seed).seed() + name().hashCode());
+    }
+
+    /// A run may end before a feature that it has drawn has any effect.
+    boolean hasOccurred(Tally ofRun) {
+        return hasOccurred.test(ofRun);
+    }
+
+    @Override
+    public String toString() {
+        return name().toLowerCase(Locale.ROOT).replace('_', ' ');
+    }
+}

@@ -1,0 +1,206 @@
+package io.minidote.sim;
+
+import io.minidote.membership.Release;
+import io.minidote.membership.Upgrade;
+import io.minidote.state.MemoryLimit;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/// The features and faults that a seed stands for.
+///
+/// Seeds from [SimulationOptions#DRAWN_FROM] on draw each [Feature] independently. Lower seeds lie
+/// in ranges with fixed features. Remembered seeds and tests depend on these ranges.
+record Setup(long seed, Kind kind, Set<Feature> features) {
+
+    enum Kind {
+        DRAWN,
+        FIXED,
+        /// The nodes are full caches, and a [CacheClient] is the only client.
+        ONLY_CACHE,
+        /// The links are slow, and that is the only fault.
+        ONLY_SLOW
+    }
+
+    /// From this seed on, every third one has nodes that pause between pushes.
+    static final long PACED_FROM = 10_000_000;
+
+    /// From there on, the last of this number of seeds is [Kind#ONLY_CACHE].
+    static final int CACHE_EVERY = 11;
+
+    /// In the first million from there, the second of this number of seeds has rate limits.
+    static final int LIMIT_EVERY = 4;
+
+    /// This and the next million seeds have strong keys.
+    static final long STRONG_FROM = 14_000_000;
+
+    /// This and the next million seeds have [SlowLinks]. Even ones are [Kind#ONLY_SLOW].
+    static final long SLOW_FROM = 17_000_000;
+
+    /// The rest of those seeds have strong keys, too.
+    static final long SLOW_AND_STRONG_FROM = 17_900_000;
+
+    /// This and the next million seeds also change JSON documents.
+    static final long DOCUMENTS_FROM = 19_000_000;
+
+    /// The rest of those seeds have strong keys, too.
+    static final long DOCUMENTS_AND_STRONG_FROM = 19_900_000;
+
+    /// Number of seeds of which one has nodes of two releases.
+    private static final int MIXED_EVERY = 5;
+
+    /// Number of seeds with strong keys of which one has the [#CLIENTS], too.
+    private static final int ALL_CLIENTS_EVERY = 9;
+
+    private static final List<Feature> CLIENTS =
+            List.of(
+                    Feature.MANY_SESSIONS,
+                    Feature.QUEUES,
+                    Feature.STREAMS,
+                    Feature.BOUNDED_COUNTERS,
+                    Feature.EXPIRY);
+
+    /// The features of all fixed ranges.
+    private static final List<Feature> ALWAYS =
+            List.of(
+                    Feature.WATCHES,
+                    Feature.MEMORY_LIMIT,
+                    Feature.UNRELIABLE_LINKS,
+                    Feature.DAMAGED_MESSAGES,
+                    Feature.CUTS,
+                    Feature.CRASHES,
+                    Feature.DISK_ERRORS,
+                    Feature.FULL_DISKS,
+                    Feature.DAMAGED_DISKS,
+                    Feature.CLOCK_JUMPS,
+                    Feature.JOINS,
+                    Feature.LEAVES,
+                    Feature.LOST_DISKS,
+                    Feature.COPIED_DISKS,
+                    Feature.FORGETTING);
+
+    /// A [FaultyMember] must be noticed within a fixed time, at nodes that only its clients change.
+    private static final List<Feature> ONLY_HONEST =
+            List.of(Feature.STRONG_KEYS, Feature.SLOW_LINKS, Feature.EVICTION);
+
+    /// For tests that bring their own clients and faults.
+    static final Setup PLAIN = new Setup(0, Kind.FIXED, EnumSet.copyOf(ALWAYS));
+
+    static Setup of(SimulationOptions options) {
+        var isHonest = options.faulty().isEmpty();
+        return options.seed() >= SimulationOptions.DRAWN_FROM
+                ? drawn(options.seed(), isHonest)
+                : fixed(options.seed(), isHonest);
+    }
+
+    private static Setup drawn(long seed, boolean isHonest) {
+        var features = EnumSet.allOf(Feature.class);
+        features.removeIf(it -> !it.isDrawnBy(seed) || !isHonest && ONLY_HONEST.contains(it));
+        return new Setup(seed, Kind.DRAWN, features);
+    }
+
+    private static Setup fixed(long seed, boolean isHonest) {
+        var isSlow = isHonest && isIn(seed, SLOW_FROM);
+        var isStrong =
+                isHonest
+                        && (isIn(seed, STRONG_FROM)
+                                || isIn(seed, SLOW_AND_STRONG_FROM)
+                                || isIn(seed, DOCUMENTS_AND_STRONG_FROM));
+        var isOnlySlow = isSlow && seed % 2 == 0;
+        var isCache =
+                isHonest
+                        && !isStrong
+                        && !isSlow
+                        && (seed - PACED_FROM) % CACHE_EVERY == CACHE_EVERY - 1;
+        var features = EnumSet.allOf(Feature.class);
+        features.removeIf(feature ->
+                !switch (feature) {
+                    case STRONG_KEYS -> isStrong;
+                    case SLOW_LINKS -> isSlow;
+                    case UNRELIABLE_LINKS, DAMAGED_MESSAGES -> !isSlow;
+                    case EVICTION -> isCache;
+                    case DOCUMENTS -> isIn(seed, DOCUMENTS_FROM);
+                    case MIXED_RELEASES -> seed % MIXED_EVERY == 0 && !isStrong && !isOnlySlow;
+                    case PACED_PUSHES -> seed >= PACED_FROM && seed % 3 == 0;
+                    case RATE_LIMITS ->
+                            isIn(seed, PACED_FROM) && seed % LIMIT_EVERY == 1 && !isCache;
+                    default -> ALWAYS.contains(feature);
+                });
+        if (!isCache && (!isStrong || seed % ALL_CLIENTS_EVERY == 0)) {
+            features.addAll(CLIENTS);
+            if (seed % 2 == 0 || isIn(seed, DOCUMENTS_FROM)) {
+                features.add(Feature.PIPELINES);
+            }
+        }
+        return new Setup(
+                seed,
+                isCache ? Kind.ONLY_CACHE : isOnlySlow ? Kind.ONLY_SLOW : Kind.FIXED,
+                features);
+    }
+
+    /// Whether a seed lies between `from` and the next full million.
+    private static boolean isIn(long seed, long from) {
+        return seed >= from && seed / 1_000_000 == from / 1_000_000;
+    }
+
+    boolean has(Feature feature) {
+        return features.contains(feature);
+    }
+
+    Groups.Engine engine() {
+        if (!has(Feature.STRONG_KEYS)) {
+            return Groups.Engine.NONE;
+        }
+        return seed % 2 == 0 ? Groups.Engine.LIBRARY : Groups.Engine.LATE_LOG;
+    }
+
+    /// The release with which a node begins.
+    ///
+    /// @param salt a random number of the node
+    Release firstRelease(long salt) {
+        if (!has(Feature.MIXED_RELEASES)) {
+            return Release.ANNOUNCED;
+        }
+        if (kind != Kind.DRAWN) {
+            return seed >= DOCUMENTS_FROM && seed % 2 == 0
+                    ? Release.LEVEL_THREE
+                    : List.of(Release.EARLIER, Release.LEVEL_ONE, Release.LEVEL_TWO)
+                            .get(Math.floorMod(salt, 3));
+        }
+        // Most features are off while one node has an early release, so late ones are more likely.
+        var chance = Feature.MIXED_RELEASES.chance(seed);
+        var oldest = Math.max(chance.below(Upgrade.LEVEL), chance.below(Upgrade.LEVEL));
+        return new Chance(salt)
+                .pick(
+                        Stream.of(Release.values())
+                                .filter(it -> it != Release.ASSUMED && it.level() >= oldest)
+                                .toList());
+    }
+
+    /// The memory of a node. Beside other clients than those of a cache, the updates of peers
+    /// always fit, or nothing would converge at the end.
+    MemoryLimit memory(long salt) {
+        if (kind == Kind.ONLY_CACHE) {
+            return CacheClient.MEMORY;
+        }
+        if (has(Feature.MEMORY_LIMIT) && salt % (kind == Kind.DRAWN ? 2 : 8) == 0) {
+            return new MemoryLimit(20_000, 1L << 40);
+        }
+        return has(Feature.EVICTION) ? new MemoryLimit(50_000, 1L << 40) : MemoryLimit.NONE;
+    }
+
+    /// The number of events before the faults stop. The pieces on a slow link and the messages of a
+    /// group are events, too.
+    long events(long steps) {
+        var events = steps * (has(Feature.SLOW_LINKS) ? 4 : has(Feature.STRONG_KEYS) ? 2 : 1);
+        // A run that draws its features has fewer than half of the clients.
+        return kind == Kind.DRAWN ? events / 2 : events;
+    }
+
+    /// Whether the run continues until the replicas have compared their clocks, which takes many
+    /// events.
+    boolean looksAtClocks() {
+        return has(Feature.CLOCK_JUMPS) && seed % (kind == Kind.DRAWN ? 9 : 4) == 0;
+    }
+}
