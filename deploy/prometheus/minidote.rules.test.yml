@@ -232,6 +232,21 @@ tests:
               summary: 'a answers writes with READONLY'
               description: 'This follows minidote export --switch. Stop the node, or send it MINIDOTE.WRITES ON.'
 
+  # The switch of a was interrupted, and that of b has ended.
+  - interval: 1m
+    input_series:
+      - {series: 'minidote_move_state{instance="a", state="held"}', values: '0 1x5'}
+      - {series: 'minidote_move_state{instance="b", state="held"}', values: '0 1 0x4'}
+      - {series: 'minidote_move_state{instance="b", state="moved"}', values: '0 0 1x4'}
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: MinidoteWritesHeld
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: a, state: held}
+            exp_annotations:
+              summary: 'An unfinished switch holds the writes at a'
+              description: 'Repeat minidote import --switch, or end the move with minidote import --abandon.'
+
   # The backlog for b grows, that for c shrinks, and d is down.
   - interval: 1m
     input_series:

@@ -25,6 +25,14 @@ groups:
           summary: 'Shard {{ $labels.shard }} does not serve {{ $labels.instance }}'
           description: 'Its keys may be unavailable. minidote status names the cause. Start its nodes, or check its load balancer.'
 
+      - alert: MinidoteWritesHeld
+        expr: minidote_move_state{state="held"} == 1
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: 'An unfinished switch holds the writes at {{ $labels.instance }}'
+          description: 'Repeat minidote import --switch, or end the move with minidote import --abandon.'
+
       - alert: MinidoteWritesRefused
         expr: minidote_redis_writes_refused == 1
         for: 5m

@@ -121,8 +121,10 @@ class ReshardingFaultsTest {
     private static CommandFailed switches(
             int from, int to, Duration pause, Predicate<String> breaksAt) {
         var network = new Network(breaksAt);
-        var move = new DatabaseMove(network.to(from), network.to(to), _ -> {});
-        var options = new DatabaseMove.Options(PATIENCE, pause, () -> {});
+        var move =
+                new DatabaseMove(
+                        network.to(from), network.to(to), "minidote import "::concat, _ -> {});
+        var options = new DatabaseMove.Options(PATIENCE, pause, () -> {}, false);
         try {
             move.switchOver(options);
             return null;
@@ -131,12 +133,12 @@ class ReshardingFaultsTest {
         }
     }
 
-    private static CommandFailed switches(int from, int to, Predicate<String> breaksAt) {
+    static CommandFailed switches(int from, int to, Predicate<String> breaksAt) {
         return switches(from, to, Duration.ofSeconds(8), breaksAt);
     }
 
     /// The request of this number among those with a word.
-    private static Predicate<String> at(String word, int number) {
+    static Predicate<String> at(String word, int number) {
         var count = new AtomicInteger();
         return request ->
                 request.contains("\r\n" + word + "\r\n") && count.incrementAndGet() == number;
@@ -317,6 +319,12 @@ class ReshardingFaultsTest {
                             "--publish",
                             "touch " + folder.resolve("published"));
             assertThat(said.exitCode()).as(said.err()).isZero();
+            assertThat(said.out() + said.err())
+                    .contains(
+                            "run: minidote import --switch rediss://127.0.0.1:" + from.port(0, 0),
+                            "--source-password-file " + password,
+                            "--publish 'touch ")
+                    .doesNotContain(Secrets.PASSWORD);
             assertThat(folder.resolve("published")).exists();
             try (var client = Secrets.logIn(to.port(1, 0), tls)) {
                 assertThat(client.call("AUTH", "app", "app").text()).isEqualTo("OK");

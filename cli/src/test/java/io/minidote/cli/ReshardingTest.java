@@ -12,7 +12,9 @@ import io.minidote.api.Watch;
 import io.minidote.base.Bytes;
 import io.minidote.client.Reply;
 import io.minidote.client.RespConnection;
+import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
+import io.minidote.codec.ClockText;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.StringValue;
 import io.minidote.replica.Watched;
@@ -32,6 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.json.JsonMapper;
 
 /// One move from a cluster of two members without shards to two shards, and its results.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -233,9 +236,26 @@ class ReshardingTest {
                 run(client, "MINIDOTE.BEGIN " + token + " 0");
             }
             Minidote.over(to.node(shard, 0)).readObjects(List.of(), clock);
+            // Only the replicas of the old database count as arrived.
+            var foreign = ClockText.print(clock.with(new ReplicaId("other", 1), 1));
+            assertThat(
+                            to.call(
+                                            shard,
+                                            0,
+                                            "MINIDOTE.AFTER",
+                                            "s%d:%s".formatted(shard + 1, foreign),
+                                            "0")
+                                    .toString())
+                    .contains("TIMEOUT", "other");
         }
         assertThat(Moves.owner("n", 2)).isZero();
-        assertThat(get(to.httpPort(0, 0)).body()).contains("7");
+        var response = get(to.httpPort(0, 0));
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+        assertThat(JsonMapper.shared().readTree(response.body()).required("value").asString())
+                .isEqualTo("7");
+        var next = response.headers().firstValue("Minidote-Clock").orElseThrow();
+        assertThat(next).contains("s1:");
+        assertThat(to.call(0, 0, "MINIDOTE.AFTER", next, "0").text()).isEqualTo("OK");
     }
 
     private HttpResponse<String> get(int port) throws Exception {

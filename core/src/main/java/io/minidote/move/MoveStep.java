@@ -40,6 +40,21 @@ public record MoveStep(long attempt, String id, Phase phase, List<String> words)
                 return new Outcome.Refused("the new shards are no map: " + wrong.getMessage());
             }
         }
+        return add(writing, fact);
+    }
+
+    /// Makes the node that runs it refuse the writes of all its clients, or take them again.
+    public static Intent readOnly(boolean isReadOnly) {
+        return new MoveIntent(writing -> {
+            var move = Move.of(writing.read(Move.KEY));
+            var fact = move.readOnly(isReadOnly, writing.next());
+            return move.isReadOnly(fact.id()) == isReadOnly
+                    ? new Outcome.Done(fact)
+                    : add(writing, fact);
+        });
+    }
+
+    private static Outcome add(Writing writing, MoveFact fact) {
         var _ =
                 ((TransactionBuilder) writing)
                         .updateReserved(
@@ -61,7 +76,7 @@ public record MoveStep(long attempt, String id, Phase phase, List<String> words)
             case ARRIVED -> isSame && was == Phase.SEALED;
             case CANCELLED ->
                     isSame && List.of(Phase.PREPARED, Phase.HELD, Phase.FILLING).contains(was);
-            case CONFIRMED -> false;
+            case CONFIRMED, READ_ONLY, WRITABLE -> false;
         };
     }
 }

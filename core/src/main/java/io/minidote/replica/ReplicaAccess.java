@@ -48,6 +48,11 @@ public interface ReplicaAccess {
         return serving() instanceof Serving.Yes;
     }
 
+    /// Whether this node refuses writes: see [io.minidote.state.Move#isReadOnly].
+    default boolean isReadOnly() {
+        return false;
+    }
+
     /// Answers [Response.Covered] once the view covers `atLeast`.
     void await(VectorClock atLeast, Instant deadline, Consumer<Response> answer);
 

@@ -15,8 +15,10 @@ import io.minidote.state.MoveFact.Phase;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
@@ -33,15 +35,23 @@ public final class Move {
 
     public static final Move NONE = new Move(List.of());
 
+    public static final List<String> STATES = List.of("held", "filling", "moved");
+
     public static final String HELD =
             "a switch to another database holds the writes; if it was interrupted, repeat minidote"
-                    + " import --switch";
+                    + " import --switch, or end it with --abandon";
 
     public static final String FILLING =
             "minidote import moves a database here, which serves after the switch";
 
-    /// In their order.
+    public static final String READ_ONLY =
+            "this node refuses writes, as after minidote export --switch; MINIDOTE.WRITES ON ends that";
+
+    /// The steps and their confirmations, in their order.
     private final List<MoveFact> facts;
+
+    /// The last fact about each node, by its name.
+    private final Map<String, MoveFact> ofNodes = new TreeMap<>();
 
     private final Optional<MoveFact> last;
     private final Phase phase;
@@ -51,7 +61,9 @@ public final class Move {
     private final Set<String> former = new TreeSet<>();
 
     private Move(List<MoveFact> all) {
-        facts = all.stream().sorted(MoveFact.ORDER).toList();
+        var sorted = all.stream().sorted(MoveFact.ORDER).toList();
+        sorted.stream().filter(MoveFact::isOfNode).forEach(fact -> ofNodes.put(fact.id(), fact));
+        facts = sorted.stream().filter(fact -> !fact.isOfNode()).toList();
         last = facts.reversed().stream().filter(this::counts).findFirst();
         phase = last.map(MoveFact::phase).orElse(Phase.CANCELLED);
         successors = hasMoved() ? shards(last.orElseThrow().words()) : List.of();
@@ -120,6 +132,24 @@ public final class Move {
         return phase != Phase.HELD && takesReads();
     }
 
+    /// Whether the node of this name refuses writes, whatever the phase.
+    public boolean isReadOnly(String node) {
+        var fact = ofNodes.get(node);
+        return fact != null && fact.phase() == Phase.READ_ONLY;
+    }
+
+    /// The fact that changes [#isReadOnly] for the node that issues it.
+    public MoveFact readOnly(boolean isReadOnly, Dot by) {
+        var node = by.replica().name();
+        var before = ofNodes.get(node);
+        return new MoveFact(
+                before == null ? 1 : before.attempt() + 1,
+                node,
+                isReadOnly ? Phase.READ_ONLY : Phase.WRITABLE,
+                by,
+                List.of());
+    }
+
     public boolean takesReads() {
         return !hasMoved() && !isFilling();
     }
@@ -139,6 +169,11 @@ public final class Move {
             return Optional.empty();
         }
         return Optional.of(hasMoved() ? redirection(Slots.NONE) : isFilling() ? FILLING : HELD);
+    }
+
+    /// The same as one of [#STATES].
+    public Optional<String> state() {
+        return obstacle().map(_ -> hasMoved() ? "moved" : isFilling() ? "filling" : "held");
     }
 
     public boolean hasArrived(String id) {
@@ -231,7 +266,9 @@ public final class Move {
 
     @Override
     public boolean equals(Object other) {
-        return other instanceof Move that && facts.equals(that.facts);
+        return other instanceof Move that
+                && facts.equals(that.facts)
+                && ofNodes.equals(that.ofNodes);
     }
 
     @Override

@@ -14,8 +14,8 @@ import java.util.List;
 /// @param attempt rises with each attempt; the importer chooses it for both databases
 /// @param id names the pair of databases
 /// @param by the event that has added it
-/// @param words for [Phase#MOVED] the new shards; for [Phase#ARRIVED] the names of the old shards
-///   and replicas
+/// @param words for [Phase#HELD] and [Phase#MOVED] the new shards; for [Phase#ARRIVED] the names of
+///   the old shards and replicas
 public record MoveFact(long attempt, String id, Phase phase, Dot by, List<String> words) {
 
     /// The last fact counts.
@@ -45,7 +45,12 @@ public record MoveFact(long attempt, String id, Phase phase, Dot by, List<String
         /// The new database serves.
         ARRIVED,
         /// The old database redirects all clients, for ever.
-        MOVED
+        MOVED,
+        /// Not a step: the node that `id` names refuses writes, as after the switch back to Redis.
+        /// Only that node acts on it, so earlier releases may skip it.
+        READ_ONLY,
+        /// Not a step: that node takes writes again.
+        WRITABLE
     }
 
     public MoveFact {
@@ -55,6 +60,11 @@ public record MoveFact(long attempt, String id, Phase phase, Dot by, List<String
     /// The confirmation of this fact.
     public MoveFact confirmed(Dot first) {
         return new MoveFact(attempt, "", Phase.CONFIRMED, first, List.of(by.toString()));
+    }
+
+    /// Whether it is about one node, and belongs to no attempt of a move.
+    boolean isOfNode() {
+        return phase == Phase.READ_ONLY || phase == Phase.WRITABLE;
     }
 
     boolean confirms(MoveFact other) {

@@ -2,6 +2,7 @@ package io.minidote.http;
 
 import io.minidote.doors.redis.RedisDoor;
 import io.minidote.doors.redis.statistics.DoorStatistics;
+import io.minidote.state.Move;
 import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.snapshots.ClassicHistogramBuckets;
 import io.prometheus.metrics.model.snapshots.HistogramSnapshot.HistogramDataPointSnapshot;
@@ -9,6 +10,7 @@ import io.prometheus.metrics.model.snapshots.Labels;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.util.ArrayList;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /// Metrics of the Redis door and of the HTTP door.
 final class DoorMetrics implements MultiCollector {
@@ -31,6 +33,15 @@ final class DoorMetrics implements MultiCollector {
                 "minidote_redis_writes_refused",
                 "1 while Redis clients get READONLY, as after export --switch, else 0.",
                 backend.redisDoor().filter(RedisDoor::refusesWrites).isPresent());
+        var state = backend.node().flatMap(node -> node.view().move().state()).orElse("");
+        metrics.gauge(
+                "minidote_move_state",
+                "1 while a move to other shards stops writes: held or moved at the old database, filling at the new one.",
+                "state",
+                Move.STATES.stream()
+                        .collect(
+                                Collectors.toMap(
+                                        each -> each, each -> each.equals(state) ? 1 : 0)));
         http(metrics);
         return metrics.build();
     }

@@ -198,11 +198,14 @@ class ConsoleTest {
                         (async () => {
                           const status = await (await fetch('/v1/status')).json();
                           status.redis_writes_refused = true;
+                          Object.assign(status, { move: 'why', move_state: 'held' });
                           status.members.push({ name: 'n4', state: 'expelled', connected: false });
                           return (await import('./advice.js')).advice(status).map(line => line.textContent).join();
                         })()
                         """);
-        assertThat(advice).contains("refuses writes", "MINIDOTE.WRITES ON").doesNotContain("n4");
+        assertThat(advice)
+                .contains("refuses writes", "MINIDOTE.WRITES ON", "holds all writes", "--abandon")
+                .doesNotContain("n4");
     }
 
     @Test

@@ -44,7 +44,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.ObjIntConsumer;
@@ -80,7 +79,6 @@ public final class Node implements ReplicaAccess, AutoCloseable {
     private volatile @Nullable NodeRuntime runtime;
 
     private volatile boolean getsShardReports;
-    private volatile BooleanSupplier refusesRedisWrites = () -> false;
     private volatile Supplier<Map<String, Instant>> doorCertificateEnds = Map::of;
 
     /// A node that has not read its data yet: see [#start].
@@ -191,13 +189,10 @@ public final class Node implements ReplicaAccess, AutoCloseable {
         getsShardReports = true;
     }
 
-    /// Lets the status show whether the Redis door refuses writes.
-    public void reportRefusedWrites(BooleanSupplier refuses) {
-        refusesRedisWrites = refuses;
-    }
-
-    boolean refusesRedisWrites() {
-        return refusesRedisWrites.getAsBoolean();
+    @Override
+    public boolean isReadOnly() {
+        var here = runtime;
+        return here != null && view().move().isReadOnly(here.name);
     }
 
     /// Empty without shards, and until the data has been read.

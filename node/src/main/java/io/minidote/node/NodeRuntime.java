@@ -41,6 +41,7 @@ final class NodeRuntime implements RunningReplica, AutoCloseable {
     private static final long STACK_BYTES = 64L << 20;
 
     final Configuration configuration;
+    final String name;
     final NodeStorage storage;
     private final SteadyClock clock;
     final Optional<Link> link;
@@ -73,6 +74,7 @@ final class NodeRuntime implements RunningReplica, AutoCloseable {
             boolean getsShardReports)
             throws IOException {
         this.configuration = configuration;
+        name = configuration.get(Setting.NODE_NAME);
         this.storage = storage;
         this.clock = clock;
         this.subscribers = subscribers;

@@ -34,7 +34,7 @@ final class Reports {
         return new StatusReport(
                 replica,
                 node.serving(),
-                node.refusesRedisWrites(),
+                node.isReadOnly(),
                 node.view().move(),
                 shards(node, replica),
                 strong(node, replica),

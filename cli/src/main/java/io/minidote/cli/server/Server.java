@@ -91,7 +91,6 @@ public final class Server implements AutoCloseable {
         node.expectShardReports();
         var administration = new ServerAdministration(configuration, node);
         var door = door(configuration, node, administration, security);
-        node.reportRefusedWrites(door::refusesWrites);
         node.reportCertificates(security::certificateEnds);
         var http = new Http(Optional.empty(), "");
         try {

@@ -76,6 +76,7 @@ final class ShardLinks implements AutoCloseable {
         return failure.isUnreachable()
                 ? "it is unreachable; start its nodes, or check its load balancer and the network"
                 : failure.ofTls("shard.tls.ca", "redis.tls.ca of this node")
+                        .map(why -> why + "; or its address in shard.map leads to another database")
                         .orElseGet(failure::text);
     }
 

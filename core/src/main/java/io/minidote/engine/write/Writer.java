@@ -24,7 +24,9 @@ import io.minidote.replica.CopyNeed;
 import io.minidote.replica.Input;
 import io.minidote.replica.Intent;
 import io.minidote.replica.Response;
+import io.minidote.shard.Slots;
 import io.minidote.state.Location;
+import io.minidote.state.Move;
 import io.minidote.state.View;
 import io.minidote.transaction.Effect;
 import io.minidote.transaction.RequestRecord;
@@ -313,7 +315,10 @@ public final class Writer {
         if (view != null) {
             builder.strongWrites().requireIfStrong(unchanged);
         }
-        if (builder.wantsGroup()
+        if (context.state.move().isReadOnly(context.self.name())
+                && mayChangeKeys(builder, intent)) {
+            outcome = new Intent.Outcome.Refused(Move.READ_ONLY);
+        } else if (builder.wantsGroup()
                 && !Intent.Outcome.DROPPED.equals(outcome)
                 && !(outcome instanceof Intent.Outcome.Expects)) {
             return strong.get()
@@ -340,6 +345,16 @@ public final class Writer {
             builder.lacking().forEach(this::requestRights);
         }
         return Optional.empty();
+    }
+
+    private static boolean mayChangeKeys(TransactionBuilder drafted, Intent intent) {
+        for (var key = drafted.firstKey(); key != null; key = key.next()) {
+            if (key.isChanged() && Slots.divide(key.location().bucket())) {
+                return true;
+            }
+        }
+        // The leader may find something to change where this replica has found nothing.
+        return drafted.wantsGroup() && !intent.facts().onlyLooks();
     }
 
     /// Requests rights of a bounded counter from other replicas. A retry of the update will need
@@ -395,7 +410,9 @@ public final class Writer {
         if (!mayWrite(effects)) {
             return new Response.Refused(notYet());
         }
-        if (!evictor.admits(builder, builder.growth() + ids.growth(once))) {
+        // A database must be able to move when its memory or disk is full.
+        var isOfMove = !effects.isEmpty() && Move.KEY.equals(effects.getFirst().key());
+        if (!isOfMove && !evictor.admits(builder, builder.growth() + ids.growth(once))) {
             return evictor.refusal();
         }
         if (!context.identityCheck.isPassed()) {
@@ -410,7 +427,7 @@ public final class Writer {
         var removes = builder.removes();
         // If this replica is forgotten, a section with a removal can't be reissued.
         var isApart = removes && !shared.hasSections() && !context.state.isAlone();
-        var most = limit.mostBytes(removes);
+        var most = limit.mostBytes(removes || isOfMove);
         var length =
                 isApart && shared.hasChanges()
                         ? Integer.MAX_VALUE

@@ -170,7 +170,7 @@ public final class RedisDoor implements AutoCloseable {
 
     /// Whether MINIDOTE.WRITES OFF is in force.
     public boolean refusesWrites() {
-        return context.pause().refusesWrites();
+        return context.replica().isReadOnly();
     }
 
     /// The connected clients, the oldest first.

@@ -31,7 +31,14 @@ function* troubles(status) {
     yield ['bad', `This node does not serve yet: ${status.progress}`, 'Clients get LOADING until it has everything.'];
   }
   if (status.redis_writes_refused) {
-    yield ['warn', 'This node refuses writes of Redis clients', 'They get READONLY, as after minidote export --switch. MINIDOTE.WRITES ON ends that.'];
+    yield ['warn', 'This node refuses writes', 'Redis clients get READONLY, as after minidote export --switch. MINIDOTE.WRITES ON ends that.'];
+  }
+  if (status.move_state) {
+    yield {
+      held: ['bad', 'A switch to another database holds all writes', 'If it was interrupted, repeat minidote import --switch, or end it with minidote import --abandon.'],
+      filling: ['warn', 'A database is moving here', 'Clients get LOADING until minidote import --switch.'],
+      moved: ['warn', `Clients are redirected: ${status.move}`, 'Stop this node when no client has its address any more.'],
+    }[status.move_state];
   }
   if (status.comparison?.differing_keys) {
     const { differences, contradicted } = status.comparison;

@@ -53,7 +53,7 @@ public final class ExportCommand implements Callable<Integer> {
             names = "--switch",
             paramLabel = "ADDRESS",
             description =
-                    "In place of FILE: end the writes of Redis clients at all nodes, and make this"
+                    "In place of FILE: end the writes at all nodes, and make this"
                             + " follower of the node a primary.")
     private @Nullable String follower;
 

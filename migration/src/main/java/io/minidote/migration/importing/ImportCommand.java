@@ -147,6 +147,12 @@ public final class ImportCommand implements Callable<Integer> {
                     "End an unfinished import, and keep its data. Takes a source only if that is a Minidote database.")
     private boolean abandon;
 
+    @Option(
+            names = "--force",
+            description =
+                    "For a Minidote source. With --switch: accept that its login fails at the new database. With --abandon: let it take writes, even if the new database may serve.")
+    private boolean force;
+
     @Override
     public Integer call() throws IOException, InterruptedException {
         var server = source.matches("(?s)[\\w+.-]+:/.*") ? access.server(source) : null;
@@ -154,7 +160,9 @@ public final class ImportCommand implements Callable<Integer> {
         var progress = new Progress(spec.commandLine().getOut(), spec.commandLine().getErr());
         try {
             if (server != null && (follow || switches || abandon) && MinidoteSource.isAt(server)) {
-                move(new MinidoteSource(server, target, progress));
+                move(
+                        new MinidoteSource(
+                                server, target, spec.commandLine().getParseResult(), progress));
                 return ExitCode.OK.number();
             }
             require(
@@ -186,9 +194,9 @@ public final class ImportCommand implements Callable<Integer> {
         if (follow) {
             from.follow(flush);
         } else if (switches) {
-            from.switchOver(timeout, pause, publish);
+            from.switchOver(timeout, pause, publish, force);
         } else {
-            from.abandon();
+            from.abandon(force);
         }
     }
 
@@ -208,6 +216,7 @@ public final class ImportCommand implements Callable<Integer> {
                 isServer || !(follow || switches || scan),
                 "--follow, --switch and --scan need the address of a server");
         require(sample >= 0, "--sample takes a number of keys, not " + sample);
+        require(switches || abandon || !force, "--force needs --switch or --abandon");
         require(follow || !mirror, "--mirror needs --follow");
         for (var option :
                 List.of("--publish", "--max-pause", "--timeout", "--allow-skipped", "--sample")) {
@@ -227,6 +236,9 @@ public final class ImportCommand implements Callable<Integer> {
     private boolean runAtNodes(Sources sources, Progress progress)
             throws IOException, InterruptedException {
         var patience = switches ? timeout.plus(pause).plusSeconds(1) : RespConnection.FOR_EVER;
+        if (abandon) {
+            MinidoteSource.abandonAt(target, force, progress);
+        }
         var begins = !switches && !abandon;
         if (begins) {
             // A new shard serves once it reaches the others, so they can be asked after that.
@@ -249,7 +261,7 @@ public final class ImportCommand implements Callable<Integer> {
                             ? Load.Existing.FLUSH
                             : replace ? Load.Existing.REPLACE : Load.Existing.REFUSE;
             if (abandon) {
-                MinidoteSource.abandonAt(target);
+
                 nodes.forEach(TargetNode::endImport);
                 spec.commandLine().getOut().println("the cluster has no unfinished import now");
             } else if (switches) {

@@ -11,14 +11,25 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
+import javax.net.ssl.SSLException;
+import picocli.CommandLine.ParseResult;
 
 /// A source that is a Minidote database: hands the logins and options to a [DatabaseMove].
-record MinidoteSource(SourceServer server, Target target, Progress progress) {
+record MinidoteSource(SourceServer server, Target target, ParseResult typed, Progress progress) {
 
     private record Old(SourceServer server) implements Access {
         @Override
         public RespConnection connect() throws IOException {
-            return server.connect();
+            try {
+                return server.connect();
+            } catch (ImportFailed refused) {
+                throw new CommandFailed(
+                        ExitCode.FAILED,
+                        "%s:%d refused the user or the password".formatted(host(), port()),
+                        refused);
+            } catch (SSLException failed) {
+                throw new IOException(SourceServer.whyUnreachable(failed), failed);
+            }
         }
 
         @Override
@@ -71,28 +82,34 @@ record MinidoteSource(SourceServer server, Target target, Progress progress) {
         }
     }
 
-    /// Ends a move to this database whose source is not named.
-    static void abandonAt(Target target) {
-        DatabaseMove.abandon(new New(target));
+    /// Ends a move to or from this database, without a source.
+    static void abandonAt(Target target, boolean force, Progress progress) {
+        DatabaseMove.abandon(new New(target), force)
+                .ifPresent(result -> progress.say("%s", result));
     }
 
     private DatabaseMove move() {
         return new DatabaseMove(
-                new Old(server), new New(target), text -> progress.note("%s", text));
+                new Old(server),
+                new New(target),
+                new Remedy(server, typed)::command,
+                text -> progress.note("%s", text));
     }
 
     void follow(boolean flush) throws InterruptedException {
         progress.say("%s", move().follow(flush));
     }
 
-    void abandon() {
-        progress.say("%s", move().abandon());
+    void abandon(boolean force) {
+        progress.say("%s", move().abandon(force));
     }
 
     /// @param publish a shell command, or empty
-    void switchOver(Duration timeout, Duration pause, String publish) {
+    void switchOver(Duration timeout, Duration pause, String publish, boolean force) {
         var isPublished = new AtomicBoolean(true);
-        var options = new DatabaseMove.Options(timeout, pause, () -> isPublished.set(run(publish)));
+        var options =
+                new DatabaseMove.Options(
+                        timeout, pause, () -> isPublished.set(run(publish)), force);
         progress.say("%s", move().switchOver(options));
         if (!isPublished.get()) {
             throw new CommandFailed(

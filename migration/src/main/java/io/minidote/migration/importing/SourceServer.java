@@ -80,12 +80,13 @@ record SourceServer(
     ImportFailed unreachable(IOException cause) {
         return new ImportFailed(
                 ImportFailed.Reason.UNREACHABLE,
-                "the connection to %s failed: %s"
-                        .formatted(
-                                this,
-                                new ConnectionFailure(cause)
-                                        .ofTls("--source-tls-ca", "--source-tls-certificate")
-                                        .orElseGet(() -> why(cause))));
+                "the connection to %s failed: %s".formatted(this, whyUnreachable(cause)));
+    }
+
+    static String whyUnreachable(IOException cause) {
+        return new ConnectionFailure(cause)
+                .ofTls("--source-tls-ca", "--source-tls-certificate")
+                .orElseGet(() -> why(cause));
     }
 
     /// The reason why the connection of a replica has ended. A source that overruns its buffer

@@ -1,6 +1,7 @@
 package io.minidote.migration.move;
 
 import io.minidote.doors.users.Users;
+import io.minidote.migration.load.Capacity;
 import io.minidote.shard.Shard;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -39,8 +40,8 @@ final class Carrier {
     private final List<Lane> lanes;
     private final String lastSlots;
     private final Set<List<String>> patterns = new HashSet<>();
-    private long argument = Integer.MAX_VALUE;
-    private long most = LARGEST_PORTION;
+    private final int argument;
+    private final long most;
 
     Carrier(Database from, Database to, String id, Consumer<String> note) throws Stopped {
         this.from = from;
@@ -53,10 +54,13 @@ final class Carrier {
                         .map(Shard::last)
                         .map(String::valueOf)
                         .collect(Collectors.joining(","));
-        for (var limits : to.call(List.of("MINIDOTE.EXPORT", "LIMITS"))) {
-            argument = Math.min(argument, limits.many().get(0).number());
-            most = Math.min(most, limits.many().get(1).number() / 2);
-        }
+        var capacity =
+                to.call(Capacity.REQUEST).stream()
+                        .map(Capacity::of)
+                        .reduce(Capacity::least)
+                        .orElseThrow();
+        argument = capacity.word();
+        most = Math.min(LARGEST_PORTION, capacity.transaction() / 2);
     }
 
     /// Carries one batch of each old shard, and returns whether there was any.

@@ -8,6 +8,7 @@ import io.minidote.state.MoveFact.Phase;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -55,6 +56,16 @@ record Database(List<Shard> shards, List<Member> members) implements AutoCloseab
         return new Database(
                 indexes.stream().map(shards::get).toList(),
                 indexes.stream().map(members::get).toList());
+    }
+
+    /// The addresses to which clients are sent.
+    List<String> addresses() {
+        return shards.stream()
+                .map(shard ->
+                        shard.address()
+                                .toLowerCase(Locale.ROOT)
+                                .replaceFirst("^localhost:", "127.0.0.1:"))
+                .toList();
     }
 
     int size() {

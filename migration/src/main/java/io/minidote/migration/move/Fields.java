@@ -30,8 +30,9 @@ record Fields(Map<String, Reply> values) {
         return get(name).number();
     }
 
+    /// Empty for a field that the node's release lacks.
     List<String> texts(String name) {
-        return get(name).texts();
+        return values.containsKey(name) ? get(name).texts() : List.of();
     }
 
     /// Whether a state is in one of these phases of a move.

@@ -18,6 +18,7 @@ record Pair(Database from, Database to, String id) implements AutoCloseable {
     static Pair find(Access source, Access target) throws Stopped {
         try (var from = Database.find(source, "old");
                 var to = Database.find(target, "new")) {
+            requireDistinct(from, to);
             var clusters =
                     Stream.concat(from.states().stream(), to.states().stream())
                             .map(state -> state.number("cluster"))
@@ -28,6 +29,21 @@ record Pair(Database from, Database to, String id) implements AutoCloseable {
             var print = new Fingerprint();
             clusters.forEach(cluster -> print.add(cluster.toString()));
             return new Pair(from, to, HexFormat.of().formatHex(print.finish().toArray(), 0, 8));
+        }
+    }
+
+    /// A shared address leads the importer to the wrong database. With one shard each it uses no
+    /// map.
+    private static void requireDistinct(Database from, Database to) throws Stopped {
+        var shared = from.addresses().stream().filter(to.addresses()::contains).toList();
+        if (!shared.isEmpty() && from.size() + to.size() > 2) {
+            var orSame =
+                    from.shards().equals(to.shards())
+                            ? ", or the source and --at lead to the same database"
+                            : "";
+            throw new Stopped(
+                    "the old and the new shard.map overlap at %s%s. The new database needs other addresses, which minidote init --from OLD chooses"
+                            .formatted(String.join(", ", shared), orSame));
         }
     }
 

@@ -15,13 +15,15 @@ final class Switch {
     /// The wait for members when the result no longer depends on them.
     private static final Duration COURTESY = Duration.ofSeconds(2);
 
+    private final Access source;
     private final Pair pair;
     private final DatabaseMove.Options options;
     private final Consumer<String> note;
     private final String id;
     private long attempt;
 
-    Switch(Pair pair, DatabaseMove.Options options, Consumer<String> note) {
+    Switch(Access source, Pair pair, DatabaseMove.Options options, Consumer<String> note) {
+        this.source = source;
         this.pair = pair;
         this.options = options;
         this.note = note;
@@ -42,6 +44,7 @@ final class Switch {
         }
         pair.check(false);
         var carrier = prepare();
+        note.accept("clients will be sent to " + String.join(", ", pair.to().addresses()));
         note.accept("holding the writes; after an interruption, run: " + command);
         var pause = new Deadline("--max-pause", options.pause());
         try {
@@ -66,6 +69,9 @@ final class Switch {
         carrier.carryPatterns(timeout);
         carrier.carryShared();
         begin(timeout);
+        if (!options.force()) {
+            new ClientCheck(source, pair).run();
+        }
         // A round takes as long as the changes of the one before it need.
         for (var last = options.timeout(); ; ) {
             var round = new Deadline("", options.pause());
@@ -95,7 +101,7 @@ final class Switch {
 
     /// Holds the writes, and brings the last ones to every member of the new database.
     private void drain(Carrier carrier, Deadline pause) throws Stopped {
-        pair.from().step(Phase.HELD, attempt, id, List.of());
+        pair.from().step(Phase.HELD, attempt, id, Move.words(pair.to().shards()));
         pair.from().awaitAll(Phase.HELD, attempt, id, pause);
         do {
             carrier.complete(pause);

@@ -110,6 +110,7 @@ public record StatusReport(
         }
         values.put("redis_writes_refused", refusesRedisWrites);
         move.obstacle().ifPresent(why -> values.put("move", why));
+        move.state().ifPresent(state -> values.put("move_state", state));
         values.put("up_seconds", up.toSeconds());
         values.put("time", replica.time().toString());
         replica.clocks().trouble().ifPresent(trouble -> values.put("clock_trouble", trouble));

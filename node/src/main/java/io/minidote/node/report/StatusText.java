@@ -65,7 +65,10 @@ public final class StatusText {
                                     : "serves";
                     case Serving.NotYet(var progress) -> "does not serve yet: " + progress;
                 };
-        var writes = report.refusesRedisWrites() ? "; refuses writes of Redis clients" : "";
+        var writes =
+                report.refusesRedisWrites()
+                        ? "; refuses writes"
+                        : report.move().takesWrites() ? "" : "; takes no writes because of a move";
         return "%s %s%s; %s, up %s"
                 .formatted(replica.self(), serves, writes, cluster, time(report.up()));
     }
@@ -145,7 +148,7 @@ public final class StatusText {
         if (report.refusesRedisWrites()) {
             facts.put(
                     "writes",
-                    "get READONLY at the Redis port, as after export --switch; MINIDOTE.WRITES ON ends that");
+                    "are refused (READONLY), as after export --switch; MINIDOTE.WRITES ON ends that");
         }
         report.move().obstacle().ifPresent(why -> facts.put("move", why));
         replica.clocks().trouble().ifPresent(trouble -> facts.put("clocks", trouble));

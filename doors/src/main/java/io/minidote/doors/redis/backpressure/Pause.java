@@ -16,18 +16,6 @@ public final class Pause {
 
     private volatile Optional<Said> said = Optional.empty();
 
-    private volatile boolean refusesWrites;
-
-    /// Whether writes get an error. They count as paused then, which keeps them off all short
-    /// paths.
-    public boolean refusesWrites() {
-        return refusesWrites;
-    }
-
-    public void refuseWrites(boolean refuses) {
-        refusesWrites = refuses;
-    }
-
     /// Begins a pause. A present pause is extended, never shortened or restricted.
     public synchronized void begin(Duration length, boolean all) {
         long left = said.map(Said::left).orElse(0L);
@@ -44,9 +32,6 @@ public final class Pause {
 
     /// The remaining time of the pause for a request, in nanoseconds; 0 if it may run.
     public long left(boolean writes) {
-        if (writes && refusesWrites) {
-            return Duration.ofSeconds(1).toNanos();
-        }
         var here = said;
         return here.isPresent() && (writes || here.get().all()) ? here.get().left() : 0;
     }

@@ -8,6 +8,7 @@ import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.protocol.Glob;
 import io.minidote.doors.redis.protocol.RawText;
 import io.minidote.replica.Response;
+import io.minidote.state.Move;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
@@ -169,7 +170,8 @@ public final class Errors {
             case Response.Updated(_, Answer answer) -> answer;
             case Response.Updated(_, Bytes kept) -> StoredReply.read(kept);
             case Response.Updated _, Response.Covered _ -> Answer.OK;
-            case Response.Refused(var why) -> Answer.error(why);
+            case Response.Refused(var why) ->
+                    why.equals(Move.READ_ONLY) ? READ_ONLY : Answer.error(why);
             case Response.Late(var lacking) ->
                     new Answer.Failure(
                             "TIMEOUT this replica still lacks %s of the clock".formatted(lacking));

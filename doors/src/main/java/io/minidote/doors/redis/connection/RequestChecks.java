@@ -96,6 +96,7 @@ final class RequestChecks {
                         && login.hasEntered()
                         && door.replica().serving() instanceof ReplicaAccess.Serving.Yes
                         && door.replica().view().move().takesReads()
+                        && !door.replica().isReadOnly()
                         && door.pause().left(true) == 0
                         && !door.runningScript().isBusy();
         cleared = isFree ? login.now() : Optional.empty();
@@ -139,7 +140,7 @@ final class RequestChecks {
             }
             return absent;
         }
-        if (door.pause().refusesWrites() && changesData(command, request)) {
+        if (door.replica().isReadOnly() && changesData(command, request)) {
             return Optional.of(Errors.READ_ONLY);
         }
         if (door.runningScript().isBusy()

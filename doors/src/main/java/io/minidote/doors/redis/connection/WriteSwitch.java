@@ -7,15 +7,16 @@ import io.minidote.doors.redis.command.CommandGroup;
 import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.protocol.Answer;
-import io.minidote.replica.Intent;
+import io.minidote.move.MoveStep;
 import io.minidote.replica.ReplicaAccess;
 import io.minidote.replica.Response;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
-/// MINIDOTE.WRITES: ends the writes of a door's clients, so that another server can take over.
+/// MINIDOTE.WRITES: ends the writes of a node's clients, so that another server can take over.
 public final class WriteSwitch {
 
     public static final Command COMMAND =
@@ -23,7 +24,7 @@ public final class WriteSwitch {
                     .flow(
                             "minidote.writes ON|OFF",
                             Command.Manner.SAVES,
-                            "After OFF, this port answers writes with `READONLY` until ON or a restart. "
+                            "After OFF, this node refuses writes until ON, also after a restart. Redis clients get `READONLY`. "
                                     + "OFF is answered when the writes that had begun are done.",
                             ConnectionStep.of(WriteSwitch::set).withData());
 
@@ -39,10 +40,26 @@ public final class WriteSwitch {
             return;
         }
         var reply = connection.blockingRequests().barrier();
-        connection.door().pause().refuseWrites(isOff);
+        var replica = connection.door().replica();
+        replica.update(
+                VectorClock.EMPTY,
+                Instant.now().plus(AGAIN.multipliedBy(ATTEMPTS)),
+                MoveStep.readOnly(isOff),
+                response -> {
+                    if (isOff && response instanceof Response.Updated) {
+                        connection.thread().execute(() -> awaitWrites(connection, reply));
+                    } else {
+                        reply.accept(Errors.of(response));
+                    }
+                });
+        replica.flush();
+    }
+
+    /// The writer takes no further write, but the group of strong keys may still have some.
+    private static void awaitWrites(Connection connection, Consumer<Answer> reply) {
         var others =
                 connection.door().connections().stream()
-                        .filter(each -> isOff && each != connection)
+                        .filter(each -> each != connection)
                         .map(each -> {
                             var done = new CompletableFuture<Answer>();
                             each.thread().execute(() -> awaitReplies(each, done, ATTEMPTS));
@@ -51,7 +68,7 @@ public final class WriteSwitch {
                         .toArray(CompletableFuture<?>[]::new);
         var _ =
                 CompletableFuture.allOf(others)
-                        .thenCompose(_ -> awaitWriter(connection.door().replica()))
+                        .thenCompose(_ -> awaitGroup(connection.door().replica()))
                         .exceptionally(_ ->
                                 Answer.error(
                                         "writes are refused, but some clients still have unanswered requests"))
@@ -77,19 +94,10 @@ public final class WriteSwitch {
         }
     }
 
-    /// The reply to an update that changes nothing follows the view with all earlier updates.
-    private static CompletableFuture<Answer> awaitWriter(ReplicaAccess replica) {
+    /// Follows the strong writes of HTTP and Java. Without a quorum none of them is acknowledged.
+    private static CompletableFuture<Answer> awaitGroup(ReplicaAccess replica) {
         var done = new CompletableFuture<Answer>();
-        replica.update(
-                VectorClock.EMPTY,
-                Instant.now().plus(AGAIN.multipliedBy(ATTEMPTS)),
-                _ -> new Intent.Outcome.Done(Answer.OK),
-                response ->
-                        done.complete(
-                                response instanceof Response.Updated
-                                        ? Answer.OK
-                                        : Errors.of(response)));
-        replica.flush();
+        replica.newest(_ -> done.complete(Answer.OK));
         return done;
     }
 }

@@ -8,12 +8,10 @@ import io.minidote.base.MalformedBytes;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Key;
-import io.minidote.crdt.LastWriterWinsRegister;
 import io.minidote.crdt.LastWriterWinsRegister.Operation;
 import io.minidote.doors.heap.FreeHeap;
 import io.minidote.doors.redis.access.Login;
 import io.minidote.doors.redis.backup.RestoreCommands;
-import io.minidote.doors.redis.command.Attempt;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Databases;
 import io.minidote.doors.redis.command.Errors;
@@ -23,6 +21,7 @@ import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.data.Arrivals;
 import io.minidote.doors.redis.data.Lifetimes;
+import io.minidote.doors.redis.ingest.ImportBatch.Stored;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.rdb.Item;
 import io.minidote.doors.redis.types.RedisTypes;
@@ -36,12 +35,10 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.NoSuchElementException;
+import java.util.function.BiFunction;
 
-/// MINIDOTE.INGEST applies the items of an import exactly once.
-///
-/// Each transaction stores the importer's position with the items, and runs only if the stored
-/// position is the expected one. So a refusal also stops the rest of a pipeline, and of two
-/// importers only one continues. The position has no meaning for the node.
+/// MINIDOTE.INGEST applies the items of Redis, each request as one [ImportBatch]. The position has
+/// no meaning for the node.
 public final class Ingest {
 
     /// Begins the error for a position that is not the stored one.
@@ -58,21 +55,19 @@ public final class Ingest {
         /// The earlier replicas of the import, whose last transactions may be missing here.
         FORMER;
 
-        private Key<LastWriterWinsRegister, Operation, Operation> key() {
-            return Ingest.key(name().toLowerCase(Locale.ROOT));
+        private Stored stored() {
+            return Ingest.stored(name().toLowerCase(Locale.ROOT));
         }
     }
 
     /// The longest break after which an import that holds expiries can resume.
     private static final Duration LONGEST_BREAK = Duration.ofDays(1);
 
-    private static final Key<LastWriterWinsRegister, Operation, Operation> POSITION =
-            key("position");
-    private static final Key<LastWriterWinsRegister, Operation, Operation> REPLICA = key("replica");
-    private static final Key<LastWriterWinsRegister, Operation, Operation> SKIPPED = key("skipped");
+    private static final Stored POSITION = stored("position");
+    private static final Stored REPLICA = stored("replica");
+    private static final Stored SKIPPED = stored("skipped");
 
-    /// The number of keys that one CLEAR deletes, approximately.
-    private static final int CLEARED_KEYS = 256;
+    private static final Stored HOLD = new Stored(ExpiryHold.KEY);
 
     public static final List<Command> COMMANDS =
             List.of(
@@ -121,38 +116,20 @@ public final class Ingest {
                 Fact.categories("admin"));
     }
 
-    private static Key<LastWriterWinsRegister, Operation, Operation> key(String name) {
-        return new Key<>(ExpiryHold.KEY.bucket(), Bytes.of(name), LastWriterWinsRegister.TYPE);
-    }
-
-    private static Bytes get(
-            Writing writing, Key<LastWriterWinsRegister, Operation, Operation> key) {
-        var register = writing.read(key);
-        return register.exists() ? register.value() : Bytes.EMPTY;
-    }
-
-    private static void put(
-            Writing writing, Key<LastWriterWinsRegister, Operation, Operation> key, Bytes value) {
-        if (!get(writing, key).equals(value)) {
-            var _ =
-                    writing.update(
-                            key,
-                            value.length() == 0
-                                    ? new Operation.Reset()
-                                    : new Operation.Assign(value));
-        }
+    private static Stored stored(String name) {
+        return new Stored(ExpiryHold.KEY.bucket(), Bytes.of(name));
     }
 
     private static Answer state(Writing writing, Request request) {
         return new Answer.Many(
                 List.of(
-                        new Answer.Bulk(get(writing, POSITION)),
+                        new Answer.Bulk(POSITION.get(writing)),
                         Answer.number(skipped(writing)),
                         Answer.bulk(obstacle(writing))));
     }
 
     private static long skipped(Writing writing) {
-        return get(writing, SKIPPED).integer().orElse(0);
+        return SKIPPED.get(writing).integer().orElse(0);
     }
 
     /// Another replica may not have the newest position, and would apply items again.
@@ -160,7 +137,7 @@ public final class Ingest {
         if (writing.conditions().isStrong()) {
             return "it has strong keys: add their rule after the import";
         }
-        var replica = get(writing, REPLICA).text();
+        var replica = REPLICA.get(writing).text();
         if (!replica.isEmpty() && !replica.equals(writing.next().replica().toString())) {
             return "it runs at the replica " + replica;
         }
@@ -170,22 +147,22 @@ public final class Ingest {
                 .orElse("");
     }
 
-    private static Answer atPosition(Writing writing, Request request, Command.Changing changing) {
-        if (!get(writing, POSITION).equals(request.word(2))) {
-            return new Answer.Failure(
-                    MOVED_ON + " the import has ended, or another importer continues it");
+    private static Answer atPosition(
+            Writing writing, Request request, BiFunction<ImportBatch, Request, Answer> step) {
+        var batch = ImportBatch.begin(writing, request, POSITION, request.word(2));
+        if (batch.isEmpty()) {
+            return ImportBatch.MISPLACED;
         }
         var obstacle = obstacle(writing);
         return obstacle.isEmpty()
-                ? changing.answer(writing, request)
+                ? step.apply(batch.get(), request)
                 : Answer.error("the import can't continue: " + obstacle);
     }
 
     private static Answer end(Writing writing, Request request) {
-        List.of(POSITION, REPLICA, SKIPPED, ExpiryHold.KEY)
-                .forEach(key -> put(writing, key, Bytes.EMPTY));
+        List.of(POSITION, REPLICA, SKIPPED, HOLD).forEach(key -> key.put(writing, Bytes.EMPTY));
         for (var note : Note.values()) {
-            put(writing, note.key(), Bytes.EMPTY);
+            note.stored().put(writing, Bytes.EMPTY);
         }
         return Answer.OK;
     }
@@ -193,10 +170,10 @@ public final class Ingest {
     private static Answer note(Writing writing, Request request) {
         for (var note : Note.values()) {
             if (request.isKeyword(2, note.name()) && request.size() <= 4) {
-                if (request.size() == 4 && get(writing, POSITION).length() > 0) {
-                    put(writing, note.key(), request.word(3));
+                if (request.size() == 4 && POSITION.get(writing).length() > 0) {
+                    note.stored().put(writing, request.word(3));
                 }
-                return new Answer.Bulk(get(writing, note.key()));
+                return new Answer.Bulk(note.stored().get(writing));
             }
         }
         return Errors.SYNTAX;
@@ -205,10 +182,10 @@ public final class Ingest {
     /// The earlier replica applies no more items once it has this update. A replica that has missed
     /// a TAKE still finds its own id, and assigns it again.
     private static Answer take(Writing writing, Request request) {
-        if (get(writing, POSITION).length() > 0) {
+        if (POSITION.get(writing).length() > 0) {
             var _ =
                     writing.update(
-                            REPLICA,
+                            REPLICA.key(),
                             new Operation.Assign(Bytes.of(writing.next().replica().toString())));
         }
         return Answer.OK;
@@ -242,7 +219,8 @@ public final class Ingest {
         digest.add(key.type(), writing.read(key));
     }
 
-    private static Answer clear(Writing writing, Request request) {
+    private static Answer clear(ImportBatch batch, Request request) {
+        var writing = batch.writing();
         var cursor = request.word(4).integer().orElse(-1);
         var wrong = Databases.wrongIndex(request, request.word(3));
         if (wrong.isPresent() || cursor < 0 || cursor >= Bucket.PLACES) {
@@ -251,7 +229,7 @@ public final class Ingest {
         writing.conditions().holdExpiry(0);
         var bucket = request.word(3);
         var keys = new ArrayList<Bytes>();
-        var next = writing.bucket(bucket).walk(cursor, CLEARED_KEYS, (key, _) -> keys.add(key));
+        var next = ImportBatch.nextKeys(writing.bucket(bucket), cursor, keys);
         if (request.size() > 5) {
             var slots = BitSet.valueOf(request.word(5).asBuffer());
             keys.removeIf(key -> !slots.get(Slots.of(key)));
@@ -264,7 +242,8 @@ public final class Ingest {
         return Answer.number(next);
     }
 
-    private static Answer apply(Writing writing, Request request) {
+    private static Answer apply(ImportBatch batch, Request request) {
+        var writing = batch.writing();
         var hold = request.word(4).integer();
         if (hold.isEmpty()) {
             return Errors.NOT_AN_INTEGER;
@@ -276,14 +255,13 @@ public final class Ingest {
             }
             writing.conditions().holdExpiry(hold.getAsLong());
             var until = writing.time().millis() + LONGEST_BREAK.toMillis();
-            put(writing, ExpiryHold.KEY, new ExpiryHold(hold.getAsLong(), until).bytes());
+            HOLD.put(writing, new ExpiryHold(hold.getAsLong(), until).bytes());
         }
-        writing.conditions().forbidEviction();
-        put(writing, POSITION, request.word(3));
-        put(writing, REPLICA, Bytes.of(writing.next().replica().toString()));
+        batch.advance(request.word(3));
+        REPLICA.put(writing, Bytes.of(writing.next().replica().toString()));
         try {
             return applyAll(
-                    writing, request, new ByteReader(RestoreCommands.joined(request.from(5))));
+                    batch, request, new ByteReader(RestoreCommands.joined(request.from(5))));
         } catch (MalformedBytes
                 | NoSuchElementException
                 | IndexOutOfBoundsException
@@ -293,24 +271,22 @@ public final class Ingest {
     }
 
     /// A failure undoes the whole transaction.
-    private static Answer applyAll(Writing writing, Request request, ByteReader in) {
+    private static Answer applyAll(ImportBatch batch, Request request, ByteReader in) {
         var skipped = new ArrayList<String>();
-        var attempt = new Attempt(writing);
+        var writing = batch.writing();
         for (var item : fetched(writing, in)) {
             var obstacle = ItemCodec.obstacle(item, request.door().commands(), request.databases());
             if (obstacle.isPresent()) {
                 skip(writing, request, item, obstacle.get(), skipped);
-            } else if ((item instanceof Item.Data data
-                            ? write(writing, data)
-                            : call(attempt, request, item))
+            } else if ((item instanceof Item.Data data ? write(writing, data) : call(batch, item))
                     instanceof Answer.Failure(var error)) {
-                if (item instanceof Item.Data || attempt.hasFailed()) {
+                if (item instanceof Item.Data || batch.attempt().hasFailed()) {
                     return Answer.error(ItemCodec.name(item) + ": " + error);
                 }
                 skip(writing, request, item, error, skipped);
             }
         }
-        put(writing, SKIPPED, Bytes.of(skipped(writing) + skipped.size()));
+        SKIPPED.put(writing, Bytes.of(skipped(writing) + skipped.size()));
         return Answer.bulks(skipped);
     }
 
@@ -367,22 +343,9 @@ public final class Ingest {
     }
 
     /// Redis also passes on reads that change its caches, such as PFCOUNT.
-    private static Answer call(Attempt attempt, Request request, Item item) {
-        var words = item.words().toArray(Bytes[]::new);
-        var call =
-                new Request(
-                        Databases.bucket(item.database()),
-                        words,
-                        request.seed(),
-                        request.door(),
-                        request.login());
+    private static Answer call(ImportBatch batch, Item item) {
         var answer =
-                request.door()
-                        .commands()
-                        .asked(words)
-                        .flatMap(command ->
-                                command.changing().map(usual -> Replay.of(command, usual)))
-                        .map(changing -> attempt.answer(changing, call))
+                batch.call(Databases.bucket(item.database()), item.words(), Replay::of)
                         .orElse(Answer.OK);
         return answer instanceof Answer.ScriptFailure(var failure) ? failure : answer;
     }

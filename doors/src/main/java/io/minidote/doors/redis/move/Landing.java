@@ -4,13 +4,11 @@ import io.minidote.base.ByteReader;
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
 import io.minidote.clock.VectorClock;
-import io.minidote.crdt.Key;
-import io.minidote.crdt.LastWriterWinsRegister;
-import io.minidote.crdt.LastWriterWinsRegister.Operation;
-import io.minidote.doors.redis.command.Attempt;
-import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.command.Request;
+import io.minidote.doors.redis.ingest.ImportBatch;
+import io.minidote.doors.redis.ingest.ImportBatch.Stored;
+import io.minidote.doors.redis.ingest.Ingest;
 import io.minidote.doors.redis.move.Replies.Failed;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.move.MoveIntent;
@@ -20,7 +18,6 @@ import io.minidote.replica.RefusalCode;
 import io.minidote.replica.ReplicaAccess;
 import io.minidote.replica.RequestId;
 import io.minidote.replica.Response;
-import io.minidote.replica.Writing;
 import io.minidote.state.Location;
 import io.minidote.state.Move;
 import io.minidote.state.MoveFact;
@@ -34,14 +31,11 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 
-/// Applies the cargo of one request at a new shard.
+/// Applies the cargo of one request at a new shard, each transaction as an [ImportBatch].
 ///
 /// The last transaction of a batch stores its position, with the keys that have to be sent again.
 /// Earlier ones may be repeated. So each batch counts once, however often it arrives.
 final class Landing {
-
-    /// Begins the error for a batch whose predecessor is missing.
-    static final String GAP = "POSITION";
 
     private static final String NOT_HERE =
             "NOTFILLING this member does not take the data of this move now";
@@ -49,31 +43,29 @@ final class Landing {
     /// A key that expires within this time may be gone at a member whose clock is ahead.
     private static final long EXPIRY_MARGIN_MILLIS = 5_000;
 
-    private static final int CLEARED_KEYS = 256;
     private static final Bytes CLEARED_BYTES = Bytes.of(64 << 10);
 
     /// The last applied batch of an old shard.
     record Position(String feed, long number, List<Location> again) {
 
-        static Key<LastWriterWinsRegister, Operation, Operation> key(Bytes source) {
-            return new Key<>(MovedKeys.POSITIONS, source, LastWriterWinsRegister.TYPE);
+        static Stored stored(Bytes source) {
+            return new Stored(MovedKeys.POSITIONS, source);
         }
 
-        static Position of(View view, Bytes source) {
-            var register = view.read(key(source));
-            if (!register.exists()) {
+        static Position of(Bytes stored) {
+            if (stored.length() == 0) {
                 return new Position("", 0, List.of());
             }
-            var in = new ByteReader(register.value());
+            var in = new ByteReader(stored);
             return new Position(in.readText(), in.readVarint(), read(in));
         }
 
-        void store(Writing writing, Bytes source) {
+        Bytes bytes() {
             var out = new ByteWriter();
             out.writeText(feed);
             out.writeVarint(number);
             write(again, out);
-            var _ = writing.update(key(source), new Operation.Assign(out.toBytes()));
+            return out.toBytes();
         }
     }
 
@@ -99,11 +91,19 @@ final class Landing {
     /// The step under which this member takes data.
     private final MoveFact filling;
 
-    Landing(ReplicaAccess replica, Request request, String id) {
+    private final Stored position;
+
+    /// The value of [#position] before the next transaction.
+    private Bytes expected;
+
+    /// @param source the old shard; empty for the keys that all shards get
+    Landing(ReplicaAccess replica, Request request, String id, Bytes source) {
         this.replica = replica;
         this.request = request;
         replies = new Replies(replica);
         var view = replica.view();
+        position = Position.stored(source);
+        expected = position.get(view);
         filling =
                 view.move()
                         .last()
@@ -118,24 +118,26 @@ final class Landing {
     }
 
     /// Applies a batch unless it is applied, and returns its keys that have to be sent again.
-    List<Location> apply(Bytes source, String feed, long number, List<Cargo> load)
-            throws InterruptedException {
-        var last = Position.of(replica.view(), source);
+    List<Location> apply(String feed, long number, List<Cargo> load) throws InterruptedException {
+        var last = Position.of(expected);
         if (last.feed().equals(feed) && last.number() >= number) {
             return last.number() == number ? last.again() : List.of();
         }
         if (number != (last.feed().equals(feed) ? last.number() + 1 : 1)) {
-            throw new Failed(new Answer.Failure(GAP + " this shard lacks earlier batches"));
+            throw new Failed(
+                    new Answer.Failure(Ingest.MOVED_ON + " this shard lacks earlier batches"));
         }
         if (number == 1) {
-            run(List.of(), (writing, _) -> new Position(feed, 0, List.of()).store(writing, source));
+            var first = new Position(feed, 0, List.of()).bytes();
+            run(List.of(), (batch, _) -> batch.advance(first));
+            expected = first;
         }
         return apply(
-                load, (writing, again) -> new Position(feed, number, again).store(writing, source));
+                load, (batch, again) -> batch.advance(new Position(feed, number, again).bytes()));
     }
 
     /// @param end adds to the last transaction
-    List<Location> apply(List<Cargo> load, BiConsumer<Writing, List<Location>> end)
+    List<Location> apply(List<Cargo> load, BiConsumer<ImportBatch, List<Location>> end)
             throws InterruptedException {
         var together = new ArrayList<Cargo>();
         var answers = new ArrayList<CompletableFuture<Response>>();
@@ -166,7 +168,7 @@ final class Landing {
     }
 
     /// Runs cargo in one transaction, and returns the keys that have to be sent again.
-    private List<Location> run(List<Cargo> load, BiConsumer<Writing, List<Location>> end)
+    private List<Location> run(List<Cargo> load, BiConsumer<ImportBatch, List<Location>> end)
             throws InterruptedException {
         var again = new LinkedHashSet<Location>();
         requireDone(replies.update(intent(load, again, end)));
@@ -180,18 +182,21 @@ final class Landing {
     }
 
     private Intent intent(
-            List<Cargo> load, Set<Location> again, BiConsumer<Writing, List<Location>> end) {
+            List<Cargo> load, Set<Location> again, BiConsumer<ImportBatch, List<Location>> end) {
         Intent intent =
                 writing -> {
                     if (!Move.of(writing.read(Move.KEY)).last().equals(Optional.of(filling))
                             || !writing.next().replica().equals(filling.by().replica())) {
                         return new Outcome.Done(new Answer.Failure(NOT_HERE));
                     }
-                    writing.conditions().forbidEviction();
+                    var batch =
+                            ImportBatch.begin(writing, request, position, expected).orElse(null);
+                    if (batch == null) {
+                        return new Outcome.Done(ImportBatch.MISPLACED);
+                    }
                     again.clear(); // an intent may run twice
-                    var attempt = new Attempt(writing);
                     for (var cargo : load) {
-                        var answer = again.contains(cargo.at()) ? Answer.OK : call(attempt, cargo);
+                        var answer = again.contains(cargo.at()) ? Answer.OK : call(batch, cargo);
                         if (answer instanceof Answer.Failure(var error)) {
                             if (cargo.kind() != Cargo.Kind.COMMAND
                                     && !RefusalCode.NORIGHTS.marks(error)) {
@@ -205,51 +210,38 @@ final class Landing {
                             again.add(cargo.at());
                         }
                     }
-                    end.accept(writing, List.copyOf(again));
+                    end.accept(batch, List.copyOf(again));
                     return new Outcome.Done(Answer.OK);
                 };
         return intent.holding(load.stream().mapToLong(Cargo::bytes).sum());
     }
 
-    private Answer call(Attempt attempt, Cargo cargo) {
+    private static Answer call(ImportBatch batch, Cargo cargo) {
         var at = cargo.at();
         if (cargo.kind() == Cargo.Kind.PORTION) {
             var due = Bytes.of(cargo.number());
-            return call(attempt, at, "minidote.import", due, cargo.words().getFirst());
+            return call(batch, at, "minidote.import", due, cargo.words().getFirst());
         }
         if (cargo.kind() == Cargo.Kind.BAN) {
-            RemovedElements.apply(attempt, cargo);
+            RemovedElements.apply(batch.attempt(), cargo);
             return Answer.OK;
         }
         if (cargo.kind() == Cargo.Kind.EMPTY) {
-            return call(attempt, at, "minidote.clear", CLEARED_BYTES);
+            return call(batch, at, "minidote.clear", CLEARED_BYTES);
         }
-        return cargo.number() > 0 && cargo.number() < attempt.now() + EXPIRY_MARGIN_MILLIS
+        return cargo.number() > 0 && cargo.number() < batch.attempt().now() + EXPIRY_MARGIN_MILLIS
                 ? Answer.error("the key may have expired")
-                : call(attempt, at.bucket(), cargo.words());
+                : call(batch, at.bucket(), cargo.words());
     }
 
-    private Answer call(Attempt attempt, Location at, String command, Bytes... rest) {
+    private static Answer call(ImportBatch batch, Location at, String command, Bytes... rest) {
         var words = new ArrayList<>(List.of(Bytes.of(command), at.bucket(), at.key()));
         words.addAll(List.of(rest));
-        return call(attempt, at.bucket(), words);
+        return call(batch, at.bucket(), words);
     }
 
-    private Answer call(Attempt attempt, Bytes bucket, List<Bytes> words) {
-        var call =
-                new Request(
-                        bucket,
-                        words.toArray(Bytes[]::new),
-                        request.seed(),
-                        request.door(),
-                        request.login());
-        return request.door()
-                .commands()
-                .asked(call)
-                .filter(command -> command.takes(call.size()))
-                .flatMap(Command::changing)
-                .map(changing -> attempt.answer(changing, call))
-                .orElseGet(() -> Errors.unknownCommand(call));
+    private static Answer call(ImportBatch batch, Bytes bucket, List<Bytes> words) {
+        return batch.call(bucket, words, (_, usual) -> usual).orElse(Errors.SYNTAX);
     }
 
     /// All transactions begin before the first one commits, so a register keeps all their values.
@@ -286,16 +278,14 @@ final class Landing {
         for (var bucket : replica.view().objects().buckets()) {
             var place = 0L;
             while (MovedKeys.areDivided(bucket)) {
-                var keys = new ArrayList<Location>();
-                place =
-                        replica.view()
-                                .bucket(bucket)
-                                .walk(
-                                        place,
-                                        CLEARED_KEYS,
-                                        (key, _) -> keys.add(new Location(bucket, key)));
-                keys.removeIf(at -> MovedKeys.slot(at) < first || MovedKeys.slot(at) > last);
-                delete(keys);
+                var keys = new ArrayList<Bytes>();
+                place = ImportBatch.nextKeys(replica.view().bucket(bucket), place, keys);
+                delete(
+                        keys.stream()
+                                .map(key -> new Location(bucket, key))
+                                .filter(at ->
+                                        MovedKeys.slot(at) >= first && MovedKeys.slot(at) <= last)
+                                .toList());
                 if (place == 0) {
                     break;
                 }

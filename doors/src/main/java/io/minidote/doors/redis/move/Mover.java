@@ -5,7 +5,6 @@ import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
 import io.minidote.base.MalformedBytes;
 import io.minidote.clock.ReplicaId;
-import io.minidote.crdt.LastWriterWinsRegister;
 import io.minidote.doors.redis.backup.RestoreCommands;
 import io.minidote.doors.redis.client.DoorContext;
 import io.minidote.doors.redis.command.Errors;
@@ -117,6 +116,7 @@ final class Mover {
         state.put("attempt", Answer.number(move.last().map(it -> it.attempt()).orElse(0L)));
         state.put("highest", Answer.number(move.attempt()));
         state.put("id", Answer.bulk(move.last().map(it -> it.id()).orElse("")));
+        state.put("words", Answer.bulks(move.last().map(it -> it.words()).orElse(List.of())));
         state.put("leads", Answer.number(move.isLedBy(self, members) ? 1 : 0));
         state.put("missing", Answer.bulks(missing(view)));
         state.put("cluster", Answer.number(view.membership().cluster()));
@@ -171,7 +171,9 @@ final class Mover {
         var words = request.from(5).stream().map(Bytes::text).toList();
         var view = replica.view();
         for (var i = 0; phase == Phase.SEALED && i < words.size(); i++) {
-            if (!Landing.Position.of(view, Bytes.of(i)).feed().equals(words.get(i))) {
+            if (!Landing.Position.of(Landing.Position.stored(Bytes.of(i)).get(view))
+                    .feed()
+                    .equals(words.get(i))) {
                 return Answer.error("another minidote import has begun the copy anew");
             }
         }
@@ -187,12 +189,7 @@ final class Mover {
         }
         replies.update(writing -> {
             var outcome = step.on(writing);
-            for (var source : ended) {
-                var _ =
-                        writing.update(
-                                Landing.Position.key(source),
-                                new LastWriterWinsRegister.Operation.Reset());
-            }
+            ended.forEach(source -> Landing.Position.stored(source).put(writing, Bytes.EMPTY));
             return outcome;
         });
         LOG.info("the move {} is {} in its attempt {}", step.id(), phase, step.attempt());
@@ -308,9 +305,8 @@ final class Mover {
     /// APPLY id source feed number data …: the keys that have to be sent again.
     private synchronized Answer apply(Request request) throws InterruptedException {
         var again =
-                new Landing(replica, request, request.word(2).text())
+                new Landing(replica, request, request.word(2).text(), request.word(3))
                         .apply(
-                                request.word(3),
                                 request.word(4).text(),
                                 number(request, 5),
                                 Cargo.readAll(RestoreCommands.joined(request.from(6))));
@@ -321,7 +317,8 @@ final class Mover {
 
     /// PUT id data …, and DELETE id bucket key: change a key that all shards get.
     private synchronized Answer put(Request request, List<Cargo> load) throws InterruptedException {
-        new Landing(replica, request, request.word(2).text()).apply(load, (_, _) -> {});
+        new Landing(replica, request, request.word(2).text(), Bytes.EMPTY)
+                .apply(load, (_, _) -> {});
         return Answer.OK;
     }
 }
