@@ -237,6 +237,22 @@ public sealed interface PeerMessage {
     /// level 2.
     record Accused() implements PeerMessage {}
 
+    /// A message for the sake of clients that change nodes.
+    sealed interface OfFailover extends PeerMessage {
+        /// The format level of these messages.
+        int LEVEL = 4;
+    }
+
+    /// Requests a [ShownClock].
+    record AskForClock(long round) implements OfFailover {}
+
+    /// The clock of the sender's published view when the request of a round arrived.
+    record ShownClock(long round, VectorClock clock) implements OfFailover {}
+
+    /// Whether clients should use the sender. Sent at each change, and every second while they
+    /// should not.
+    record Ready(boolean isReady) implements OfFailover {}
+
     /// The time of day at the sender, so that replicas notice a wrong clock. Sent every second.
     ///
     /// @param clock the time on the sender's machine

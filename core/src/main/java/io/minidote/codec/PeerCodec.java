@@ -61,7 +61,11 @@ public final class PeerCodec {
     private static final int CHAINS = 41;
     private static final int ACCUSED = 42;
 
-    /// Format level 4.
+    /// These belong to format level 4.
+    private static final int ASK_FOR_CLOCK = 50;
+
+    private static final int SHOWN_CLOCK = 51;
+    private static final int READY = 52;
     private static final int ASK_FOR_REPORT = 60;
 
     /// A probe is written as a pull of the events of an invented origin with this name, and its
@@ -230,6 +234,19 @@ public final class PeerCodec {
                 ChainCodec.write(chains, out);
             }
             case PeerMessage.Accused() -> out.writeByte(ACCUSED);
+            case PeerMessage.AskForClock(var round) -> {
+                out.writeByte(ASK_FOR_CLOCK);
+                out.writeLong(round);
+            }
+            case PeerMessage.ShownClock(var round, var clock) -> {
+                out.writeByte(SHOWN_CLOCK);
+                out.writeLong(round);
+                out.writeClock(clock);
+            }
+            case PeerMessage.Ready(var isReady) -> {
+                out.writeByte(READY);
+                out.writeBoolean(isReady);
+            }
             case PeerMessage.TimeOfDay(var clock, var agreed) -> {
                 out.writeByte(TIME_OF_DAY);
                 out.writeTime(HybridTime.at(clock));
@@ -310,6 +327,9 @@ public final class PeerCodec {
                     case ASK_FOR_SUBSCRIBERS -> new PeerMessage.AskForSubscribers();
                     case CHAINS -> new PeerMessage.Chains(ChainCodec.read(in));
                     case ACCUSED -> new PeerMessage.Accused();
+                    case ASK_FOR_CLOCK -> new PeerMessage.AskForClock(in.readLong());
+                    case SHOWN_CLOCK -> new PeerMessage.ShownClock(in.readLong(), in.readClock());
+                    case READY -> new PeerMessage.Ready(in.readBoolean());
                     case TIME_OF_DAY -> readTimeOfDay(in);
                     case RUNS_KNOWN ->
                             new PeerMessage.RunsKnown(

@@ -2,6 +2,7 @@ package io.minidote.engine;
 
 import io.minidote.clock.VectorClock;
 import io.minidote.engine.context.ReplicaContext;
+import io.minidote.engine.failover.FailoverHandler;
 import io.minidote.engine.write.Writer;
 import io.minidote.replica.Action;
 import io.minidote.replica.CallId;
@@ -32,11 +33,12 @@ final class ClientRequests {
     private final StrongHandler strong;
     private final Writer writer;
     private final MoveHandler move;
+    private final FailoverHandler failover;
     private final ClockWaiters waitingForDelivered = new ClockWaiters();
     private final ClockWaiters waitingForPublished = new ClockWaiters();
     private final Map<Long, OpenTransaction> open = new TreeMap<>();
 
-    /// Updates that wait until this replica may continue under its identity.
+    /// Requests that wait until this replica may continue under its identity, and has caught up.
     private final Deque<Input.SessionRequest> undecided = new ArrayDeque<>();
 
     /// A transaction that is still open from before this start, in the same process, must not match
@@ -49,7 +51,9 @@ final class ClientRequests {
     /// Blocked updates know of the keys that expired up to this time, in milliseconds.
     private long expiredUpTo;
 
-    ClientRequests(ReplicaContext context, Writer writer, StrongHandler strong) {
+    ClientRequests(
+            ReplicaContext context, Writer writer, StrongHandler strong, FailoverHandler failover) {
+        this.failover = failover;
         this.strong = strong;
         this.context = context;
         this.writer = writer;
@@ -77,35 +81,50 @@ final class ClientRequests {
     void update(Input.SessionRequest update) {
         if (!takesUpdates() && context.isReadable()) {
             hold(update);
-        } else if (admit(update) && cover(update, context.delivered(), waitingForDelivered)) {
-            proceed(update);
+        } else {
+            run(update);
+        }
+    }
+
+    private void run(Input.SessionRequest request) {
+        var isRead =
+                request instanceof Input.Await
+                        || request instanceof Input.Open
+                        || request instanceof Input.Watch;
+        var clock = isRead ? context.published().clock() : context.delivered();
+        if (admit(request)
+                && cover(request, clock, isRead ? waitingForPublished : waitingForDelivered)) {
+            proceed(request);
         }
     }
 
     private boolean takesUpdates() {
-        return context.serves() && !context.copies.isStarting();
+        return context.serves() && !context.isCatchingUp && !context.copies.isStarting();
     }
 
-    /// The members are comparing what they have of this replica, or have yet to connect.
-    private void hold(Input.SessionRequest update) {
+    /// The members are comparing what they have of this replica or have yet to connect, or it
+    /// catches up.
+    private void hold(Input.SessionRequest request) {
         if (undecided.size() < context.settings.waitingRequests()) {
-            undecided.add(update);
+            undecided.add(request);
         } else {
-            context.reply(update.id(), new Response.Loading(context.progress()));
+            context.reply(request.id(), new Response.Loading(failover.progress()));
         }
     }
 
-    /// Takes the updates that were held, in their order.
+    /// Takes the requests that were held, in their order.
     private void decide() {
         while (!undecided.isEmpty() && takesUpdates()) {
-            update(undecided.remove());
+            run(undecided.remove());
         }
     }
 
     /// A request that is about what readers see.
     void await(Input.SessionRequest request) {
-        if (admit(request) && cover(request, context.published().clock(), waitingForPublished)) {
-            proceed(request);
+        if (context.isCatchingUp && context.isReadable()) {
+            hold(request);
+        } else {
+            run(request);
         }
     }
 
@@ -266,7 +285,8 @@ final class ClientRequests {
         if (!context.hasEnded && !context.hasAnnouncedLeave()) {
             waitingForPublished.ready(context.published().clock()).forEach(this::proceed);
         }
-        context.hasOldView = !open.isEmpty() || waitingForPublished.size() > 0;
+        context.hasOldView =
+                !open.isEmpty() || waitingForPublished.size() > 0 || !undecided.isEmpty();
     }
 
     /// Something may have happened that updates wait for.
@@ -287,6 +307,9 @@ final class ClientRequests {
     }
 
     void giveUp(CallId id) {
+        if (undecided.removeIf(request -> request.id().equals(id))) {
+            context.reply(id, new Response.Late(VectorClock.EMPTY));
+        }
         move.giveUp(id);
         strong.giveUp(id);
         context.blockedUpdates.remove(id).ifPresent(writer::giveUp);
@@ -295,7 +318,11 @@ final class ClientRequests {
 
     void tick() {
         while (!undecided.isEmpty() && !undecided.element().deadline().isAfter(context.now)) {
-            context.reply(undecided.remove().id(), new Response.Loading(context.progress()));
+            if (context.serves() && !failover.isStarting() && !context.copies.isStarting()) {
+                run(undecided.remove()); // after a freeze, requests are delayed but not refused
+            } else {
+                context.reply(undecided.remove().id(), new Response.Loading(failover.progress()));
+            }
         }
         reportExpired();
         context.blockedUpdates.late(context.steadyTime).forEach(writer::giveUp);

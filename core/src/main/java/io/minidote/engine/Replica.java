@@ -11,6 +11,7 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.clock.SharedIds;
 import io.minidote.codec.FrameCodec;
 import io.minidote.engine.context.ReplicaContext;
+import io.minidote.engine.failover.FailoverHandler;
 import io.minidote.engine.write.RoomQueue.Stage;
 import io.minidote.engine.write.Writer;
 import io.minidote.execution.Parts;
@@ -71,6 +72,7 @@ public final class Replica {
     private final ExpiryCollector expiryCollector;
     private final Acknowledgements acknowledgements;
     private final StrongHandler strongHandler;
+    private final FailoverHandler failover;
 
     private final PushPause pushPause = new PushPause();
     private boolean captureWanted;
@@ -93,7 +95,8 @@ public final class Replica {
         writer = new Writer(context, lender::shareholder, this::strongPath);
         strongHandler = new StrongHandler(context, writer, this::committed);
         faultHandler = new FaultHandler(context, writer);
-        clientRequests = new ClientRequests(context, writer, strongHandler);
+        failover = new FailoverHandler(context);
+        clientRequests = new ClientRequests(context, writer, strongHandler, failover);
         rightsHandler = new RightsHandler(context, writer);
         comparisonHandler = new ComparisonHandler(context, this::status);
         removalHandler =
@@ -317,11 +320,13 @@ public final class Replica {
             case Input.Inspect(var id) -> context.reply(id, new Response.Inspected(status()));
             case Input.Connected(var peer) -> {
                 peerReports.connected(peer);
+                failover.connected(peer);
                 comparisonHandler.connected(peer);
                 strongHandler.lost(peer);
             }
             case Input.Disconnected(var peer) -> {
                 peerReports.disconnected(peer);
+                failover.disconnected(peer);
                 expiryCollector.beginSpan();
             }
             case Input.Lost(var peer) -> {
@@ -332,6 +337,7 @@ public final class Replica {
             case Input.Received(var envelope) -> receive(envelope);
             case Input.Persisted(var appends) -> context.outbox.persisted(appends);
             case Input.Room room -> room(room);
+            case Input.OfFailover other -> failover.handle(other);
             case Input.OfFaults other -> faultHandler.handle(other);
             case Input.CheckIdentity(var atMost) -> identityHandler.begin(atMost);
             case Input.NameInUse(var isInUse) -> context.identityCheck.nameInUse(isInUse);
@@ -359,7 +365,7 @@ public final class Replica {
 
     /// Whether clients may read. Their updates are accepted, but may have to wait.
     public boolean isReadable() {
-        return context.isReadable();
+        return context.isReadable() && !failover.isStarting();
     }
 
     /// True if nothing is due within `soon` unless an input comes. Until then this replica need not
@@ -380,6 +386,7 @@ public final class Replica {
                 && expiryCollector.isIdle(soon)
                 && writer.evictor.isIdle()
                 && strongHandler.isIdle()
+                && failover.isIdle()
                 && !peerReports.hasNews();
     }
 
@@ -396,6 +403,7 @@ public final class Replica {
     private void tick(Input.Tick tick) {
         context.pass(tick);
         context.identityCheck.tick(context.steadyTime);
+        failover.tick();
         context.removalDecision.pass(context.steadyTime);
         context.hybridClock.follow(replayed, context.machineClocks.now());
         replayed = HybridTime.ZERO;
@@ -446,15 +454,17 @@ public final class Replica {
             }
         } else if (envelope.message() instanceof PeerMessage.Hello hello) {
             joinHandler.hello(envelope, hello);
+            failover.received(from, hello);
         } else if (envelope.cluster() != 0 && envelope.cluster() == context.cluster()) {
             context.antiEntropy().heard(from);
             receive(from, envelope.message());
+            failover.received(from, envelope.message());
         }
     }
 
     private void receive(ReplicaId from, PeerMessage message) {
         switch (message) {
-            case PeerMessage.Hello _, PeerMessage.Compare _ -> {}
+            case PeerMessage.Hello _, PeerMessage.Compare _, PeerMessage.OfFailover _ -> {}
             case PeerMessage.Accepts accepts -> upgradeHandler.accepts(from, accepts);
             case PeerMessage.AskToJoin(var brings) -> joinHandler.join(from, brings);
             case PeerMessage.Updates updates -> remoteApplier.updates(from, updates);
@@ -552,6 +562,7 @@ public final class Replica {
         strongHandler.flush();
         peerReports.reportIfDue();
         comparisonHandler.step();
+        failover.step();
     }
 
     /// Sends persisted transactions to the peers. A report ends the pause: it is a message anyway.
@@ -575,7 +586,7 @@ public final class Replica {
                 context.self,
                 context.cluster(),
                 context.phase,
-                context.progress(),
+                failover.progress(),
                 membership,
                 context.state.upgrade(),
                 context.removalDecision.members(

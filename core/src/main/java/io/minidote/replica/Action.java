@@ -10,6 +10,7 @@ import io.minidote.state.Objects;
 import io.minidote.state.SavedState;
 import io.minidote.state.View;
 import io.minidote.transaction.Announcement;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -92,6 +93,24 @@ public sealed interface Action {
             this(why, OptionalLong.empty());
         }
     }
+
+    /// An action about clients that change nodes.
+    sealed interface OfFailover extends Action {}
+
+    /// Sets the waits of clients. Comes after each change, and after [Input.Stalled].
+    ///
+    /// @param hasBarrier whether a new connection has to ask for an [Input.Barrier]
+    /// @param isCatchingUp whether the view may be far behind, after a start or a freeze
+    record Admit(boolean hasBarrier, boolean isCatchingUp) implements OfFailover {}
+
+    /// Closes the connections up to this age: a member has returned, and they may belong there.
+    record HandBack(String member, Duration age) implements OfFailover {}
+
+    /// The replica serves although it has not caught up.
+    record CatchUpExpired(String why) implements OfFailover {}
+
+    /// The replica stops although members lack updates.
+    record DrainExpired(String why) implements OfFailover {}
 
     /// A request to the consensus group of strong keys.
     sealed interface ToGroup extends Action {}

@@ -104,6 +104,28 @@ public sealed interface Input {
     /// Sets the pause between two pushes of own transactions to the peers. It begins with zero.
     record Pace(Duration pause) implements Input {}
 
+    /// An input about clients that change nodes.
+    sealed interface OfFailover extends Input {}
+
+    /// Turns the waits on, and begins to catch up. Comes with the first step.
+    record CatchUp(FailoverSettings settings) implements OfFailover {}
+
+    /// Waits briefly until the published view has everything that the reachable members show now.
+    /// Answered with [Response.Covered] or [Response.Late].
+    record Barrier(CallId id) implements Request, OfFailover {}
+
+    /// The node stops. Waits until the reachable members have everything that is delivered here.
+    /// Answered with [Response.Acknowledged], at the latest at the deadline.
+    record Drain(CallId id, Instant deadline) implements Request, OfFailover {}
+
+    /// The whole process has stood still.
+    ///
+    /// @param isFreeze whether that took so long that the peers have lost their connections
+    record Stalled(boolean isFreeze) implements OfFailover {}
+
+    /// Whether the node has a trouble for which clients should prefer another one.
+    record Troubled(boolean isTroubled) implements OfFailover {}
+
     /// An input about faulty members.
     sealed interface OfFaults extends Input {}
 

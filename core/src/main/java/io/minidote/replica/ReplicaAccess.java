@@ -53,6 +53,11 @@ public interface ReplicaAccess {
         return false;
     }
 
+    /// The waits for clients that change nodes.
+    default Failover failover() {
+        return Failover.NONE;
+    }
+
     /// Answers [Response.Covered] once the view covers `atLeast`.
     void await(VectorClock atLeast, Instant deadline, Consumer<Response> answer);
 

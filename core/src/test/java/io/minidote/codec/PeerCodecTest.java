@@ -362,6 +362,23 @@ class PeerCodecTest {
     }
 
     @Test
+    void goldenBytesOfTheMessagesAboutFailover() {
+        Map.of(
+                        new PeerMessage.AskForClock(-2),
+                        "32fffffffffffffffe",
+                        new PeerMessage.ShownClock(-2, VectorClock.EMPTY.with(A, 7)),
+                        "33fffffffffffffffe010107",
+                        new PeerMessage.Ready(true),
+                        "3401")
+                .forEach((message, hex) -> {
+                    var envelope = new Envelope(A, 0xC1, message);
+                    var bytes = PeerCodec.write(envelope);
+                    assertThat(HexFormat.of().formatHex(bytes.toArray())).endsWith("c1" + hex);
+                    assertThat(PeerCodec.read(bytes)).isEqualTo(new Decoded.Value<>(envelope));
+                });
+    }
+
+    @Test
     void goldenBytesOfTheMessagesAboutFaultsAndCopies() {
         var chain = new Chain(1, List.of(new Chain.Mark(256, 7), new Chain.Mark(300, -1)));
         Map.of(

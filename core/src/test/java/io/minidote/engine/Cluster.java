@@ -233,7 +233,7 @@ final class Cluster {
                                 step(new Input.Drafted(slice));
                             });
                     case Action.DropDraft() -> {}
-                    case Action.ToGroup _ -> {}
+                    case Action.ToGroup _, Action.OfFailover _ -> {}
                     case Action.Hash(var job) ->
                             fetched.add(() -> step(new Input.Hashed(job.run())));
                     case Action.EndState(var transfer) -> transfers.remove(transfer);

@@ -48,7 +48,7 @@ final class Dispatcher {
     record Answered(HttpAnswer answer, Optional<String> origin) {}
 
     /// Runs on a virtual thread.
-    Answered answer(Call call) {
+    Answered answer(Call call, HttpAdmission admission) {
         var began = System.nanoTime();
         var route = Optional.<Route>empty();
         var origin = Optional.<String>empty();
@@ -61,7 +61,7 @@ final class Dispatcher {
                 call.demandReadable();
                 var found = router.find(call);
                 route = Optional.of(found.route());
-                answer = answer(found);
+                answer = answer(found, admission);
             }
         } catch (Problem problem) {
             answer = reply(problem, call);
@@ -77,10 +77,13 @@ final class Dispatcher {
         return new Answered(answer, origin);
     }
 
-    private HttpAnswer answer(RouteTable.Found found) {
+    private HttpAnswer answer(RouteTable.Found found, HttpAdmission admission) {
         found.route().demandKnown(found.call());
         var needsUser = found.route().right() != Right.NONE;
         var call = needsUser ? found.call().as(gate.login(found.call())) : found.call();
+        if (isAboutData(found.route())) {
+            admission.await(found.route().right() == Right.WRITE);
+        }
         if (needsUser) {
             gate.awaitNewest(call);
         }

@@ -74,6 +74,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     private final HttpDoor door;
     private final Channel channel;
     private final Arrival arrival;
+    final HttpAdmission admission;
 
     /// The bytes of replies and events that the client has not taken.
     private final OutputBudget.Share untaken;
@@ -83,6 +84,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     private boolean answering;
     private boolean feeding;
     private boolean refused;
+    private boolean isHandedBack;
 
     /// Whether the connection closes after the present reply.
     private boolean isLast;
@@ -90,6 +92,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     private HttpConnection(HttpDoor door, Channel channel) {
         this.door = door;
         this.channel = channel;
+        admission = new HttpAdmission(door.replica());
         arrival = new Arrival(this, channel, door.options().limits(), door.input());
         untaken = door.output().share(_ -> close());
     }
@@ -169,7 +172,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
             return;
         }
         answering = true;
-        isLast |= !HttpUtil.isKeepAlive(request);
+        isLast |= isHandedBack || !HttpUtil.isKeepAlive(request);
         var call = call(request);
         Thread.ofVirtual().name("http-request").start(() -> door.memory().run(() -> answer(call)));
     }
@@ -234,8 +237,9 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     private Dispatcher.Answered dispatch(Call call) throws InterruptedException {
         try {
             door.output().awaitRoom();
-            return door.dispatcher().answer(call);
+            return door.dispatcher().answer(call, admission);
         } finally {
+            admission.end();
             call.body().release();
         }
     }
@@ -410,6 +414,12 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         var _ = write(reply);
         channel.config().setAutoRead(true);
         var _ = channel.eventLoop().schedule(this::close, FAREWELL_SECONDS, TimeUnit.SECONDS);
+    }
+
+    /// Closes the connection after its next reply, which says so. A client could not tell whether a
+    /// request has run that crosses the close of an idle connection.
+    void handBack(long since) {
+        isHandedBack |= admission.isClientSince(since);
     }
 
     /// Closes the connection after the reply to the present request.

@@ -4,6 +4,8 @@ import io.minidote.doors.heap.OutputBudget;
 import io.minidote.doors.redis.TlsGate;
 import io.minidote.doors.sockets.Transport;
 import io.minidote.node.Node;
+import io.minidote.replica.Failover;
+import io.minidote.replica.ReplicaAccess;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
@@ -11,6 +13,7 @@ import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -36,10 +39,13 @@ public final class HttpDoor implements AutoCloseable {
     private final Dispatcher dispatcher;
     private final EventLoopGroup loops;
     private final Channel listening;
+    private final ReplicaAccess replica;
+    private final Runnable detach;
     private final Map<HttpConnection, Channel> connections = new ConcurrentHashMap<>();
 
     private HttpDoor(HttpDoorOptions options, HttpBackend backend) throws IOException {
         this.options = options;
+        replica = backend.replica();
 
         var limit = options.limits().output();
         // A quarter becomes free at a time, so that clients are disconnected rarely.
@@ -78,6 +84,7 @@ public final class HttpDoor implements AutoCloseable {
             throw new IOException(String.valueOf(bound.cause().getMessage()), bound.cause());
         }
         listening = bound.channel();
+        detach = replica.failover().attach(new Clients());
         var _ =
                 loops.next()
                         .scheduleWithFixedDelay(
@@ -101,6 +108,26 @@ public final class HttpDoor implements AutoCloseable {
 
     public InetSocketAddress address() {
         return (InetSocketAddress) listening.localAddress();
+    }
+
+    private final class Clients implements Failover.Connections {
+        @Override
+        public void settle(Runnable then) {
+            var answers = connections.keySet().stream().map(each -> each.admission.answered());
+            var _ =
+                    CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
+                            .thenRun(then);
+        }
+
+        @Override
+        public void handBack(long since) {
+            connections.forEach((connection, channel) ->
+                    channel.eventLoop().execute(() -> connection.handBack(since)));
+        }
+    }
+
+    ReplicaAccess replica() {
+        return replica;
     }
 
     HttpDoorOptions options() {
@@ -158,6 +185,7 @@ public final class HttpDoor implements AutoCloseable {
     @Override
     public void close() {
         var deadline = System.nanoTime() + options.shutdownTimeout().toNanos();
+        detach.run();
         listening.close().awaitUninterruptibly();
         connections.forEach(
                 (connection, channel) -> channel.eventLoop().execute(connection::finish));

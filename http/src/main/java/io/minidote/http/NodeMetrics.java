@@ -42,6 +42,11 @@ final class NodeMetrics implements MultiCollector {
                 "minidote_ready",
                 "1 while the node serves clients, else 0.",
                 backend.replica().serving() instanceof Serving.Yes);
+        metrics.counter(
+                "minidote_failover_waits_expired",
+                "Waits that ended at their limit, so that a client may have read older data: barrier, catch-up or drain.",
+                "wait",
+                backend.replica().failover().expired());
         var shards = new TreeMap<String, Number>();
         backend.node()
                 .flatMap(node -> node.shard())

@@ -311,8 +311,9 @@ public final class Minidote extends Database implements AutoCloseable {
 
     /// A view that covers `clock`, at once where there is one.
     View view(VectorClock clock) {
+        var isCurrent = node.serving() instanceof Serving.Yes && !node.failover().isCatchingUp();
         var newest = node.view().at(node::now);
-        return node.serving() instanceof Serving.Yes && newest.clock().covers(clock)
+        return isCurrent && newest.clock().covers(clock)
                 ? newest
                 : covered(askToCover(clock).join());
     }
@@ -494,7 +495,8 @@ public final class Minidote extends Database implements AutoCloseable {
         node.abort(transaction, _ -> {});
     }
 
-    /// Stops the node: answers what is in flight, writes a snapshot, lets go of data and ports.
+    /// Stops the node: answers what is in flight, hands its updates to the reachable members,
+    /// writes a snapshot, lets go of data and ports.
     @Override
     public void close() {
         node.close();

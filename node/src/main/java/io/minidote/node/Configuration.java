@@ -13,6 +13,7 @@ import io.minidote.membership.Release;
 import io.minidote.membership.Seeds;
 import io.minidote.replica.CopyRule;
 import io.minidote.replica.ExpirySettings;
+import io.minidote.replica.FailoverSettings;
 import io.minidote.replica.Settings;
 import io.minidote.replica.WatchLimits;
 import io.minidote.runtime.RuntimeOptions;
@@ -479,6 +480,10 @@ public final class Configuration {
                 get(Setting.LIMIT_QUEUE_BYTES),
                 bans(),
                 get(Setting.SHUTDOWN_TIMEOUT),
+                new FailoverSettings(
+                        get(Setting.START_CATCH_UP),
+                        get(Setting.CONNECT_BARRIER),
+                        get(Setting.CONNECT_HAND_BACK)),
                 get(Setting.STRONG_TIMEOUT),
                 get(Setting.STRONG_KEYS),
                 GroupOptions.of(get(Setting.STRONG_VOTERS)),

@@ -16,6 +16,7 @@ import io.minidote.link.MemoryNetwork;
 import io.minidote.link.tcp.JGroupsLink;
 import io.minidote.replica.Batch;
 import io.minidote.replica.CallId;
+import io.minidote.replica.Failover;
 import io.minidote.replica.Input;
 import io.minidote.replica.Intent;
 import io.minidote.replica.KeyChange;
@@ -25,6 +26,7 @@ import io.minidote.replica.Status;
 import io.minidote.replica.Watched;
 import io.minidote.replica.Watcher;
 import io.minidote.runtime.ChangeJournal;
+import io.minidote.runtime.FailoverGate;
 import io.minidote.runtime.Incarnation;
 import io.minidote.runtime.Loop;
 import io.minidote.runtime.NodeStorage;
@@ -67,6 +69,7 @@ public final class Node implements ReplicaAccess, AutoCloseable {
 
     private final SteadyClock clock = new SteadyClock();
     private final Eviction eviction = new Eviction();
+    private final FailoverGate failover = new FailoverGate();
     private final Instant opened = clock.now();
     private final Subscribers subscribers =
             new Subscribers(
@@ -160,6 +163,7 @@ public final class Node implements ReplicaAccess, AutoCloseable {
                         clock,
                         subscribers,
                         eviction,
+                        failover,
                         getsShardReports);
         started.begin();
         listeners.start(started.loop);
@@ -218,6 +222,11 @@ public final class Node implements ReplicaAccess, AutoCloseable {
     @Override
     public Eviction eviction() {
         return eviction;
+    }
+
+    @Override
+    public Failover failover() {
+        return failover;
     }
 
     @Override
@@ -461,7 +470,11 @@ public final class Node implements ReplicaAccess, AutoCloseable {
     /// Leaves the cluster once the other members have all data of this one. Answers
     /// [Response.Left], after which the node must be closed, or the reason why it stays.
     public void leave(Instant deadline, Consumer<Response> answer) {
-        ask(answer, id -> new Input.Leave(id, clock.deadline(deadline)));
+        failover.holdWhile(hasLeft ->
+                ask(
+                        answer.andThen(
+                                response -> hasLeft.accept(response instanceof Response.Left)),
+                        id -> new Input.Leave(id, clock.deadline(deadline))));
     }
 
     /// Lets the status show the expiry of the doors' certificates, by their settings.
@@ -529,8 +542,16 @@ public final class Node implements ReplicaAccess, AutoCloseable {
         return Duration.between(opened, clock.now());
     }
 
-    /// Refuses new requests, answers the others, writes a snapshot, and releases ports and data,
-    /// all within `shutdown.timeout`. Returns when that is done.
+    /// Begins a stop of a node with ports for clients; close them and the node afterwards. Holds
+    /// their requests until the reachable members have all updates of this node, at most for half
+    /// of `shutdown.timeout`.
+    public void drain() {
+        failover.drain();
+    }
+
+    /// Refuses new requests, answers the others, hands its updates to the reachable members, writes
+    /// a snapshot, and releases ports and data, all within `shutdown.timeout`. Returns when that is
+    /// done.
     @Override
     public void close() {
         var here = runtime;

@@ -16,6 +16,7 @@ import io.minidote.replica.Input;
 import io.minidote.replica.ReplicaAccess.Serving;
 import io.minidote.replica.Response;
 import io.minidote.runtime.EarlierViews;
+import io.minidote.runtime.FailoverGate;
 import io.minidote.runtime.Incarnation;
 import io.minidote.runtime.Loop;
 import io.minidote.runtime.Mailbox;
@@ -71,6 +72,7 @@ final class NodeRuntime implements RunningReplica, AutoCloseable {
             SteadyClock clock,
             Subscribers subscribers,
             Eviction eviction,
+            FailoverGate failover,
             boolean getsShardReports)
             throws IOException {
         this.configuration = configuration;
@@ -104,7 +106,7 @@ final class NodeRuntime implements RunningReplica, AutoCloseable {
             throw new UnusableDirectory(configuration.get(Setting.DATA_DIR), refusal.get());
         }
         reissuer = new UpdateReissuer(storage, this);
-        loop = new Loop(options, storage, link, clock, mailbox, first, reissuer::begin);
+        loop = new Loop(options, storage, link, clock, mailbox, failover, first, reissuer::begin);
         earlierViews = new EarlierViews(options, loop);
         receiver = new PeerReceiver(this, knownPeers);
         thread =

@@ -1,6 +1,7 @@
 package io.minidote.node;
 
 import io.minidote.replica.ExpirySettings;
+import io.minidote.replica.FailoverSettings;
 import io.minidote.state.DedupWindow;
 import java.time.Duration;
 
@@ -54,12 +55,35 @@ interface NodeSettings {
                     Duration.ofSeconds(60),
                     "maximum difference of a peer's clock that is still followed");
 
+    Setting<Duration> START_CATCH_UP =
+            new Setting<>(
+                    "start.catch-up",
+                    SettingType.DURATION_LIKE_5_S,
+                    FailoverSettings.USUAL.catchUp(),
+                    "maximum wait for missed updates before a node serves; 0 s: none");
+
+    Setting<FailoverSettings.BarrierMode> CONNECT_BARRIER =
+            new Setting<>(
+                    "connect.barrier",
+                    SettingType.oneOf(FailoverSettings.BarrierMode.class),
+                    FailoverSettings.USUAL.barrier(),
+                    "when a new connection waits for the updates of other members; changes: for 30 s"
+                            + " after a member starts, stops or stalls");
+
+    Setting<Boolean> CONNECT_HAND_BACK =
+            new Setting<>(
+                    "connect.hand-back",
+                    SettingType.SWITCH,
+                    false,
+                    "when a member returns, closes the connections from its absence, so that a"
+                            + " load balancer leads them back");
+
     Setting<Duration> SHUTDOWN_TIMEOUT =
             new Setting<>(
                     "shutdown.timeout",
                     SettingType.DURATION_LIKE_5_S,
                     Duration.ofSeconds(10),
-                    "maximum duration of a clean stop");
+                    "maximum duration of a clean stop; up to half is for handing updates over");
 
     Setting<Setting.Level> LOG_LEVEL =
             new Setting<>(

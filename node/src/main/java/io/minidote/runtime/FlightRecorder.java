@@ -94,6 +94,7 @@ final class FlightRecorder {
             case Input.Persisted(var appends) -> Entry.of("persisted", appends);
             case Input.Room(var bytes, var reserve, _) ->
                     Entry.of("room", bytes, "of it for removals", reserve);
+            case Input.OfFailover other -> Entry.of("failover", other);
             case Input.OfFaults other -> Entry.of("faults", other);
             case Input.CheckIdentity(var atMost) -> Entry.of("check identity", atMost);
             case Input.NameInUse(var isInUse) -> Entry.of("name in use", isInUse);

@@ -22,6 +22,7 @@ final class Lifecycle {
     final SteadyClock clock;
     final Mailbox mailbox;
     final ClientGateway gateway;
+    final FailoverGate failover;
     final Archive archive;
     final LogWriter writer;
     final TransferReader reader;
@@ -44,7 +45,9 @@ final class Lifecycle {
             Optional<Link> link,
             SteadyClock clock,
             Mailbox mailbox,
+            FailoverGate failover,
             Incarnation first) {
+        this.failover = failover;
         this.options = options;
         this.storage = storage;
         this.link = link;
@@ -181,6 +184,7 @@ final class Lifecycle {
     /// Threads are never interrupted: an interrupted sync closes its file and leaves unknown what
     /// is on disk.
     private void endThreads() {
+        failover.end();
         writer.close();
         reader.close();
         archive.close();

@@ -49,9 +49,10 @@ public final class Loop implements Runnable {
             Optional<Link> link,
             SteadyClock clock,
             Mailbox mailbox,
+            FailoverGate failover,
             Incarnation first,
             Runnable onSetAside) {
-        node = new Lifecycle(options, storage, link, clock, mailbox, first);
+        node = new Lifecycle(options, storage, link, clock, mailbox, failover, first);
         turns = new Turns(node, pacing, onSetAside);
     }
 

@@ -160,6 +160,7 @@ public final class Mailbox {
                     PeerMessage.Brief _,
                     PeerMessage.Delivered _,
                     PeerMessage.AskForReport _,
+                    PeerMessage.OfFailover _,
                     PeerMessage.Consensus _ ->
                     true;
             default -> false;

@@ -1,8 +1,10 @@
 package io.minidote.runtime;
 
+import io.minidote.base.Durations;
 import io.minidote.consensus.GroupOptions;
 import io.minidote.membership.Bans;
 import io.minidote.replica.CopyRule;
+import io.minidote.replica.FailoverSettings;
 import io.minidote.replica.Settings;
 import io.minidote.state.StrongRule;
 import io.minidote.storage.LogOptions;
@@ -47,12 +49,18 @@ public record RuntimeOptions(
         long queueBytes,
         Bans bans,
         Duration shutdownTimeout,
+        FailoverSettings failover,
         Duration strongTimeout,
         List<StrongRule> strongKeys,
         GroupOptions group,
         CopyRule copies,
         LongFunction<Settings> replica,
         LongFunction<LogOptions> log) {
+
+    /// The part of a stop in which the node hands its updates over.
+    Duration drainTimeout() {
+        return Durations.fraction(shutdownTimeout, 2);
+    }
 
     /// The name of a thread that does this work.
     String thread(String work) {

@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -43,6 +44,7 @@ final class Turns {
     private static final Duration IDENTITY_CHECK = Duration.ofSeconds(3);
 
     private static final Duration HAND_OVER = Duration.ofSeconds(1);
+    private static final Duration DRAIN_TICK = Duration.ofMillis(20);
 
     private final Lifecycle node;
     private final Pacing pacing;
@@ -110,6 +112,7 @@ final class Turns {
         node.gateway.evaluation.ifPresent(inputs::add);
         if (node.link.isPresent()) {
             inputs.add(new Input.CheckIdentity(IDENTITY_CHECK));
+            inputs.add(node.failover.begin(node.options, node.mailbox, node.clock));
             inputs.add(new Input.Compare(ComparisonSettings.usual(node.options.compareEvery())));
         }
         try {
@@ -147,6 +150,7 @@ final class Turns {
         inputs.add(new Input.Tick(now, Instant.now()));
         inputs.add(node.writer.roomInput(room));
         var usual = inputs.size();
+        node.failover.addStall(began, inputs);
         if (pacing.pauseNanos() != toldPause) {
             toldPause = pacing.pauseNanos();
             inputs.add(new Input.Pace(Duration.ofNanos(toldPause)));
@@ -294,6 +298,10 @@ final class Turns {
                     node.archive.draft(
                             node.incarnation(), objects, () -> node.tell(new Input.Drafted(slice)));
             case Action.ToGroup request -> node.strong.group().perform(request);
+            case Action.OfFailover decision -> {
+                node.failover.perform(decision);
+                openIfReadable();
+            }
             case Action.DropDraft() -> node.archive.dropDraft();
             case Action.Note(var text) -> LOG.info(text);
             case Action.Renew(var why) -> renewing = Optional.of(why);
@@ -318,8 +326,13 @@ final class Turns {
         }
         if (newest.membership() != node.gateway.view().membership()) {
             statusReader.membersChanged(node.incarnation().replica().status());
+            node.failover.membersChanged(newest.membership().remaining().size() > 1);
         }
         node.gateway.show(newest, node.incarnation().replica().latestChanges());
+        openIfReadable();
+    }
+
+    private void openIfReadable() {
         if (node.gateway.serving() instanceof Serving.NotYet(var progress)) {
             showServing(progress);
         }
@@ -403,14 +416,22 @@ final class Turns {
 
     // --- the end
 
-    /// Carries out the queued requests, writes a last snapshot, and stops the node.
+    /// Carries out the queued requests, hands the updates over, writes a last snapshot, and stops
+    /// the node.
     void finish() throws IOException, InterruptedException {
-        var until = node.clock.now().plus(node.options.shutdownTimeout());
+        var began = node.failover.beginStop(node.clock.now());
+        // The ports may have used much of the time, for clients that don't take their replies.
+        var until =
+                Collections.max(
+                        List.of(
+                                began.plus(node.options.shutdownTimeout()),
+                                node.clock.now().plus(node.options.drainTimeout())));
         while (node.mailbox.requests() > 0 && node.clock.now().isBefore(until)) {
             turn();
         }
         handOver();
         perform(step(List.of(new Input.Pace(Duration.ZERO))));
+        drain(began.plus(node.options.drainTimeout()));
         // A turn answers all that it takes; the remaining requests wait for their clocks.
         node.disconnect();
         node.archive.await(Duration.between(node.clock.now(), until));
@@ -419,6 +440,23 @@ final class Turns {
             node.archive.await(Duration.between(node.clock.now(), until));
         }
         node.finish();
+    }
+
+    /// Waits until the reachable members have everything that clients have seen here. After
+    /// [FailoverGate#drain] that concerns only the requests that were blocked then.
+    private void drain(Instant deadline) throws IOException, InterruptedException {
+        if (node.link.isEmpty() || !node.clock.now().isBefore(deadline)) {
+            return;
+        }
+        node.gateway.shut(Lifecycle.STOPPED);
+        var call = new PendingCall(_ -> {});
+        turn(
+                node.writer.room(),
+                List.of(new Mailbox.Mail.Request(new Input.Drain(call, deadline), 1, false)));
+        while (!call.isAnswered()) {
+            var _ = node.mailbox.await(DRAIN_TICK.toNanos());
+            turn();
+        }
     }
 
     /// Passes the lead of the strong keys on, so that the other voters need not wait for a timeout.

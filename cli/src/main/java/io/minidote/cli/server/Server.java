@@ -380,9 +380,11 @@ public final class Server implements AutoCloseable {
         }
     }
 
-    /// Completes the requests that have begun, accepts no more clients, and stops the node.
+    /// Completes the requests that have begun, and stops the node. The ports close after the drain:
+    /// a client that left earlier would miss its writes.
     @Override
     public void close() {
+        node.drain();
         http.close();
         security.close();
         door.close();

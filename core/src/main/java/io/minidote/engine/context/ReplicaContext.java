@@ -95,6 +95,9 @@ public final class ReplicaContext {
     /// Whether the members refuse this node as expelled. Its updates would reach none of them.
     public boolean isExpelled;
 
+    /// Whether requests wait until the view has what the members showed after a start or a freeze.
+    public boolean isCatchingUp;
+
     public Optional<Leave> leave = Optional.empty();
 
     /// Whether the working state differs from what was last handed out for publishing.

@@ -54,6 +54,7 @@ public final class RedisDoor implements AutoCloseable {
 
     private final EventLoopGroup loops;
     private final Listeners listening;
+    private final Runnable detach;
 
     private RedisDoor(DoorContext context) throws IOException {
         this.context = context;
@@ -75,6 +76,7 @@ public final class RedisDoor implements AutoCloseable {
             throw failed;
         }
         context.listensAt(listening.address());
+        detach = context.replica().failover().attach(new OpenConnections(context));
         regularly(BUSY, context::refuseBusy);
         regularly(BUSY, context::releaseListeners);
         regularly(IDLE, context.idleClients()::close);
@@ -206,6 +208,7 @@ public final class RedisDoor implements AutoCloseable {
     /// after a quarter of that time, a second at most. Scripts are stopped then, too.
     @Override
     public void close() {
+        detach.run();
         listening.close();
         context.close();
         loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();

@@ -658,6 +658,7 @@ public final class Replicas {
                     case Action.EndState _,
                             Action.DropDraft _,
                             Action.ToGroup _,
+                            Action.OfFailover _,
                             Action.Hash _,
                             Action.Reply _,
                             Action.Save _,

@@ -156,6 +156,7 @@ public final class Measurement {
                         Action.Reply _,
                         Action.Note _ -> {}
                 case Action.Save _,
+                        Action.OfFailover _,
                         Action.Tell _,
                         Action.Announce _,
                         Action.Notify _,

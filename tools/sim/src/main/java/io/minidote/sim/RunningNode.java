@@ -449,6 +449,7 @@ final class RunningNode {
                 later(chance.between(50, 10_000), () -> take(new Input.Drafted(slice)));
             }
             case Action.ToGroup order -> group.orElseThrow().perform(order);
+            case Action.OfFailover order -> trace("decides", order, 0);
             case Action.DropDraft() -> disk.dropDraft();
             case Action.Adopt(var saved) -> disk.adopt(saved);
             case Action.Save(var saved) -> later(chance.between(50, 20_000), () -> save(saved));

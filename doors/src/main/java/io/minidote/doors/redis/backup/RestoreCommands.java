@@ -14,6 +14,7 @@ import io.minidote.doors.redis.command.Fact;
 import io.minidote.doors.redis.command.KeyAccess;
 import io.minidote.doors.redis.command.Keys;
 import io.minidote.doors.redis.command.Request;
+import io.minidote.doors.redis.command.Trait;
 import io.minidote.doors.redis.data.Arrivals;
 import io.minidote.doors.redis.data.Lifetimes;
 import io.minidote.doors.redis.protocol.Answer;
@@ -40,7 +41,8 @@ public final class RestoreCommands {
                                     + " set_2p in a map_go refuses removed elements.",
                             "as RESTORE with REPLACE: concurrent updates survive, except at a key with a set_2p",
                             RestoreCommands::restore,
-                            Fact.categories("admin")),
+                            Fact.categories("admin"),
+                            Trait.OF_TOOLS),
                     MINIDOTE.write(
                             "minidote.clear bucket key [bytes]",
                             Command.Manner.TAKES,
@@ -50,7 +52,8 @@ public final class RestoreCommands {
                                     + " command while it answers MORE.",
                             "as DEL; as MINIDOTE.DEL with *bytes*, and at a key with a set_2p",
                             RestoreCommands::clear,
-                            Fact.categories("admin")));
+                            Fact.categories("admin"),
+                            Trait.OF_TOOLS));
 
     static final Answer MORE = new Answer.Status("MORE");
     private static final Answer KEPT = new Answer.Status("KEPT");

@@ -59,6 +59,13 @@ public interface Connected extends Command.Caller {
     /// On the event loop.
     void finish();
 
+    /// Does the same outside of a transaction, if an application has connected since this time of
+    /// [System#nanoTime]. On the event loop.
+    void handBack(long since);
+
+    /// Whether all requests that have begun are answered, or one is blocked. On the event loop.
+    boolean isSettled();
+
     /// Closes if all requests are answered, or if the client does not take the replies. On the
     /// event loop.
     void dropUntaken();

@@ -72,6 +72,9 @@ public enum Trait implements Fact {
     /// Its effects outlast the start, during which any client may be admitted.
     FOR_KNOWN_USERS,
 
+    /// Its connection belongs to a tool such as `minidote backup`, which has to stay at its node.
+    OF_TOOLS,
+
     /// CLIENT PAUSE never holds it back.
     ENDS_PAUSE,
 

@@ -31,6 +31,7 @@ public final class CommandDispatcher {
     private final Client client;
     private final ReplyQueue replyQueue;
     private final RequestChecks admission;
+    private final ConnectionGate gate;
     private final Reads reads;
     private final Updates updates;
     private final ClientTransaction transaction;
@@ -46,6 +47,7 @@ public final class CommandDispatcher {
             Client client,
             ReplyQueue replyQueue,
             RequestChecks admission,
+            ConnectionGate gate,
             Reads reads,
             Updates updates,
             ClientTransaction transaction,
@@ -54,6 +56,7 @@ public final class CommandDispatcher {
         this.client = client;
         this.replyQueue = replyQueue;
         this.admission = admission;
+        this.gate = gate;
         this.reads = reads;
         this.updates = updates;
         this.transaction = transaction;
@@ -72,6 +75,7 @@ public final class CommandDispatcher {
             return;
         }
         client.clientInfo().began(route.name());
+        gate.began(route.command());
         tracking.began(route.command(), transaction.isQueueing());
         if (admission.isClear(route, request)) {
             carryOut(route, request);
@@ -125,6 +129,10 @@ public final class CommandDispatcher {
 
     private void check(RedisRoute route, Request request) {
         var command = route.command();
+        if (gate.holds(command)) {
+            gate.await(route, () -> check(route, request));
+            return;
+        }
         var rejected = admission.rejection(command, request);
         if (rejected.isPresent()) {
             door.commandStats().rejected(command);

@@ -66,6 +66,7 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Co
     private final ObjectWatch objectWatch;
     private final Tracking tracking;
     private final CommandDispatcher dispatcher;
+    private final ConnectionGate gate;
     private final Login login;
     private final Authentication authentication;
 
@@ -102,13 +103,15 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Co
                 new ClientSubscriptions(door.subscriptions(), this::hear, clientInfo, limits);
         objectWatch = new ObjectWatch(client, replyQueue, session);
         authentication = new Authentication(client, replyQueue, updates);
-        var admission = new RequestChecks(client, session, transaction, this::isSubscriber);
+        gate = new ConnectionGate(client, incoming, replyQueue);
+        var admission = new RequestChecks(client, gate, session, transaction, this::isSubscriber);
         var reads = new Reads(client, incoming, replyQueue, session, updates, runners);
         dispatcher =
                 new CommandDispatcher(
                         client,
                         replyQueue,
                         admission,
+                        gate,
                         reads,
                         updates,
                         transaction,
@@ -433,6 +436,10 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Co
         if (!channel.isActive()) {
             return;
         }
+        if (gate.isHandedBack() && !client.isClosing() && isBetweenRequests()) {
+            client.endWhileClientSends();
+            var _ = updates.unblock(new Answer.Silence());
+        }
         incoming.keepNoMoreThanNeeded();
         clientInfo.unfinished = incoming.weight();
         clientInfo.transaction = transaction.weight();
@@ -489,10 +496,34 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Co
             close();
             return;
         }
-        client.endAfterThis();
+        if (replyQueue.isHolding() || !isSettled()) {
+            client.endWhileClientSends();
+        } else {
+            client.endAfterThis();
+        }
         var _ = updates.unblock(new Answer.Silence());
         blockingRequests.stop();
         endRound();
+    }
+
+    @Override
+    public void handBack(long since) {
+        gate.handBack(since);
+        endRound();
+    }
+
+    /// Whether a new connection could continue in place of this one.
+    private boolean isBetweenRequests() {
+        return !transaction.isQueueing()
+                && transaction.interactive().isEmpty()
+                && clientInfo.watching == 0
+                && !blockingRequests.areOpen()
+                && !replyQueue.isHolding();
+    }
+
+    @Override
+    public boolean isSettled() {
+        return replyQueue.isEmpty() || clientInfo.waits;
     }
 
     @Override

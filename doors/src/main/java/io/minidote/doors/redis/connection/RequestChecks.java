@@ -38,6 +38,7 @@ final class RequestChecks {
     private static final int FEW_WORDS = 1_000;
 
     private final Client client;
+    private final ConnectionGate gate;
     private final ClientSession session;
     private final ClientTransaction transaction;
     private final BooleanSupplier isSubscriber;
@@ -51,10 +52,12 @@ final class RequestChecks {
 
     RequestChecks(
             Client client,
+            ConnectionGate gate,
             ClientSession session,
             ClientTransaction transaction,
             BooleanSupplier isSubscriber) {
         this.client = client;
+        this.gate = gate;
         this.session = session;
         this.transaction = transaction;
         this.isSubscriber = isSubscriber;
@@ -97,6 +100,7 @@ final class RequestChecks {
                         && door.replica().serving() instanceof ReplicaAccess.Serving.Yes
                         && door.replica().view().move().takesReads()
                         && !door.replica().isReadOnly()
+                        && gate.isAdmitted()
                         && door.pause().left(true) == 0
                         && !door.runningScript().isBusy();
         cleared = isFree ? login.now() : Optional.empty();

@@ -6,6 +6,7 @@ import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.CommandGroup;
 import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.command.Request;
+import io.minidote.doors.redis.command.Trait;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.move.MoveStep;
 import io.minidote.replica.ReplicaAccess;
@@ -26,7 +27,8 @@ public final class WriteSwitch {
                             Command.Manner.SAVES,
                             "After OFF, this node refuses writes until ON, also after a restart. Redis clients get `READONLY`. "
                                     + "OFF is answered when the writes that had begun are done.",
-                            ConnectionStep.of(WriteSwitch::set).withData());
+                            ConnectionStep.of(WriteSwitch::set).withData(),
+                            Trait.OF_TOOLS);
 
     private static final Duration AGAIN = Duration.ofMillis(1);
     private static final int ATTEMPTS = 10_000;

@@ -186,7 +186,8 @@ public final class ControlCommands {
                             "minidote.admin word …",
                             Manner.ADMINISTERS,
                             "Administration, such as status --json, members, lost, leave, forget NAME.",
-                            ConnectionStep.waiting(BlockingRequests::administer)));
+                            ConnectionStep.waiting(BlockingRequests::administer),
+                            Trait.OF_TOOLS));
 
     public static final Command EXPORT =
             MINIDOTE.talk(
@@ -202,7 +203,8 @@ public final class ControlCommands {
                             + " PATTERNS answers the bucket and text of each pattern of strong keys.",
                     (connection, request) -> connection.exports().answer(request),
                     Trait.EXPORTS,
-                    Fact.categories("read"));
+                    Fact.categories("read"),
+                    Trait.OF_TOOLS);
 
     private ControlCommands() {}
 

@@ -6,6 +6,7 @@ import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.CommandGroup;
 import io.minidote.doors.redis.command.Fact;
 import io.minidote.doors.redis.command.Request;
+import io.minidote.doors.redis.command.Trait;
 import io.minidote.doors.redis.connection.Connection;
 import io.minidote.doors.redis.connection.ConnectionGroup;
 import io.minidote.doors.redis.connection.ConnectionStep;
@@ -24,7 +25,8 @@ public final class Relay {
                             Command.Manner.SUBSCRIBES,
                             "For nodes of other shards: sends channel and text of each PUBLISH in this shard, until the connection closes.",
                             ConnectionStep.alone(Relay::begin),
-                            new Fact.Channels(_ -> List.of(new ChannelUse(Bytes.of("*"), true))));
+                            new Fact.Channels(_ -> List.of(new ChannelUse(Bytes.of("*"), true))),
+                            Trait.OF_TOOLS);
 
     private Relay() {}
 

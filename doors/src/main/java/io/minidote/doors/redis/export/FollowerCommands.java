@@ -6,6 +6,7 @@ import io.minidote.doors.redis.command.Command.Manner;
 import io.minidote.doors.redis.command.CommandGroup;
 import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.command.Request;
+import io.minidote.doors.redis.command.Trait;
 import io.minidote.doors.redis.connection.Connection;
 import io.minidote.doors.redis.connection.ConnectionGroup;
 import io.minidote.doors.redis.connection.ConnectionStep;
@@ -48,13 +49,15 @@ public final class FollowerCommands {
                             "Sends an RDB file for `minidote export`, and closes the connection. The replies are "
                                     + "`data` with bytes, `omitted` with bucket, key and part, and `end` "
                                     + "with the number of keys and the names of all libraries. The named libraries are left out.",
-                            ConnectionStep.alone(FollowerCommands::export).withData()),
+                            ConnectionStep.alone(FollowerCommands::export).withData(),
+                            Trait.OF_TOOLS),
                     MINIDOTE.flow(
                             "minidote.offset id",
                             Manner.SAVES,
                             "Returns the offset at which the follower with this `master_replid` has "
                                     + "everything that this node has now.",
-                            ConnectionStep.of(FollowerCommands::offset).withData()));
+                            ConnectionStep.of(FollowerCommands::offset).withData(),
+                            Trait.OF_TOOLS));
 
     private FollowerCommands() {}
 

@@ -19,6 +19,7 @@ import io.minidote.doors.redis.command.Fact;
 import io.minidote.doors.redis.command.Keys;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
+import io.minidote.doors.redis.command.Trait;
 import io.minidote.doors.redis.data.Arrivals;
 import io.minidote.doors.redis.data.Lifetimes;
 import io.minidote.doors.redis.ingest.ImportBatch.Stored;
@@ -73,7 +74,8 @@ public final class Ingest {
             List.of(
                     MINIDOTE.container(
                             "minidote.ingest",
-                            "The requests of `minidote import`, for users with all rights."),
+                            "The requests of `minidote import`, for users with all rights.",
+                            Trait.OF_TOOLS),
                     MINIDOTE.help("minidote.ingest"),
                     row(
                             "state",
@@ -113,7 +115,8 @@ public final class Ingest {
                                 ? new Answer.Failure(
                                         "NOPERM an import needs a user with all rights")
                                 : changing.answer(writing, request),
-                Fact.categories("admin"));
+                Fact.categories("admin"),
+                Trait.OF_TOOLS);
     }
 
     private static Stored stored(String name) {

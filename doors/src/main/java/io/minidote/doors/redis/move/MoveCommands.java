@@ -21,7 +21,8 @@ public final class MoveCommands {
                             "The requests of `minidote import` for a source that is a Minidote database,"
                                     + " for users with all rights.",
                             ConnectionStep.of(MoveCommands::begin).withData(),
-                            Trait.SECRET);
+                            Trait.SECRET,
+                            Trait.OF_TOOLS);
 
     private MoveCommands() {}
 

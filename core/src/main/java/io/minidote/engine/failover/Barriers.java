@@ -1,0 +1,78 @@
+package io.minidote.engine.failover;
+
+import io.minidote.broadcast.PeerMessage;
+import io.minidote.clock.ReplicaId;
+import io.minidote.engine.context.ReplicaContext;
+import io.minidote.replica.Action;
+import io.minidote.replica.CallId;
+import io.minidote.replica.Response;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.function.Supplier;
+
+/// The new connections that wait for a [ClockRound]. Each needs a round that began after its
+/// request; those that come together share one.
+final class Barriers {
+    /// The least time between two open rounds. It limits their number and their messages.
+    private static final Duration APART = Duration.ofMillis(10);
+
+    private record Shared(ClockRound round, List<CallId> requests) {}
+
+    private final ReplicaContext context;
+    private final Presence presence;
+    private final Supplier<ClockRound> rounds;
+
+    /// The oldest first.
+    private final Deque<Shared> open = new ArrayDeque<>();
+
+    private final List<CallId> next = new ArrayList<>();
+
+    Barriers(ReplicaContext context, Presence presence, Supplier<ClockRound> rounds) {
+        this.context = context;
+        this.presence = presence;
+        this.rounds = rounds;
+    }
+
+    boolean isEmpty() {
+        return open.isEmpty() && next.isEmpty();
+    }
+
+    void add(CallId request) {
+        next.add(request);
+    }
+
+    void received(ReplicaId from, PeerMessage message, long latest) {
+        for (var each : open) {
+            each.round().received(from, message, latest, presence.now());
+        }
+    }
+
+    void step() {
+        var now = presence.now();
+        if (!next.isEmpty()
+                && (open.isEmpty() || !now.isBefore(open.getLast().round().began.plus(APART)))) {
+            open.add(new Shared(rounds.get(), List.copyOf(next)));
+            next.clear();
+        }
+        var members = presence.answering();
+        while (!open.isEmpty()) {
+            var round = open.getFirst().round();
+            if (round.isComplete(members, now)) {
+                answerFirst(new Response.Covered(context.published()));
+            } else if (presence.isOlder(round.began, 1)) {
+                round.silent(members).forEach(presence::mute);
+                answerFirst(new Response.Late(round.lacking(members)));
+            } else {
+                open.getLast().round().ask(members, now);
+                return;
+            }
+        }
+    }
+
+    private void answerFirst(Response response) {
+        open.remove().requests().forEach(id -> context.outbox.emit(new Action.Reply(id, response)));
+    }
+}

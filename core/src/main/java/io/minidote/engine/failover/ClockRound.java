@@ -1,0 +1,105 @@
+package io.minidote.engine.failover;
+
+import io.minidote.base.Durations;
+import io.minidote.broadcast.PeerMessage;
+import io.minidote.clock.ReplicaId;
+import io.minidote.clock.VectorClock;
+import io.minidote.engine.context.ReplicaContext;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// Asks members for their clocks, and is complete when the published view covers the answers. The
+/// first answer of each member counts, so constant writes can't prolong a round.
+///
+/// An earlier release knows no such question. It gets a probe, and its next report after the echo
+/// is the answer. It reports each change soon, so without a new report the previous one holds.
+final class ClockRound {
+    /// A report that has not come within this number of its intervals is not due.
+    private static final int REPORTS = 4;
+
+    final long number;
+    final Instant began;
+    private final ReplicaContext context;
+    private final Map<ReplicaId, Instant> asked = new TreeMap<>();
+    private final Map<ReplicaId, Instant> echoed = new TreeMap<>();
+    private final Map<ReplicaId, VectorClock> answers = new TreeMap<>();
+
+    /// @param number higher than that of all earlier rounds; negative, unlike those of other probes
+    ClockRound(ReplicaContext context, long number, Instant now) {
+        this.context = context;
+        this.number = number;
+        began = now;
+    }
+
+    /// Asks the members that have not answered, unless they were asked a moment ago.
+    void ask(List<ReplicaId> members, Instant now) {
+        for (var member : silent(members)) {
+            var before = asked.get(member);
+            if (echoed.containsKey(member) || before != null && !isLate(before, now)) {
+                continue;
+            }
+            asked.put(member, now);
+            var accepts = context.accepts(member, PeerMessage.OfFailover.LEVEL);
+            if (accepts) {
+                context.send(member.name(), new PeerMessage.AskForClock(number));
+            }
+            // Until the upgrade is complete, a member may return to its earlier release.
+            if (!accepts
+                    || before != null && context.state.level() < PeerMessage.OfFailover.LEVEL) {
+                context.send(member.name(), new PeerMessage.Probe(number));
+            }
+        }
+    }
+
+    private boolean isLate(Instant then, Instant now) {
+        return !now.isBefore(
+                then.plus(Durations.times(context.settings.limits().reportEvery(), REPORTS)));
+    }
+
+    /// An answer to a later round counts for this one, too.
+    ///
+    /// @param latest the number of the latest round; higher ones are from before a restart
+    void received(ReplicaId from, PeerMessage message, long latest, Instant now) {
+        switch (message) {
+            case PeerMessage.ShownClock(var round, var clock)
+                    when round >= number && round <= latest ->
+                    answers.putIfAbsent(from, clock);
+            case PeerMessage.Echo(var round) when round >= number && round <= latest ->
+                    echoed.putIfAbsent(from, now);
+            case PeerMessage.Delivered _ when echoed.containsKey(from) -> takeReport(from);
+            default -> {}
+        }
+    }
+
+    private void takeReport(ReplicaId member) {
+        var reported = context.antiEntropy().reported(member);
+        if (!reported.isEmpty() || !context.joinDecision.isComplete(member)) {
+            answers.putIfAbsent(member, reported);
+        }
+    }
+
+    boolean isComplete(List<ReplicaId> members, Instant now) {
+        echoed.forEach((member, at) -> {
+            if (isLate(at, now)) {
+                takeReport(member);
+            }
+        });
+        return silent(members).isEmpty() && lacking(members).isEmpty();
+    }
+
+    /// The members that have not answered.
+    List<ReplicaId> silent(List<ReplicaId> members) {
+        return members.stream().filter(member -> !answers.containsKey(member)).toList();
+    }
+
+    /// The entries of their answers that the published view does not cover.
+    VectorClock lacking(List<ReplicaId> members) {
+        var shown = VectorClock.EMPTY;
+        for (var member : members) {
+            shown = shown.join(answers.getOrDefault(member, VectorClock.EMPTY));
+        }
+        return context.published().clock().lacking(shown);
+    }
+}

@@ -1,0 +1,226 @@
+package io.minidote.engine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.minidote.broadcast.PeerMessage;
+import io.minidote.clock.VectorClock;
+import io.minidote.engine.Cluster.Asked;
+import io.minidote.membership.Release;
+import io.minidote.replica.Action;
+import io.minidote.replica.Change;
+import io.minidote.replica.FailoverSettings;
+import io.minidote.replica.FailoverSettings.BarrierMode;
+import io.minidote.replica.Input;
+import io.minidote.replica.Response;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/// The waits for clients that change nodes without a clock.
+class FailoverTest extends RemovalScenario {
+    private final Cluster cluster = Cluster.running("a", "b", "c");
+    private final Cluster.Machine a = cluster.machine("a");
+    private final Cluster.Machine b = cluster.machine("b");
+    private final Cluster.Machine c = cluster.machine("c");
+
+    @BeforeEach
+    void startAll() {
+        cluster.machines
+                .values()
+                .forEach(each ->
+                        start(
+                                each,
+                                new FailoverSettings(
+                                        Duration.ofSeconds(30), BarrierMode.CHANGES, true)));
+        cluster.introduce("a", "b", "c");
+        pass(35_000);
+        cluster.machines.values().forEach(each -> each.wanted.clear());
+    }
+
+    private static void start(Cluster.Machine machine, FailoverSettings settings) {
+        machine.restart();
+        machine.step(new Input.CheckIdentity(Duration.ofSeconds(3)), new Input.CatchUp(settings));
+    }
+
+    private void pass(int millis) {
+        for (var i = 0; i < millis; i += 100) {
+            cluster.pass(100);
+        }
+    }
+
+    private void loseUpdatesFor(String name) {
+        cluster.fate =
+                message ->
+                        message.to().equals(name)
+                                        && (message.content() instanceof PeerMessage.Updates
+                                                || message.content() instanceof PeerMessage.Brief)
+                                ? List.of()
+                                : List.of(message);
+    }
+
+    private static <T> List<T> actions(Cluster.Machine machine, Class<T> kind) {
+        return machine.wanted.stream().filter(kind::isInstance).map(kind::cast).toList();
+    }
+
+    private static boolean hasBarrier(Cluster.Machine machine) {
+        return actions(machine, Action.Admit.class).getLast().hasBarrier();
+    }
+
+    /// Starts a, which lacks an update of b and does not get it.
+    private void startBehind(FailoverSettings settings) {
+        loseUpdatesFor("a");
+        b.update(increment(1));
+        start(a, settings);
+        cluster.introduce("a", "b", "c");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"ANNOUNCED", "LEVEL_THREE"})
+    void requestsWaitUntilAStartingReplicaHasCaughtUp(Release others) {
+        cluster.releases.putAll(Map.of("a", Release.ANNOUNCED, "b", others, "c", others));
+        cluster.machines.values().forEach(Cluster.Machine::restart);
+        cluster.settle();
+        startBehind(FailoverSettings.USUAL);
+        var shown = b.view.clock();
+        a.step(new Input.Await(new Asked("read"), VectorClock.EMPTY, cluster.now.plusSeconds(9)));
+        pass(1_000);
+        assertThat(a.replica.isReadable()).isFalse();
+        assertThat(a.replica.status().progress()).matches("catching up: . updates .* missing");
+        cluster.fate = List::of;
+        pass(4_000);
+        assertThat(((Response.Covered) a.answer("read")).view().clock().covers(shown)).isTrue();
+        assertThat(a.replica.isReadable()).isTrue();
+        assertThat(actions(a, Action.CatchUpExpired.class)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, 2200, start.catch-up has passed", "30, 5200, there is no progress"})
+    void theCatchUpHasLimits(int seconds, int endsAfter, String why) {
+        startBehind(new FailoverSettings(Duration.ofSeconds(seconds), BarrierMode.OFF, false));
+        pass(endsAfter);
+        assertThat(a.replica.isReadable()).isTrue();
+        assertThat(actions(a, Action.CatchUpExpired.class))
+                .singleElement()
+                .asString()
+                .contains(why);
+        assertThat(hasBarrier(a)).isFalse();
+    }
+
+    @Test
+    void aHeldUpdateDoesNotRunAfterItsClientHasGivenUp() {
+        startBehind(FailoverSettings.USUAL);
+        var id = new Asked("update");
+        a.step(
+                new Input.Update(
+                        id,
+                        VectorClock.EMPTY,
+                        cluster.now.plusSeconds(60),
+                        Change.all(List.of(increment(1)))));
+        a.step(new Input.GiveUp(id));
+        cluster.settle();
+        assertThat(a.answer("update")).isInstanceOf(Response.Late.class);
+    }
+
+    @Test
+    void aCutOffReplicaServesAndStopsWithoutFurtherWaits() {
+        cluster.isolate("a");
+        start(a, FailoverSettings.USUAL);
+        pass(3_000);
+        assertThat(a.update(increment(1))).isInstanceOf(Response.Updated.class);
+        assertThat(a.ask(Input.Barrier::new)).isInstanceOf(Response.Covered.class);
+        assertThat(a.ask(id -> new Input.Drain(id, Instant.MAX)))
+                .isEqualTo(new Response.Acknowledged(0));
+    }
+
+    @Test
+    void aDrainEndsWhenTheMembersHaveEverythingOrAtItsDeadline() {
+        loseUpdatesFor("c");
+        a.update(increment(1));
+        a.step(
+                new Input.Drain(new Asked("short"), cluster.now.plusSeconds(1)),
+                new Input.Drain(new Asked("long"), Instant.MAX));
+        pass(1_000);
+        assertThat(a.answer("short")).isEqualTo(new Response.Acknowledged(1));
+        assertThat(a.wanted).contains(new Action.DrainExpired("c lacks 1 updates"));
+        assertThat(a.answer("long")).isEqualTo(Cluster.NOT_YET);
+        assertThat(hasBarrier(b)).isTrue();
+        cluster.fate = List::of;
+        cluster.settle();
+        assertThat(a.answer("long")).isEqualTo(new Response.Acknowledged(2));
+    }
+
+    @Test
+    void aBarrierGetsTheUpdateOfACrashedMemberFromAnother() {
+        cluster.cut("a", "c");
+        a.update(increment(1));
+        cluster.deliverAll();
+        cluster.isolate("a");
+        c.step(new Input.Disconnected("a"), new Input.Barrier(new Asked("barrier")));
+        pass(500);
+        assertThat(((Response.Covered) c.answer("barrier")).view().clock())
+                .isEqualTo(a.view.clock());
+        assertThat(hasBarrier(c)).isTrue();
+        pass(30_000);
+        assertThat(hasBarrier(c)).isFalse();
+    }
+
+    @Test
+    void aBarrierTakesNoAnswerFromBeforeItsRequest() {
+        loseUpdatesFor("a");
+        a.step(new Input.Barrier(new Asked("first")));
+        cluster.deliver(2);
+        b.update(increment(1));
+        a.step(new Input.Barrier(new Asked("second")));
+        pass(1_200);
+        assertThat(a.answer("first")).isInstanceOf(Response.Covered.class);
+        assertThat(a.answer("second")).isInstanceOf(Response.Late.class);
+    }
+
+    @Test
+    void aSilentMemberDelaysOnlyOneBarrier() {
+        cluster.isolate("c");
+        a.step(new Input.Barrier(new Asked("first")));
+        pass(1_000);
+        assertThat(a.answer("first")).isInstanceOf(Response.Late.class);
+        assertThat(a.ask(Input.Barrier::new)).isInstanceOf(Response.Covered.class);
+    }
+
+    @Test
+    void afterAFreezeTheBarrierWaitsForTheLostConnections() {
+        cluster.isolate("a");
+        b.step(new Input.Disconnected("a"));
+        b.update(increment(1));
+        a.step(
+                new Input.Stalled(true),
+                new Input.Disconnected("b"),
+                new Input.Disconnected("c"),
+                new Input.Barrier(new Asked("barrier")));
+        pass(2_000);
+        cluster.heal("a");
+        cluster.introduce("a", "b", "c");
+        pass(1_000);
+        assertThat(((Response.Covered) a.answer("barrier")).view().clock())
+                .isEqualTo(b.view.clock());
+    }
+
+    @Test
+    void clientsAreHandedBackOnceAMemberStaysReady() {
+        for (var i = 0; i < 3; i++) {
+            a.step(new Input.Troubled(true));
+            pass(10_000);
+            a.step(new Input.Troubled(false));
+            pass(4_000);
+        }
+        assertThat(actions(b, Action.HandBack.class)).isEmpty();
+        pass(2_000);
+        assertThat(actions(b, Action.HandBack.class))
+                .containsExactly(new Action.HandBack("a", Duration.ofSeconds(48)));
+        assertThat(hasBarrier(a)).isTrue();
+    }
+}

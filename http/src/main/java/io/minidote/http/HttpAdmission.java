@@ -1,0 +1,69 @@
+package io.minidote.http;
+
+import io.minidote.replica.Failover;
+import io.minidote.replica.ReplicaAccess;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+/// Holds the requests for data of one connection as long as [Failover] requires.
+final class HttpAdmission {
+    /// A connection that is accepted right after a freeze counts as older by this time. It may have
+    /// waited in the system's queue, and this door does not see whether its client is still there.
+    private static final long BACKLOG_NANOS = Duration.ofSeconds(2).toNanos();
+
+    private final ReplicaAccess replica;
+    private final long connectedAt = System.nanoTime();
+
+    /// The epoch in which the connection was last admitted.
+    private volatile int admitted = -1;
+
+    /// Complete unless an admitted request runs.
+    private volatile CompletableFuture<Boolean> answered = CompletableFuture.completedFuture(true);
+
+    HttpAdmission(ReplicaAccess replica) {
+        this.replica = replica;
+    }
+
+    /// Returns when a request may run.
+    ///
+    /// @throws Problem if it must not: the node stops, or the client may have repeated an update
+    ///   elsewhere while the process was frozen
+    void await(boolean writes) {
+        var failover = replica.failover();
+        while (true) {
+            answered = new CompletableFuture<>(); // before the check, so that a drain finds it
+            var epoch = failover.epoch(System.nanoTime());
+            if (epoch == admitted
+                    || !failover.isDraining()
+                            && replica.serving() instanceof ReplicaAccess.Serving.NotYet) {
+                return;
+            }
+            end();
+            if (writes && failover.hasJustFrozen(connectedAt - BACKLOG_NANOS)) {
+                throw new Problem(
+                        ProblemType.LOADING, "the node was frozen, and has not run this request");
+            }
+            var isAdmitted = new CompletableFuture<Boolean>();
+            failover.admit(isAdmitted::complete);
+            if (!isAdmitted.join()) {
+                throw new Problem(
+                        ProblemType.LOADING, "the node stops, and has not run this request");
+            }
+            admitted = epoch;
+        }
+    }
+
+    /// The request has its reply.
+    void end() {
+        answered.complete(true);
+    }
+
+    CompletableFuture<Boolean> answered() {
+        return answered;
+    }
+
+    /// Whether the connection has used data, and was accepted since a time of [System#nanoTime].
+    boolean isClientSince(long since) {
+        return admitted >= 0 && connectedAt - since >= 0;
+    }
+}

@@ -1,0 +1,362 @@
+package io.minidote.runtime;
+
+import static io.minidote.runtime.NodeLog.LOG;
+
+import io.minidote.clock.VectorClock;
+import io.minidote.replica.Action;
+import io.minidote.replica.CallId;
+import io.minidote.replica.Failover;
+import io.minidote.replica.FailoverSettings;
+import io.minidote.replica.Input;
+import io.minidote.replica.Response;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// Carries out the replica's decisions about clients that change nodes, and holds all clients while
+/// the node hands its updates over. It exists before the node has read its data.
+public final class FailoverGate implements Failover {
+    /// Peers end their connections after this silence.
+    private static final Duration FREEZE = Duration.ofSeconds(3);
+
+    /// The time in which the doors read the requests that came during a stall.
+    private static final long THAW_NANOS = Duration.ofSeconds(1).toNanos();
+
+    /// The replica ends a barrier after a second. This limit holds if it takes no turns.
+    private static final Duration BARRIER = Duration.ofMillis(1_200);
+
+    private static final Duration SETTLE = Duration.ofSeconds(1);
+    private static final Duration QUEUE_AGAIN = Duration.ofMillis(10);
+
+    /// @param ended by [System#nanoTime]
+    private record Stall(long ended, boolean isFreeze) {}
+
+    /// The parts of the started node.
+    private record Started(RuntimeOptions options, Mailbox mailbox, SteadyClock clock) {}
+
+    private final List<Connections> doors = new CopyOnWriteArrayList<>();
+    private final StallWatch stalls = new StallWatch(this::stalled);
+    private final AtomicInteger epoch = new AtomicInteger();
+    private final AtomicLong expiredBarriers = new AtomicLong();
+    private final AtomicLong expiredCatchUps = new AtomicLong();
+    private final AtomicLong expiredDrains = new AtomicLong();
+    private volatile @Nullable Started started;
+    private volatile boolean hasMembers;
+    private volatile Action.Admit admit = new Action.Admit(false, false);
+    private volatile @Nullable Stall latestStall;
+
+    /// A stall that the replica has not been told.
+    private volatile Input.@Nullable Stalled untold;
+
+    /// Present while all clients are held. Completes with whether they may continue.
+    private volatile @Nullable CompletableFuture<Boolean> hold;
+
+    /// The begin of the stop; from then on no hold is released.
+    private @Nullable Instant stopBegan;
+
+    // --- for the doors
+
+    @Override
+    public int epoch(long now) {
+        stalls.check(now);
+        return epoch.get();
+    }
+
+    @Override
+    public boolean isOpen() {
+        return hold == null && !admit.hasBarrier();
+    }
+
+    @Override
+    public boolean isDraining() {
+        return hold != null;
+    }
+
+    @Override
+    public boolean isCatchingUp() {
+        if (hasMembers) {
+            stalls.check(System.nanoTime());
+        }
+        return admit.isCatchingUp();
+    }
+
+    @Override
+    public void admit(Consumer<Boolean> isAdmitted) {
+        var held = hold;
+        var node = started;
+        if (held != null) {
+            var _ =
+                    held.thenAccept(continues -> {
+                        if (continues) {
+                            admit(isAdmitted);
+                        } else {
+                            isAdmitted.accept(false);
+                        }
+                    });
+        } else if (node == null || !admit.hasBarrier()) {
+            isAdmitted.accept(true);
+        } else {
+            var limit =
+                    admit.isCatchingUp()
+                            ? BARRIER.plus(node.options().failover().catchUp())
+                            : BARRIER;
+            var _ =
+                    ask(node, Input.Barrier::new, limit)
+                            .thenAccept(response -> {
+                                if (response instanceof Response.Late) {
+                                    expiredBarriers.incrementAndGet();
+                                }
+                                isAdmitted.accept(true);
+                            });
+        }
+    }
+
+    @Override
+    public boolean hasJustStalled() {
+        var stall = latestStall;
+        return stall != null && System.nanoTime() - stall.ended() < THAW_NANOS;
+    }
+
+    @Override
+    public boolean hasJustFrozen(long connectedAt) {
+        var stall = latestStall;
+        return stall != null
+                && stall.isFreeze()
+                && hasJustStalled()
+                && stall.ended() - connectedAt > THAW_NANOS;
+    }
+
+    @Override
+    public Runnable attach(Connections connections) {
+        doors.add(connections);
+        return () -> doors.remove(connections);
+    }
+
+    @Override
+    public SortedMap<String, Long> expired() {
+        return new TreeMap<>(
+                Map.of(
+                        "barrier",
+                        expiredBarriers.get(),
+                        "catch-up",
+                        expiredCatchUps.get(),
+                        "drain",
+                        expiredDrains.get()));
+    }
+
+    private static CompletableFuture<Response> ask(
+            Started node, Function<CallId, Input.Request> request, Duration limit) {
+        var response = new CompletableFuture<Response>();
+        offer(node.mailbox(), request.apply(new PendingCall(response::complete)), response);
+        return response.completeOnTimeout(
+                new Response.Late(VectorClock.EMPTY), limit.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    private static void offer(
+            Mailbox mailbox, Input.Request request, CompletableFuture<Response> response) {
+        switch (mailbox.offer(request)) {
+            case TAKEN -> mailbox.nudge();
+            case CLOSED -> response.complete(new Response.Stopped(Lifecycle.STOPPED));
+            case FULL -> {
+                if (!response.isDone()) {
+                    after(QUEUE_AGAIN, () -> offer(mailbox, request, response));
+                }
+            }
+        }
+    }
+
+    private static void after(Duration delay, Runnable task) {
+        CompletableFuture.delayedExecutor(delay.toMillis(), TimeUnit.MILLISECONDS, Runnable::run)
+                .execute(task);
+    }
+
+    // --- stopping and leaving
+
+    /// Holds the clients of all doors, and returns when the reachable members have everything that
+    /// those have seen. The held requests never run.
+    public void drain() {
+        var node = started;
+        if (node == null || !hasMembers) {
+            return;
+        }
+        var deadline = beginStop(node.clock().now()).plus(node.options().drainTimeout());
+        var held = beginHold();
+        settle().join();
+        if (node.clock().now().isBefore(deadline)) {
+            var limit = Duration.between(node.clock().now(), deadline).plus(SETTLE);
+            var _ = ask(node, id -> new Input.Drain(id, deadline), limit).join();
+        }
+        held.complete(false);
+    }
+
+    /// Holds the clients while the replica leaves, at most as long as a drain. They would get
+    /// refusals otherwise.
+    ///
+    /// @param leave runs when the begun requests are answered. It reports whether the replica has
+    ///   left
+    public void holdWhile(Consumer<Consumer<Boolean>> leave) {
+        var node = started;
+        if (node == null || !hasMembers || isDraining()) {
+            leave.accept(_ -> {});
+            return;
+        }
+        var held = beginHold();
+        after(
+                node.options().drainTimeout(),
+                () -> {
+                    if (release(held)) {
+                        expiredDrains.incrementAndGet();
+                    }
+                });
+        Consumer<Boolean> ended =
+                hasLeft -> {
+                    if (hasLeft) {
+                        var _ = beginStop(node.clock().now());
+                        beginHold().complete(false);
+                    } else {
+                        var _ = release(held);
+                    }
+                };
+        var _ = settle().thenRun(() -> leave.accept(ended));
+    }
+
+    /// @return the time of the first call
+    synchronized Instant beginStop(Instant now) {
+        if (stopBegan == null) {
+            stopBegan = now;
+        }
+        return stopBegan;
+    }
+
+    private synchronized CompletableFuture<Boolean> beginHold() {
+        var held = hold;
+        if (held == null) {
+            held = new CompletableFuture<>();
+            hold = held;
+            epoch.incrementAndGet();
+        }
+        return held;
+    }
+
+    /// @return whether the clients were still held, and continue now
+    private boolean release(CompletableFuture<Boolean> held) {
+        synchronized (this) {
+            if (stopBegan != null || hold != held) {
+                return false;
+            }
+            hold = null;
+        }
+        return held.complete(true);
+    }
+
+    private CompletableFuture<?> settle() {
+        var each = new ArrayList<CompletableFuture<Boolean>>();
+        for (var door : doors) {
+            var settled = new CompletableFuture<Boolean>();
+            door.settle(() -> settled.complete(true));
+            each.add(settled.completeOnTimeout(false, SETTLE.toMillis(), TimeUnit.MILLISECONDS));
+        }
+        return CompletableFuture.allOf(each.toArray(CompletableFuture<?>[]::new));
+    }
+
+    // --- stalls
+
+    private synchronized void stalled(Duration length) {
+        var node = started;
+        if (node == null) {
+            return;
+        }
+        var before = untold;
+        var isFreeze = length.compareTo(FREEZE) > 0 || before != null && before.isFreeze();
+        untold = new Input.Stalled(isFreeze);
+        admit = new Action.Admit(true, isFreeze || admit.isCatchingUp());
+        latestStall = new Stall(System.nanoTime(), isFreeze);
+        epoch.incrementAndGet();
+        node.mailbox().nudge();
+        LOG.warn(
+                "the process stood still for about {} ms: clients wait until it has caught up",
+                length.toMillis());
+    }
+
+    // --- for the thread that takes a turn
+
+    /// An incarnation with a link begins.
+    synchronized Input begin(RuntimeOptions options, Mailbox mailbox, SteadyClock clock) {
+        started = new Started(options, mailbox, clock);
+        admit = new Action.Admit(true, true);
+        epoch.incrementAndGet();
+        return new Input.CatchUp(options.failover());
+    }
+
+    void membersChanged(boolean hasOthers) {
+        var node = started;
+        hasMembers = hasOthers;
+        if (hasOthers
+                && node != null
+                && node.options().failover().barrier() != FailoverSettings.BarrierMode.OFF) {
+            stalls.start(node.options().node());
+        } else {
+            stalls.stop();
+        }
+    }
+
+    /// Adds a stall to the inputs of a turn, before the link reports the connections that it has
+    /// cost.
+    void addStall(long now, List<Input> inputs) {
+        stalls.check(now);
+        if (untold != null) {
+            synchronized (this) {
+                inputs.add(untold);
+                untold = null;
+            }
+        }
+    }
+
+    void perform(Action.OfFailover action) {
+        switch (action) {
+            case Action.Admit decided -> decide(decided);
+            case Action.HandBack(var member, var age) -> {
+                LOG.info(
+                        "{} is ready: closing the connections of the last {} s (connect.hand-back)",
+                        member,
+                        age.toSeconds());
+                doors.forEach(door -> door.handBack(System.nanoTime() - age.toNanos()));
+            }
+            case Action.CatchUpExpired(var why) -> {
+                expiredCatchUps.incrementAndGet();
+                LOG.warn("serving clients without having caught up: {}", why);
+            }
+            case Action.DrainExpired(var why) -> {
+                expiredDrains.incrementAndGet();
+                LOG.warn("stopping after half of shutdown.timeout, although {}", why);
+            }
+        }
+    }
+
+    private synchronized void decide(Action.Admit decided) {
+        if (untold == null) {
+            admit = decided;
+        }
+    }
+
+    /// The node has ended.
+    void end() {
+        membersChanged(false);
+        var held = hold;
+        if (held != null) {
+            held.complete(false);
+        }
+    }
+}
