@@ -36,6 +36,7 @@
         <module>tools/sim</module>
         <module>node</module>
         <module>doors</module>
+        <module>search</module>
         <module>http</module>
         <module>addons/testing</module>
         <module>addons/spring</module>
@@ -72,6 +73,7 @@
         <jgroups.version>5.5.7.Final</jgroups.version>
         <zstd-jni.version>1.5.7-9</zstd-jni.version>
         <microraft.version>0.9</microraft.version>
+        <lucene.version>10.6.0</lucene.version>
         <netty.version>4.2.18.Final</netty.version>
         <picocli.version>4.7.7</picocli.version>
         <hash4j.version>0.31.0</hash4j.version>
@@ -156,6 +158,11 @@
             <dependency>
                 <groupId>io.minidote</groupId>
                 <artifactId>minidote-doors</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.minidote</groupId>
+                <artifactId>minidote-search</artifactId>
                 <version>${project.version}</version>
             </dependency>
             <dependency>

@@ -34,6 +34,10 @@
         </dependency>
         <dependency>
             <groupId>io.minidote</groupId>
+            <artifactId>minidote-search</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>io.minidote</groupId>
             <artifactId>minidote-http</artifactId>
         </dependency>
         <dependency>

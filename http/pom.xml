@@ -28,6 +28,10 @@
             <artifactId>minidote-doors</artifactId>
         </dependency>
         <dependency>
+            <groupId>io.minidote</groupId>
+            <artifactId>minidote-search</artifactId>
+        </dependency>
+        <dependency>
             <groupId>io.netty</groupId>
             <artifactId>netty-codec-http</artifactId>
         </dependency>

@@ -41,6 +41,11 @@
             </dependency>
             <dependency>
                 <groupId>io.minidote</groupId>
+                <artifactId>minidote-search</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.minidote</groupId>
                 <artifactId>minidote-http</artifactId>
                 <version>${project.version}</version>
             </dependency>

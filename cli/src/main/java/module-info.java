@@ -11,6 +11,7 @@ module io.minidote.cli {
     requires io.minidote.node;
     requires io.minidote.http;
     requires io.minidote.doors;
+    requires io.minidote.search;
     requires jdk.management;
     requires org.slf4j;
 

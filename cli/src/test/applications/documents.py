@@ -38,12 +38,12 @@ def calls():
     same(json.pipeline().delete('py', '$.list').get('py').execute(),
          [1, {'name': 'Zoë!', 'n': 2**62 + 1, 'on': True, 'in': {}}])
     same(json.forget('py'), 1)
-    same([module['name'] for module in client.module_list()], ['ReJSON'])
+    same([module['name'] for module in client.module_list()], ['ReJSON', 'search'])
     try:
         client.ft('books').search('*')
         raise AssertionError('a search was answered')
     except ResponseError as error:
-        assert 'there is no search' in str(error), error
+        assert 'books: no such index' in str(error), error
 
 
 def shop():

@@ -48,7 +48,7 @@ for (const protocol of [2, 3]) {
   });
 }
 
-test('Redis OM saves, fetches, expires and removes by id, and is told that there is no search', async () => {
+test('Redis OM saves, fetches, expires and removes by id, and searches', async () => {
   const schema = new Schema('album', {
     title: { type: 'text' },
     year: { type: 'number' },
@@ -68,8 +68,8 @@ test('Redis OM saves, fetches, expires and removes by id, and is told that there
   await together();
   assert.equal((await one.fetch(id)).year, 1972);
   assert.ok(await redis.ttl(`album:${id}`) > 0);
-  await assert.rejects(one.createIndex(), /there is no search/);
-  await assert.rejects(one.search().returnAll(), /there is no search/);
+  await one.createIndex();
+  assert.deepEqual(await one.search().where('year').eq(1972).returnAllIds(), [id]);
   await one.remove(id);
   assert.deepEqual(Object.keys(await one.fetch(id)), []);
 });

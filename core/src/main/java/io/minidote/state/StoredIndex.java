@@ -42,6 +42,11 @@ public record StoredIndex(boolean isAlias, Bytes bucket, Bytes name) {
                 LastWriterWinsRegister.TYPE);
     }
 
+    /// Whether its bucket is one of the database itself, such as that of the users.
+    public boolean isReserved() {
+        return bucket.startsWith(Bytes.of("minidote:"));
+    }
+
     /// Empty for a key of another form.
     public static Optional<StoredIndex> at(Bytes key) {
         var head = HEAD.matcher(key.text());

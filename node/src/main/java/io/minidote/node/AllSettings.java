@@ -10,6 +10,7 @@ interface AllSettings
                 LimitSettings,
                 CopySettings,
                 StrongSettings,
+                SearchSettings,
                 NodeSettings,
                 ShardSettings {
 
@@ -62,6 +63,8 @@ interface AllSettings
                     STRONG_KEYS,
                     STRONG_VOTERS,
                     STRONG_TIMEOUT,
+                    SEARCH_MEMORY,
+                    SEARCH_TIMEOUT,
                     SHARD_NAME,
                     SHARD_MAP,
                     SHARD_USER,

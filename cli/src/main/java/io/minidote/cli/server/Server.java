@@ -20,6 +20,8 @@ import io.minidote.node.Configuration;
 import io.minidote.node.Node;
 import io.minidote.node.Setting;
 import io.minidote.replica.ReplicaAccess;
+import io.minidote.search.redis.SearchCommands;
+import io.minidote.search.service.SearchService;
 import io.minidote.storage.CorruptFile;
 import io.minidote.storage.FileDisk;
 import io.minidote.storage.OtherFormat;
@@ -97,6 +99,7 @@ public final class Server implements AutoCloseable {
             http = http(configuration, new Backend(node, door, security), security);
             http.door().ifPresent(open -> administration.hasConsoleAt(open.address().getPort()));
             var unjoinable = start(node, configuration);
+            startSearch(node, door, login);
             var server = new Server(node, door, http, unjoinable, security);
             security.renew(door);
             node.shard()
@@ -151,6 +154,14 @@ public final class Server implements AutoCloseable {
         }
     }
 
+    private static void startSearch(Node node, RedisDoor door, ShardLogin login) {
+        var search = SearchService.of(node);
+        door.throttle(search.indexes()::isOverloaded, search.indexes()::isOverloaded);
+        var shards = new ShardSearches(login);
+        search.reachShardsBy(shards);
+        var _ = node.ended().whenComplete((_, _) -> shards.close());
+    }
+
     private static void checkTransport() {
         try {
             var _ = Transport.best();
@@ -201,7 +212,8 @@ public final class Server implements AutoCloseable {
                                     .withTls(security.tls()),
                             node,
                             administration,
-                            administration);
+                            administration,
+                            SearchCommands.of(node));
             TUNED.forEach(setting -> door.set(setting.key(), configuration.text(setting)));
             return door;
         } catch (IOException failed) {
@@ -388,6 +400,7 @@ public final class Server implements AutoCloseable {
         http.close();
         security.close();
         door.close();
+        SearchService.of(node).close();
         node.close();
     }
 }

@@ -1,6 +1,7 @@
 package io.minidote.doors.redis;
 
 import io.minidote.base.Bytes;
+import io.minidote.doors.redis.backpressure.Throttle;
 import io.minidote.doors.redis.backpressure.Wakeup;
 import io.minidote.doors.redis.client.Connected;
 import io.minidote.doors.redis.client.DoorContext;
@@ -28,12 +29,14 @@ import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiPredicate;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 
 /// An open door for clients of Redis.
 public final class RedisDoor implements AutoCloseable {
@@ -122,7 +125,7 @@ public final class RedisDoor implements AutoCloseable {
         return new RedisDoor(new DoorContext(options, replica, admin, nodeInfo, Commands.TABLE));
     }
 
-    /// The same with the commands of another module, which replace the rows with their names.
+    /// The same with the commands of another module.
     public static RedisDoor open(
             RedisDoorOptions options,
             ReplicaAccess replica,
@@ -130,10 +133,7 @@ public final class RedisDoor implements AutoCloseable {
             NodeInfo nodeInfo,
             List<Command> more)
             throws IOException {
-        var rows = new LinkedHashMap<String, Command>();
-        Commands.ALL.forEach(row -> rows.put(row.name(), row));
-        more.forEach(row -> rows.put(row.name(), row));
-        var table = new CommandTable(List.copyOf(rows.values()));
+        var table = new CommandTable(Stream.concat(Commands.ALL.stream(), more.stream()).toList());
         return new RedisDoor(new DoorContext(options, replica, admin, nodeInfo, table));
     }
 
@@ -150,6 +150,11 @@ public final class RedisDoor implements AutoCloseable {
                     throw new IllegalArgumentException(name + ": " + why);
                 });
         tunable.set().accept(context, value);
+    }
+
+    /// See [Throttle].
+    public void throttle(BooleanSupplier isActive, BiPredicate<Bytes, Bytes> delays) {
+        context.throttle(new Throttle(isActive, delays));
     }
 
     /// Delivers a message of another shard to the subscribers at this door.

@@ -95,6 +95,19 @@ public final class User {
         return mayEverything || allows(new Access.KeyUse(Bytes.EMPTY, true, false, true));
     }
 
+    /// The patterns of the keys that it may read by a command.
+    public List<Bytes> readPatterns(String command) {
+        if (mayEverything) {
+            return List.of(Bytes.of("*"));
+        }
+        return Stream.concat(Stream.of(root), selectors.stream())
+                .filter(selector -> selector.commands().allow(Access.of(command, List.of())))
+                .flatMap(selector -> selector.keys().stream())
+                .filter(KeyPattern::reads)
+                .map(key -> RuleText.bytes(key.pattern().text()))
+                .toList();
+    }
+
     private boolean allows(Access.KeyUse use) {
         return Stream.concat(Stream.of(root), selectors.stream())
                 .anyMatch(selector -> selector.allows(use));

@@ -5,6 +5,7 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.crdt.stream.StreamReaders;
 import io.minidote.doors.heap.OutputBudget;
 import io.minidote.doors.redis.backpressure.Pause;
+import io.minidote.doors.redis.backpressure.Throttle;
 import io.minidote.doors.redis.backpressure.WaitingLine;
 import io.minidote.doors.redis.command.CommandTable;
 import io.minidote.doors.redis.command.ConsumerPolls;
@@ -70,6 +71,7 @@ public final class DoorContext implements ScriptContext {
     private final Monitors monitors = new Monitors();
     private final KeyUse use;
     private final CommandStats commandStats;
+    private volatile Throttle throttle = Throttle.NONE;
     private final Pause pause = new Pause();
     private final Subscriptions subscriptions;
     private final KeyEvents keyEvents;
@@ -305,6 +307,14 @@ public final class DoorContext implements ScriptContext {
     /// The clients that wait for room in the replica's queue.
     WaitingLine line() {
         return line;
+    }
+
+    public Throttle throttle() {
+        return throttle;
+    }
+
+    public void throttle(Throttle next) {
+        throttle = next;
     }
 
     public Pause pause() {

@@ -70,6 +70,7 @@ public final class LongReads {
         return switch (answer) {
             case Answer.Bulk _, Answer.Status _, Answer.Whole _ -> false;
             case Answer.Apart _ -> true;
+            case Answer.ByProtocol(var second, _) -> isLong(second);
             case Answer.Many(var answers) -> areLong(answers);
             case Answer.Distinct(var answers) -> areLong(answers);
             case Answer.Each<?> each -> each.things().size() > MANY;

@@ -253,13 +253,10 @@ public final class ClientTransaction {
                     session,
                     preparation,
                     said.requests(),
-                    context -> {
-                        if (said.talks()) {
-                            replyQueue.reply(said.talk(said.read(runners.here(), context)));
-                        } else {
-                            replyQueue.replyInBackground(() -> said.read(runners.apart(), context));
-                        }
-                    });
+                    context ->
+                            said.talks()
+                                    ? said.talk(said.read(runners.here(), context))
+                                    : new Answer.Apart(() -> said.read(runners.apart(), context)));
         } else if (said.talks()) {
             replyQueue.replyAlone(
                     () -> said.talk(said.read(runners.here(), session.readContext())));

@@ -2,12 +2,14 @@ package io.minidote.doors.redis.connection;
 
 import io.minidote.doors.redis.client.Client;
 import io.minidote.doors.redis.client.ClientSession;
+import io.minidote.doors.redis.client.Pending;
 import io.minidote.doors.redis.client.ReplyQueue;
 import io.minidote.doors.redis.command.Fact;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
+import io.minidote.doors.redis.protocol.Answer;
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.function.Function;
 
 /// Runs reads that choose their view themselves: see [Fact.Preparation].
 final class PreparedReads {
@@ -21,18 +23,25 @@ final class PreparedReads {
             ClientSession session,
             Fact.Preparation preparation,
             List<Request> requests,
-            Consumer<ReadContext> reply) {
+            Function<ReadContext, Answer> reply) {
         replyQueue.whenAlone(() -> {
             var context = preparation.prepare(requests, session.otherShards());
-            if (!context.isDone()) {
-                var _ = context.whenComplete((_, _) -> client.wake());
-            }
-            replyQueue.hold(
-                    context::isDone,
-                    () -> {
+            Function<ReadContext, Answer> answer =
+                    prepared -> {
                         session.saw(client.replica().view().clock());
-                        reply.accept(context.join());
-                    });
+                        return reply.apply(prepared);
+                    };
+            if (context.isDone()) {
+                replyQueue.reply(answer.apply(context.join()));
+                return;
+            }
+            var waiting =
+                    new Pending.Waiting<>(
+                            client.replyMode().protocol(),
+                            answer.andThen(replyQueue::liftBarrier),
+                            client::wake);
+            replyQueue.addBarrier(waiting);
+            var _ = context.thenAccept(waiting);
         });
     }
 }

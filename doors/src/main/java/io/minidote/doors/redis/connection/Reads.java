@@ -144,7 +144,7 @@ public final class Reads {
                     session,
                     preparation,
                     List.of(request),
-                    prepared -> replyQueue.reply(runners.here().read(route, request, prepared)));
+                    prepared -> runners.here().read(route, request, prepared));
             return;
         }
         replyQueue.whenAlone(() -> {

@@ -6,6 +6,7 @@ import io.minidote.doors.redis.access.Login;
 import io.minidote.doors.redis.access.MoveRefusals;
 import io.minidote.doors.redis.access.RequestAccess;
 import io.minidote.doors.redis.access.RequestSlots;
+import io.minidote.doors.redis.backpressure.Throttle;
 import io.minidote.doors.redis.client.Client;
 import io.minidote.doors.redis.client.ClientSession;
 import io.minidote.doors.redis.client.DoorContext;
@@ -102,6 +103,7 @@ final class RequestChecks {
                         && !door.replica().isReadOnly()
                         && gate.isAdmitted()
                         && door.pause().left(true) == 0
+                        && !door.throttle().isActive().getAsBoolean()
                         && !door.runningScript().isBusy();
         cleared = isFree ? login.now() : Optional.empty();
         isChecked = true;
@@ -180,8 +182,11 @@ final class RequestChecks {
         return refused;
     }
 
-    /// The condition for the end of CLIENT PAUSE, if that holds a request back.
+    /// The condition for the end of CLIENT PAUSE or of the throttle, if one holds a request back.
     Optional<BooleanSupplier> pause(Command command, Request request) {
+        if (door.throttle().delays(command, request)) {
+            return Optional.of(() -> !isThrottled(command, request) && !isPaused(true));
+        }
         var writes = door.pause().left(true) > 0 && changesData(command, request);
         return isPaused(writes) && !command.has(Trait.ENDS_PAUSE)
                 ? Optional.of(() -> !isPaused(writes))
@@ -210,5 +215,13 @@ final class RequestChecks {
             var _ = client.later(Duration.ofNanos(left), client::wake);
         }
         return left > 0;
+    }
+
+    private boolean isThrottled(Command command, Request request) {
+        var is = door.throttle().delays(command, request);
+        if (is) {
+            var _ = client.later(Throttle.RETRY, client::wake);
+        }
+        return is;
     }
 }

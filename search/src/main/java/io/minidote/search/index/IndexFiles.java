@@ -1,0 +1,197 @@
+package io.minidote.search.index;
+
+import io.minidote.search.schema.Definition;
+import io.minidote.search.schema.Source;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.lucene.index.ConcurrentMergeScheduler;
+import org.apache.lucene.index.DirectoryReader;
+import org.apache.lucene.index.IndexWriter;
+import org.apache.lucene.index.IndexWriterConfig;
+import org.apache.lucene.index.MergeScheduler;
+import org.apache.lucene.index.Term;
+import org.apache.lucene.store.ByteBuffersDirectory;
+import org.apache.lucene.store.Directory;
+import org.apache.lucene.store.LockObtainFailedException;
+import org.apache.lucene.store.MMapDirectory;
+import org.apache.lucene.store.NRTCachingDirectory;
+import org.apache.lucene.util.IOUtils;
+import org.apache.lucene.util.Version;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The Lucene files of one index. They are derived data: damaged ones are deleted. Only the indexer
+/// uses this class.
+final class IndexFiles {
+
+    private static final Logger LOG = LoggerFactory.getLogger(IndexFiles.class);
+
+    /// Lucene reports the features of the JVM there. The reference keeps the level.
+    @SuppressWarnings("unused")
+    private static final java.util.logging.Logger LUCENE_LOG = quietLog();
+
+    /// Indexing stops at this much free space, so that the log can go on.
+    private static final long DISK_RESERVE = 128 << 20;
+
+    private static final double MIB = 1 << 20;
+    private static final String VERSION = Layout.VERSION + " " + Version.LATEST;
+
+    private final Definition definition;
+    private final Optional<Path> folder;
+    private final Directory directory;
+    private final Merges merges;
+    private final IndexWriter writer;
+    private final long seed;
+
+    private IndexFiles(Definition definition, Optional<Path> folder, long cache)
+            throws IOException {
+        this.definition = definition;
+        this.folder = folder;
+        directory =
+                folder.isEmpty()
+                        ? new ByteBuffersDirectory()
+                        : new NRTCachingDirectory(
+                                new MMapDirectory(folder.get()), cache / MIB / 2, cache / MIB);
+        merges = new Merges(definition);
+        try {
+            seed =
+                    DirectoryReader.indexExists(directory)
+                            ? verifiedSeed(directory)
+                            : new SecureRandom().nextLong();
+            writer =
+                    new IndexWriter(
+                            directory,
+                            new IndexWriterConfig(null)
+                                    .setCodec(new VectorCodec(definition))
+                                    .setMergePolicy(merges)
+                                    .setMergeScheduler(scheduler())
+                                    .setMaxFullFlushMergeWaitMillis(0)
+                                    .setCommitOnClose(false));
+            writer.setLiveCommitData(
+                    Map.of("version", VERSION, "seed", Long.toString(seed)).entrySet());
+        } catch (IOException | RuntimeException failed) {
+            IOUtils.closeWhileHandlingException(directory);
+            throw failed;
+        }
+    }
+
+    /// @param cache the memory for small new files
+    static IndexFiles open(Definition definition, Optional<Path> folder, long cache)
+            throws IOException {
+        try {
+            return new IndexFiles(definition, folder, cache);
+        } catch (IOException | RuntimeException unusable) {
+            if (folder.isEmpty() || unusable instanceof LockObtainFailedException) {
+                throw unusable;
+            }
+            LOG.warn(
+                    "the search index in {} is built again: {}", folder.get(), unusable.toString());
+            delete(folder.get());
+            return new IndexFiles(definition, folder, cache);
+        }
+    }
+
+    private static java.util.logging.Logger quietLog() {
+        var log = java.util.logging.Logger.getLogger("org.apache.lucene");
+        if (log.getLevel() == null) {
+            log.setLevel(java.util.logging.Level.SEVERE);
+        }
+        return log;
+    }
+
+    private static MergeScheduler scheduler() {
+        var scheduler =
+                new ConcurrentMergeScheduler() {
+                    @Override
+                    protected void handleMergeException(Throwable failure) {
+                        LOG.warn("a merge of search index files failed: {}", failure.toString());
+                    }
+                };
+        scheduler.setMaxMergesAndThreads(16, 1);
+        return scheduler;
+    }
+
+    private static long verifiedSeed(Directory directory) throws IOException {
+        try (var reader = DirectoryReader.open(directory)) {
+            var data = reader.getIndexCommit().getUserData();
+            if (!VERSION.equals(data.get("version"))) {
+                throw new IOException("its files have the version " + data.get("version"));
+            }
+            for (var leaf : reader.leaves()) {
+                leaf.reader().checkIntegrity();
+            }
+            return Long.parseLong(data.getOrDefault("seed", ""));
+        }
+    }
+
+    static void delete(Path folder) {
+        try {
+            IOUtils.rm(folder);
+        } catch (IOException failed) {
+            LOG.warn("{} could not be deleted: {}", folder, failed.toString());
+        }
+    }
+
+    long seed() {
+        return seed;
+    }
+
+    /// A merge may need the size of the index once more.
+    boolean hasRoom(long size) {
+        return folder.isEmpty()
+                || !Files.exists(folder.get())
+                || folder.get().toFile().getUsableSpace() > DISK_RESERVE + size;
+    }
+
+    void limitBuffer(long bytes) {
+        writer.getConfig().setRAMBufferSizeMB(Math.clamp(bytes / MIB, 0.25, 32));
+    }
+
+    /// @param known the documents so far; it must have the latest one of this key
+    void update(Source source, KeyLookup known) throws IOException {
+        var fingerprint = KeyDocument.fingerprint(definition, source, seed);
+        if (fingerprint == known.find(source.key()).fingerprint()) {
+            return;
+        }
+        merges.isIdle = false;
+        var key = new Term(Layout.KEY, Layout.term(source.key()));
+        if (fingerprint == KeyDocument.ABSENT) {
+            writer.deleteDocuments(key);
+        } else {
+            writer.updateDocument(key, KeyDocument.of(definition, source, fingerprint));
+        }
+    }
+
+    /// A reader of all updates so far; null if `earlier` is one.
+    @Nullable DirectoryReader reopen(@Nullable DirectoryReader earlier) throws IOException {
+        return earlier == null
+                ? DirectoryReader.open(writer)
+                : DirectoryReader.openIfChanged(earlier, writer);
+    }
+
+    void rest() throws IOException {
+        if (!merges.isIdle) {
+            merges.isIdle = true;
+            writer.maybeMerge();
+        }
+    }
+
+    boolean isMerging() {
+        return writer.hasPendingMerges() || !writer.getMergingSegments().isEmpty();
+    }
+
+    void commit() throws IOException {
+        if (writer.hasUncommittedChanges()) {
+            writer.commit();
+        }
+    }
+
+    void close() {
+        IOUtils.closeWhileHandlingException(writer, directory);
+    }
+}

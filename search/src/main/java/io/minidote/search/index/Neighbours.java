@@ -1,0 +1,111 @@
+package io.minidote.search.index;
+
+import io.minidote.base.Bytes;
+import io.minidote.search.query.Clause;
+import io.minidote.search.query.Effort;
+import java.io.IOException;
+import java.util.Comparator;
+import java.util.PriorityQueue;
+import java.util.stream.Stream;
+import org.apache.lucene.index.LeafReader;
+import org.apache.lucene.index.LeafReaderContext;
+import org.apache.lucene.search.AcceptDocs;
+import org.apache.lucene.search.DocIdSetIterator;
+import org.apache.lucene.search.TopKnnCollector;
+import org.apache.lucene.util.BitSetIterator;
+import org.apache.lucene.util.Bits;
+import org.apache.lucene.util.FixedBitSet;
+import org.jspecify.annotations.Nullable;
+
+/// Finds the nearest documents of a KNN query, leaf by leaf. A graph only proposes candidates: all
+/// distances are computed in the same way.
+final class Neighbours {
+
+    /// A walk in a graph visits about this number of vectors for each candidate.
+    private static final int VISITS = 16;
+
+    private record Neighbour(float distance, Bytes key, int document) {}
+
+    private final Clause.Nearest query;
+    private final Effort effort;
+    private final PriorityQueue<Neighbour> nearest =
+            new PriorityQueue<>(
+                    Comparator.comparingDouble(Neighbour::distance)
+                            .thenComparing(Neighbour::key)
+                            .reversed());
+
+    Neighbours(Clause.Nearest query, Effort effort) {
+        this.query = query;
+        this.effort = effort;
+    }
+
+    /// @param accepted null for all documents
+    /// @param count their number, or a little more
+    void search(LeafReaderContext leaf, @Nullable Bits accepted, int count) throws IOException {
+        if (count == 0 || query.count() == 0) {
+            return;
+        }
+        var values = new LeafValues(leaf.reader());
+        var proposed = propose(leaf.reader(), accepted, count);
+        if (proposed != null) {
+            for (var document : proposed) {
+                offer(leaf, values, document);
+            }
+        } else if (accepted instanceof FixedBitSet matches) {
+            for (var each = new BitSetIterator(matches, count);
+                    each.nextDoc() != DocIdSetIterator.NO_MORE_DOCS; ) {
+                offer(leaf, values, each.docID());
+            }
+        } else {
+            for (var document = 0; document < leaf.reader().maxDoc(); document++) {
+                if (accepted == null || accepted.get(document)) {
+                    offer(leaf, values, document);
+                }
+            }
+        }
+    }
+
+    /// Null if a scan is cheaper, or if the graph leads to too few documents.
+    private int @Nullable [] propose(LeafReader reader, @Nullable Bits accepted, int count)
+            throws IOException {
+        var field = query.distance().field();
+        var candidates = Math.max(query.count(), query.candidates());
+        if (!field.space().hasGraph()
+                || count <= (double) candidates * VISITS * reader.maxDoc() / count) {
+            return null;
+        }
+        var collector =
+                new TopKnnCollector(candidates, count + 1) {
+                    @Override
+                    public boolean collect(int document, float similarity) {
+                        effort.step();
+                        return super.collect(document, similarity);
+                    }
+                };
+        reader.searchNearestVectors(
+                field.id(),
+                query.distance().vector(),
+                collector,
+                AcceptDocs.fromLiveDocs(accepted, reader.maxDoc()));
+        var found = collector.topDocs().scoreDocs;
+        return collector.earlyTerminated() || found.length < query.count()
+                ? null
+                : Stream.of(found).mapToInt(each -> each.doc).sorted().toArray();
+    }
+
+    private void offer(LeafReaderContext leaf, LeafValues values, int document) throws IOException {
+        effort.step();
+        var distance = values.distance(query.distance(), document);
+        var isFull = nearest.size() == query.count();
+        if (!Float.isNaN(distance) && (!isFull || distance <= nearest.element().distance)) {
+            var key = Layout.bytes(values.key(document));
+            nearest.add(new Neighbour(distance, key, leaf.docBase + document));
+            effort.hold(key.weight() + (isFull ? -nearest.remove().key.weight() : 32));
+        }
+    }
+
+    /// In ascending order of their numbers.
+    int[] documents() {
+        return nearest.stream().mapToInt(Neighbour::document).sorted().toArray();
+    }
+}

@@ -1,0 +1,78 @@
+package io.minidote.search.query;
+
+import io.minidote.search.schema.SearchException;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicLong;
+
+/// The processor time and memory that one request may take. For one thread at a time.
+public final class Effort implements AutoCloseable {
+
+    private static final int STEPS_PER_CHECK = 128;
+
+    /// Memory is taken from the shared pool in such portions.
+    private static final long PORTION = 64 << 10;
+
+    private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
+
+    private final AtomicLong freeMemory;
+    private long used;
+    private long reserved;
+    private long limit = Long.MAX_VALUE;
+    private long began;
+    private long processorBegan;
+    private int steps;
+
+    /// @param freeMemory the bytes that all requests together may still take
+    public Effort(AtomicLong freeMemory) {
+        this.freeMemory = freeMemory;
+    }
+
+    /// Starts the clock on the current thread.
+    ///
+    /// @param time zero for no limit
+    public void allow(Duration time) {
+        limit = time.isZero() ? Long.MAX_VALUE : time.toNanos();
+        began = System.nanoTime();
+        processorBegan = THREADS.getCurrentThreadCpuTime();
+    }
+
+    /// Counts work of some microseconds at most.
+    public void step() {
+        if (++steps % STEPS_PER_CHECK == 0) {
+            check();
+        }
+    }
+
+    /// Only processor time counts, so that a busy machine or a pause does not fail a short search.
+    public void check() {
+        if (System.nanoTime() - began > limit
+                && (processorBegan < 0
+                        || THREADS.getCurrentThreadCpuTime() - processorBegan > limit)) {
+            throw new SearchException(SearchException.Reason.LIMIT, "Timeout limit was reached");
+        }
+    }
+
+    /// @param bytes negative for memory that is free again
+    public void hold(long bytes) {
+        used += bytes;
+        if (used > reserved) {
+            var more = used - reserved + PORTION;
+            reserved += more;
+            if (freeMemory.addAndGet(-more) < 0) {
+                throw new SearchException(
+                        SearchException.Reason.LIMIT,
+                        "The results exceed search.memory; use LIMIT, return fewer fields, or raise the setting");
+            }
+        }
+    }
+
+    /// Gives the memory back.
+    @Override
+    public void close() {
+        freeMemory.addAndGet(reserved);
+        reserved = 0;
+        used = 0;
+    }
+}

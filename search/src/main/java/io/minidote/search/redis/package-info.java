@@ -1,0 +1,2 @@
+/// The FT commands of the Redis door. Start reading at [io.minidote.search.redis.SearchCommands].
+package io.minidote.search.redis;

@@ -1,0 +1,163 @@
+package io.minidote.search.schema;
+
+import io.minidote.base.Bytes;
+import io.minidote.clock.HybridTime;
+import io.minidote.crdt.AddWinsSet;
+import io.minidote.crdt.DataType;
+import io.minidote.crdt.EntryStream;
+import io.minidote.crdt.Field;
+import io.minidote.crdt.HyperLogLog;
+import io.minidote.crdt.JsonDocument;
+import io.minidote.crdt.RecursiveResetMap;
+import io.minidote.crdt.ScoredSet;
+import io.minidote.crdt.Sequence;
+import io.minidote.crdt.StringValue;
+import io.minidote.crdt.json.path.Budget;
+import io.minidote.crdt.json.path.DocumentError;
+import io.minidote.crdt.json.path.JsonPath;
+import io.minidote.crdt.json.path.Match;
+import io.minidote.json.JsonValue;
+import io.minidote.state.Slot;
+import io.minidote.state.View;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/// The hash or JSON document at one key of a view.
+public final class Source {
+
+    public static final Bytes ROOT = Bytes.of("$");
+
+    /// After concurrent writes of different types, clients of Redis see the first of these.
+    private static final List<DataType<?, ?, ?>> SHOWN =
+            List.of(
+                    StringValue.TYPE,
+                    RecursiveResetMap.TYPE,
+                    AddWinsSet.TYPE,
+                    ScoredSet.TYPE,
+                    Sequence.TYPE,
+                    HyperLogLog.TYPE,
+                    EntryStream.TYPE,
+                    JsonDocument.TYPE);
+
+    private final Definition definition;
+    private final Bytes key;
+    private final Slot slot;
+    private final HybridTime time;
+    private final RecursiveResetMap hash;
+    private final @Nullable JsonValue root;
+
+    private Source(Definition definition, Bytes key, Slot slot, HybridTime time) {
+        this.definition = definition;
+        this.key = key;
+        this.slot = slot;
+        this.time = time;
+        hash = slot.get(RecursiveResetMap.TYPE, time);
+        root = definition.isJson() ? slot.get(JsonDocument.TYPE, time).root() : null;
+    }
+
+    public static Source in(View view, Bytes bucket, Bytes key, Definition definition) {
+        return new Source(definition, key, view.objects().slot(bucket, key), view.time());
+    }
+
+    public Bytes key() {
+        return key;
+    }
+
+    public boolean exists() {
+        return definition.isJson() ? root != null : hash.exists();
+    }
+
+    /// Whether it exists, and no object of another type hides it.
+    public boolean isShown() {
+        return isShown(definition, slot.types(time));
+    }
+
+    public static boolean isShown(Definition definition, List<DataType<?, ?, ?>> types) {
+        for (var type : SHOWN) {
+            if (types.contains(type)) {
+                return type == (definition.isJson() ? JsonDocument.TYPE : RecursiveResetMap.TYPE);
+            }
+        }
+        return false;
+    }
+
+    /// The next expiry of the key or of a field; [View#NEVER] if there is none.
+    public long until() {
+        return Math.min(
+                slot.deadline(),
+                slot.get(RecursiveResetMap.TYPE).dueAfter(time.millis()).orElse(View.NEVER));
+    }
+
+    /// A field of the hash.
+    public @Nullable Bytes field(Bytes name) {
+        var value = hash.get(new Field<>(name, StringValue.TYPE));
+        return value.exists() ? value.value() : null;
+    }
+
+    /// @throws SearchException if the path takes too long
+    public List<Match> select(@Nullable JsonPath path) {
+        try {
+            return root == null || path == null ? List.of() : path.select(root, new Budget());
+        } catch (DocumentError tooLong) {
+            throw SearchException.invalid("%s", tooLong.why());
+        }
+    }
+
+    /// Null if the document lacks it. Of several matches of a path, the first counts.
+    public @Nullable Value read(Column column) {
+        if (definition.isJson()) {
+            var matches = select(column.path());
+            if (!matches.isEmpty()) {
+                return Value.of(matches.getFirst().value());
+            }
+        }
+        var stored = definition.isJson() ? null : field(column.identifier());
+        if (stored != null) {
+            return switch (column.form()) {
+                case STORED -> new Value.Text(stored);
+                case NUMBER -> Value.of(stored.number().orElse(Double.NaN));
+                case LOWER_CASE -> Value.of(Words.lower(Words.text(stored)));
+            };
+        }
+        return column.identifier().equals(Column.KEY) ? new Value.Text(key) : null;
+    }
+
+    /// Passes all fields of a hash, or a whole JSON document as `$`.
+    public void readAll(BiConsumer<Bytes, Value> action) {
+        if (root != null) {
+            action.accept(ROOT, new Value.Text(root.text()));
+        } else {
+            hash.forEach(
+                    StringValue.TYPE,
+                    (name, value) -> {
+                        if (!Objects.equals(name, definition.scoreField())
+                                && !Objects.equals(name, definition.languageField())) {
+                            action.accept(name, new Value.Text(value.value()));
+                        }
+                    });
+        }
+    }
+
+    public Language language() {
+        return option(definition.languageField())
+                .flatMap(name -> Language.find(name.bytes().text()))
+                .orElse(definition.language());
+    }
+
+    /// The factor of its scores.
+    public double score() {
+        return option(definition.scoreField())
+                .orElse(Value.nil())
+                .number()
+                .orElse(definition.score());
+    }
+
+    private Optional<Value> option(@Nullable Bytes field) {
+        return field == null
+                ? Optional.empty()
+                : Optional.ofNullable(read(Column.of(definition, field, field)));
+    }
+}

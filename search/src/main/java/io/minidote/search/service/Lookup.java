@@ -1,0 +1,45 @@
+package io.minidote.search.service;
+
+import io.minidote.base.Bytes;
+import io.minidote.search.aggregate.Aggregation;
+import io.minidote.search.index.Visibility;
+import io.minidote.search.query.SearchRequest;
+import io.minidote.search.schema.Arguments;
+import io.minidote.search.schema.Attribute;
+import io.minidote.search.schema.Definition;
+import io.minidote.search.schema.SearchException;
+import io.minidote.state.StoredIndex;
+import java.util.List;
+
+/// A request that reads an index.
+///
+/// @param index its name, or an alias
+/// @param words those after the name
+/// @param token the client's clocks at other shards; may be empty
+public record Lookup(
+        Kind kind, StoredIndex index, List<Bytes> words, Visibility user, String token) {
+
+    public enum Kind {
+        SEARCH,
+        AGGREGATE,
+        TAGVALS,
+        INFO
+    }
+
+    /// @throws SearchException if the words are wrong
+    Plan plan(Definition definition) {
+        return switch (kind) {
+            case SEARCH -> new Plan.Find(new SearchRequest(definition, words));
+            case AGGREGATE -> new Plan.Aggregate(new Aggregation(definition, words));
+            case INFO -> new Plan.Count();
+            case TAGVALS -> {
+                var field = definition.attribute(new Arguments(words).word("FT.TAGVALS"));
+                if (field == null || field.type() != Attribute.Type.TAG) {
+                    throw SearchException.invalid(
+                            field == null ? "No such field" : "Not a tag field");
+                }
+                yield new Plan.Tags(field);
+            }
+        };
+    }
+}

@@ -1,0 +1,333 @@
+package io.minidote.search.service;
+
+import io.minidote.base.Bytes;
+import io.minidote.base.Decoded;
+import io.minidote.clock.VectorClock;
+import io.minidote.codec.SessionToken;
+import io.minidote.node.Node;
+import io.minidote.node.Setting;
+import io.minidote.search.index.IndexStatus;
+import io.minidote.search.index.IndexView;
+import io.minidote.search.index.Indexer;
+import io.minidote.search.index.Indexes;
+import io.minidote.search.index.Visibility;
+import io.minidote.search.query.Effort;
+import io.minidote.search.query.Page;
+import io.minidote.search.schema.SearchException;
+import io.minidote.state.Bucket;
+import io.minidote.state.StoredIndex;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// The search of one node, which all its APIs share. Methods block unless they say otherwise.
+public final class SearchService implements AutoCloseable {
+
+    private static final Map<Node, SearchService> OF_NODES = new ConcurrentHashMap<>();
+
+    /// A search waits this long for its index.
+    private static final Duration PATIENCE = Duration.ofSeconds(10);
+
+    /// A search may keep the thread of its connection for this long.
+    private static final Duration BRIEF = Duration.ofMillis(2);
+
+    private static final int FEW_RESULTS = 200;
+    private static final int SHORT_QUERY = 2_048;
+
+    /// FT.INFO waits for an index on this number of keys, and reports the progress of a larger one.
+    private static final int FEW_KEYS = 2_000;
+
+    public record Result(Plan plan, Page page) {}
+
+    private final Node node;
+    private final Indexes indexes;
+    private final Indexer indexer;
+    private final Calls calls;
+    private final AtomicLong freeMemory;
+    private final Cursors cursors;
+    private final Duration timeout;
+    private final ThreadPoolExecutor workers;
+
+    private SearchService(Node node) {
+        this.node = node;
+        var configuration = node.configuration();
+        var memory =
+                configuration.get(Setting.SEARCH_MEMORY).bytes(Runtime.getRuntime().maxMemory());
+        timeout = configuration.get(Setting.SEARCH_TIMEOUT);
+        indexes = new Indexes(node.journal()::take, node::now, memory / 2);
+        indexer = new Indexer(indexes, node.folder().map(folder -> folder.resolve("search")));
+        calls = new Calls(node);
+        freeMemory = new AtomicLong(memory / 2);
+        cursors = new Cursors(freeMemory);
+        var threads = Math.max(2, Runtime.getRuntime().availableProcessors());
+        workers =
+                new ThreadPoolExecutor(
+                        threads,
+                        threads,
+                        10,
+                        TimeUnit.SECONDS,
+                        new LinkedBlockingQueue<>(),
+                        Thread.ofPlatform().daemon().name("minidote-search-", 0).factory());
+        workers.allowCoreThreadTimeOut(true);
+    }
+
+    /// The service of a started node. It ends with the node, and has no thread without an index.
+    public static SearchService of(Node node) {
+        var known = OF_NODES.get(node);
+        if (known != null) {
+            return known;
+        }
+        var service =
+                OF_NODES.computeIfAbsent(
+                        node,
+                        _ -> {
+                            var made = new SearchService(node);
+                            node.journal().readBy(made.indexer::start);
+                            return made;
+                        });
+        var _ =
+                node.ended()
+                        .whenComplete((_, _) -> {
+                            OF_NODES.remove(node);
+                            service.close();
+                        });
+        return service;
+    }
+
+    public void reachShardsBy(ShardTransport transport) {
+        calls.transport = transport;
+    }
+
+    public Indexes indexes() {
+        return indexes;
+    }
+
+    /// Counts results against `search.memory` until it is closed.
+    public Effort effort() {
+        return new Effort(freeMemory);
+    }
+
+    public Cursors cursors() {
+        return cursors;
+    }
+
+    public Duration timeout() {
+        return timeout;
+    }
+
+    /// Runs blocking methods for a caller that must not block.
+    public static <T> CompletableFuture<T> inBackground(Supplier<T> request) {
+        return CompletableFuture.supplyAsync(request, Calls.WAITING);
+    }
+
+    /// The indexes of a bucket, in the order of their names.
+    public static List<Bytes> names(Bucket stored, Bytes bucket) {
+        return StoredIndex.all(stored).stream()
+                .filter(each -> !each.isAlias() && each.bucket().equals(bucket))
+                .map(StoredIndex::name)
+                .toList();
+    }
+
+    /// @return a clock that covers the edit at this shard
+    public VectorClock edit(IndexEdit edit, IndexEdit.Author author) {
+        try (var effort = new Effort(freeMemory)) {
+            return new IndexEdits(node, calls).everywhere(edit, author, effort);
+        }
+    }
+
+    /// One view for some lookups. It covers the view that is published now.
+    public IndexView open(List<Lookup> lookups) {
+        var names =
+                lookups.stream()
+                        .filter(this::needsFiles)
+                        .map(Lookup::index)
+                        .collect(Collectors.toSet());
+        var opened = indexes.open(names);
+        if (opened != null) {
+            return opened;
+        }
+        try {
+            var later = indexes.openLater(names);
+            indexer.start();
+            return later.orTimeout(PATIENCE.toMillis(), TimeUnit.MILLISECONDS).join();
+        } catch (CompletionException _) {
+            throw new SearchException(
+                    SearchException.Reason.NOT_READY,
+                    names.stream()
+                            .flatMap(name -> indexes.status(name).stream())
+                            .map(SearchService::delay)
+                            .collect(Collectors.joining("; ")));
+        }
+    }
+
+    private static String delay(IndexStatus index) {
+        var reason =
+                !index.trouble().isEmpty()
+                        ? "is not updated: " + index.trouble()
+                        : index.isReady()
+                                ? "is " + index.backlog() + " keys behind"
+                                : "is being built: " + (int) (100 * index.progress()) + " %";
+        return "the index " + SearchException.shortened(index.name()) + " " + reason;
+    }
+
+    private boolean needsFiles(Lookup lookup) {
+        return lookup.kind() != Lookup.Kind.INFO
+                || indexes.status(lookup.index())
+                        .filter(index ->
+                                index.trouble().isEmpty()
+                                        && (index.isReady()
+                                                || node.view().objects().size(index.bucket())
+                                                        <= FEW_KEYS))
+                        .isPresent();
+    }
+
+    private boolean mayBeBrief(Lookup lookup) {
+        return lookup.kind() == Lookup.Kind.SEARCH
+                && node.shards() == null
+                && lookup.words().size() <= FEW_RESULTS
+                && lookup.words().getFirst().length() <= SHORT_QUERY;
+    }
+
+    /// Runs a search on the caller's thread without blocking; null if it takes too long for that.
+    public @Nullable Result runBriefly(IndexView view, Lookup lookup) {
+        if (!mayBeBrief(lookup)) {
+            return null;
+        }
+        var plan = lookup.plan(view.definition(lookup.index()));
+        if (!(plan instanceof Plan.Find(var request))
+                || request.selection().nearest() != null
+                || request.offset() + request.count() > FEW_RESULTS) {
+            return null;
+        }
+        try (var effort = new Effort(freeMemory)) {
+            effort.allow(BRIEF);
+            return new Result(
+                    plan,
+                    view.search(
+                            lookup.index(),
+                            lookup.user(),
+                            effort,
+                            searcher -> plan.whole(searcher, effort)));
+        } catch (SearchException failed) {
+            if (failed.reason() == SearchException.Reason.LIMIT) {
+                return null;
+            }
+            throw failed;
+        }
+    }
+
+    /// Runs a lookup on this view, and on one view of each other shard.
+    public Result run(IndexView view, Lookup lookup) {
+        cursors.dropIdle();
+        var definition = view.definition(lookup.index());
+        var plan = lookup.plan(definition);
+        try (var effort = new Effort(freeMemory)) {
+            if (calls.otherShards().isEmpty()) {
+                return new Result(plan, here(view, lookup, plan, true, effort));
+            }
+            var replies = calls.askOthers(new ShardMessage.Read(lookup, definition.hash()));
+            var own = here(view, lookup, plan, false, effort);
+            var total = own.total();
+            var rows = new ArrayList<>(own.rows());
+            for (var reply : replies) {
+                var part = ShardMessage.page(Calls.join(reply), effort);
+                total += part.total();
+                rows.addAll(part.rows());
+            }
+            var parts = new Page(total, rows);
+            return new Result(plan, work(plan, effort, () -> plan.merge(parts, effort)));
+        }
+    }
+
+    private Page here(IndexView view, Lookup lookup, Plan plan, boolean isWhole, Effort effort) {
+        var name = lookup.index();
+        if (!view.has(name)) {
+            var progress = indexes.status(name).map(IndexStatus::progress).orElse(0.0);
+            return work(
+                    plan,
+                    effort,
+                    () ->
+                            Census.byScan(
+                                            view.view(),
+                                            name.bucket(),
+                                            view.definition(name),
+                                            Math.min(0.99, progress))
+                                    .page());
+        }
+        return work(
+                plan,
+                effort,
+                () ->
+                        view.search(
+                                name,
+                                lookup.user(),
+                                effort,
+                                searcher ->
+                                        isWhole
+                                                ? plan.whole(searcher, effort)
+                                                : plan.part(searcher, effort)));
+    }
+
+    private Page work(Plan plan, Effort effort, Supplier<Page> task) {
+        return Calls.join(
+                CompletableFuture.supplyAsync(
+                        () -> {
+                            effort.allow(plan.timeout().orElse(timeout));
+                            return task.get();
+                        },
+                        workers));
+    }
+
+    /// Answers the node of another shard.
+    ///
+    /// @param users makes the user of a lookup from its patterns
+    public Bytes answer(
+            Bytes message, Function<List<Bytes>, Visibility> users, IndexEdit.Author author) {
+        return ShardMessage.reply(() ->
+                switch (ShardMessage.decode(message, users)) {
+                    case ShardMessage.Read(var lookup, var definition) -> part(lookup, definition);
+                    case ShardMessage.Change(var edit) -> {
+                        var _ = new IndexEdits(node, calls).here(edit, author);
+                        yield new Page(0, List.of());
+                    }
+                });
+    }
+
+    private Page part(Lookup lookup, long expected) {
+        if (!lookup.token().isEmpty()) {
+            if (!(SessionToken.parse(node.shards(), node.view().move(), lookup.token())
+                    instanceof Decoded.Value<VectorClock>(var clock))) {
+                throw SearchException.invalid("This is no session token: %s", lookup.token());
+            }
+            calls.await(clock);
+        }
+        try (var view = open(List.of(lookup));
+                var effort = new Effort(freeMemory)) {
+            if (!view.knows(lookup.index()) || view.definition(lookup.index()).hash() != expected) {
+                throw new SearchException(
+                        SearchException.Reason.NOT_READY,
+                        "the index %s differs between shards; if that lasts, repeat its latest FT.CREATE, FT.ALTER or FT.DROPINDEX"
+                                .formatted(SearchException.shortened(lookup.index().name())));
+            }
+            return here(view, lookup, lookup.plan(view.definition(lookup.index())), false, effort);
+        }
+    }
+
+    /// Writes the index files.
+    @Override
+    public void close() {
+        indexer.close();
+    }
+}
