@@ -70,9 +70,12 @@ public final class FailoverHandler {
 
     /// The progress of the replica, in words.
     public String progress() {
-        return catchUp != null && context.serves() && !context.stateFetcher.isBusy()
-                ? "catching up: " + catchUp.progress()
-                : context.progress();
+        if (!context.isCatchingUp
+                || !context.serves()
+                || context.stateFetcher.progress().isPresent()) {
+            return context.progress();
+        }
+        return catchUp == null ? "catching up" : "catching up: " + catchUp.progress();
     }
 
     public void handle(Input.OfFailover input) {

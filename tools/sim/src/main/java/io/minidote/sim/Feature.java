@@ -22,6 +22,7 @@ enum Feature {
     PIPELINES(40, Count.PIPELINED),
     RATE_LIMITS(30, "within the limit"),
     MOVE_HOLD(30, Count.WRITES_HELD),
+    FAILOVER(30, "P15 failover"),
     MIXED_RELEASES(25, Count.EARLIER_RELEASE_STARTED),
     PACED_PUSHES(30, Count.PUSHES_PACED),
 

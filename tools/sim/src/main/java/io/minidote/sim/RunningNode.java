@@ -107,6 +107,9 @@ final class RunningNode {
     private final Revisits revisits;
     private boolean serves;
 
+    /// Empty in a run without [MovingClients].
+    Optional<SimulatedDoor> door = Optional.empty();
+
     /// Empty in a run without strong keys.
     Optional<NodeGroup> group = Optional.empty();
 
@@ -354,6 +357,7 @@ final class RunningNode {
         if (chance.percent(PROBES)) {
             inputs.add(new Input.Inspect(Probe.PROBE));
         }
+        door.ifPresent(open -> inputs.forEach(open::note));
         comparisons.deliver(inputs);
         if (updates > 1) {
             run.tally.add(Count.SEVERAL_UPDATES_IN_A_BATCH);
@@ -420,6 +424,7 @@ final class RunningNode {
                 run.tell(new Event.Sent(self, envelope));
                 network.send(node.name(), peer, envelope);
             }
+            case Action.Reply(SimulatedDoor.Call(var then), var response) -> then.accept(response);
             case Action.Reply(var to, var response) -> reply(to, response);
             case Action.Announce(var announcements) -> {
                 trace("announces", announcements, announcements.size());
@@ -449,7 +454,10 @@ final class RunningNode {
                 later(chance.between(50, 10_000), () -> take(new Input.Drafted(slice)));
             }
             case Action.ToGroup order -> group.orElseThrow().perform(order);
-            case Action.OfFailover order -> trace("decides", order, 0);
+            case Action.OfFailover order -> {
+                trace("decides", order, 0);
+                door.ifPresent(open -> open.perform(order));
+            }
             case Action.DropDraft() -> disk.dropDraft();
             case Action.Adopt(var saved) -> disk.adopt(saved);
             case Action.Save(var saved) -> later(chance.between(50, 20_000), () -> save(saved));

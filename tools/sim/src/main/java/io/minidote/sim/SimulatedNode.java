@@ -209,6 +209,10 @@ final class SimulatedNode {
         return running.map(RunningNode::published).orElse(View.EMPTY);
     }
 
+    Optional<SimulatedDoor> door() {
+        return running.flatMap(life -> life.door);
+    }
+
     boolean isUp() {
         return running.isPresent();
     }
@@ -313,6 +317,10 @@ final class SimulatedNode {
             } else {
                 run.tally.add(Count.HINT_MISSING);
             }
+        }
+        if (run.has(Feature.FAILOVER)) {
+            life.door = Optional.of(new SimulatedDoor(this, nodes));
+            life.door.get().open();
         }
         firstInputs.forEach(life::take);
         life.tick();

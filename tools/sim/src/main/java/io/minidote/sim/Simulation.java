@@ -53,6 +53,7 @@ public final class Simulation {
     private final FaultInjector faultInjector;
     private final Optional<StrongOperator> strongOperator;
     private final MoveOperator moveOperator;
+    private final MovingClients movingClients;
     private long events;
 
     private Simulation(SimulationOptions options, Subject.Maker maker, List<Checker> checkers) {
@@ -111,6 +112,7 @@ public final class Simulation {
                 run.has(Feature.STRONG_KEYS)
                         ? Optional.of(new StrongOperator(run, nodes, chance.split(), workload))
                         : Optional.empty();
+        movingClients = new MovingClients(nodes, run, Feature.FAILOVER.chance(options.seed()));
         moveOperator = new MoveOperator(run, nodes, Feature.MOVE_HOLD.chance(options.seed()));
         for (var node : nodes) {
             run.agenda.in(chance.between(0, 300_000), node::start);
@@ -156,6 +158,7 @@ public final class Simulation {
         limitClient.stop();
         cacheClient.stop();
         moveOperator.stop();
+        movingClients.stop();
     }
 
     /// Leaves the clients of the run's features. Some clients begin when they are made.
@@ -180,6 +183,9 @@ public final class Simulation {
         }
         if (run.has(Feature.RATE_LIMITS)) {
             limitClient.start();
+        }
+        if (run.has(Feature.FAILOVER)) {
+            movingClients.start();
         }
         if (run.has(Feature.MOVE_HOLD)) {
             moveOperator.act();

@@ -25,6 +25,7 @@ public final class Checkers {
                 new P11Bounded(),
                 new P12Intact(),
                 new P14Linearizable(),
+                new P15Failover(),
                 new OnlyTheGroupEndsLives(),
                 new HoldStopsWrites(),
                 new OneDotOnePayload(),

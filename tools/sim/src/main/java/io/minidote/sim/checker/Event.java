@@ -132,6 +132,14 @@ public sealed interface Event {
     record Answered(ReplicaId at, Request request, Response response, View published)
             implements Event {}
 
+    /// A drain, a catch-up or a barrier has ended before its limit.
+    ///
+    /// @param shown the clock of `from` when it began; `to` must have it now
+    record Waited(String kind, ReplicaId from, ReplicaId to, VectorClock shown) implements Event {}
+
+    /// A client that carries no clock has read this view.
+    record ReadWithoutClock(ReplicaId at, String client, View view) implements Event {}
+
     /// A watch received an event.
     ///
     /// @param after the clock of the events it had before

@@ -4,6 +4,7 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.replica.Response;
 import io.minidote.state.Move;
 import io.minidote.transaction.Transaction;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -22,6 +23,9 @@ public final class P8Available extends Checker {
 
     /// The client whose nodes have an eviction policy, and so always have memory.
     public static final String CACHE = "cache";
+
+    /// `start.catch-up` in the simulator. A request of that time may be refused for that reason.
+    public static final Duration CATCH_UP = Duration.ofMillis(700);
 
     private static final long PATIENCE_MICROS = 2_000_000;
 
@@ -48,6 +52,11 @@ public final class P8Available extends Checker {
     /// Those that the cluster goes on without.
     private final Set<ReplicaId> forgotten = new HashSet<>();
 
+    private final Set<ReplicaId> members = new HashSet<>();
+
+/// The first step of each running replica as a member.
+    private final Map<ReplicaId, Long> started = new HashMap<>();
+
     private long now;
     private final Set<ReplicaId> cutOff = new HashSet<>();
     private final Set<ReplicaId> holding = new HashSet<>();
@@ -58,7 +67,8 @@ public final class P8Available extends Checker {
 
     @Override
     public void on(Event event) {
-        switch (event) {
+        if (event instanceof Event.Published(var at, var view) && view.membership().contains(at)) { members.add(at); }
+switch (event) {
             case Event.Asked(var at, var request) ->
                     waiting.computeIfAbsent(at, _ -> new LinkedHashMap<>())
                             .put(request.number(), new Waiting(request));
@@ -68,6 +78,7 @@ public final class P8Available extends Checker {
                         && isAnybodys(request.kind())) {
                     require(
                             !(response instanceof Response.Loading(var why))
+                                    || why.startsWith("catching up") && isEarly(at, request)
                                     || why.equals(Move.HELD) && request.mayBeHeld(),
                             "%s had been complete, and answered %s with %s",
                             at,
@@ -90,7 +101,10 @@ public final class P8Available extends Checker {
             case Event.Published(var at, var view) when view.move().takesWrites() ->
                     holding.remove(at);
             case Event.Published(var at, _) -> holding.add(at);
-            case Event.Stopped(var at) -> waiting.remove(at);
+            case Event.Stopped(var at) -> {
+                waiting.remove(at);
+                started.remove(at);
+            }
             case Event.Appended(_, var tagged) -> {
                 switch (tagged.payload()) {
                     case Transaction.Forgotten(var gone) -> gone(gone);
@@ -106,6 +120,7 @@ public final class P8Available extends Checker {
             }
             case Event.Stepped(var at, var micros, var clock, var isCutOff) -> {
                 now = micros;
+                if (members.contains(at)) { started.putIfAbsent(at, micros); }
                 if (isCutOff) {
                     cutOff.add(at);
                 } else {
@@ -117,6 +132,12 @@ public final class P8Available extends Checker {
             }
             default -> {}
         }
+    }
+
+    /// Whether a request came within the catch-up, with a tenth more for ticks and a slow clock.
+    private boolean isEarly(ReplicaId at, Event.Request request) {
+        return request.micros() - started.getOrDefault(at, request.micros())
+                < CATCH_UP.toMillis() * 1_100;
     }
 
     /// The forgetting of it has begun.

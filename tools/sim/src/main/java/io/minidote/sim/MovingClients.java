@@ -1,0 +1,144 @@
+package io.minidote.sim;
+
+import io.minidote.base.Bytes;
+import io.minidote.clock.VectorClock;
+import io.minidote.crdt.Key;
+import io.minidote.crdt.ResettableCounter;
+import io.minidote.replica.Change;
+import io.minidote.replica.Input;
+import io.minidote.replica.Response;
+import io.minidote.sim.checker.Event;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// Clients that carry no clock, and an operator that restarts their nodes. A client takes any node
+/// while its own is away, and returns as soon as that serves.
+final class MovingClients {
+    private static final Change<?, ?, ?> INCREMENT =
+            new Change<>(
+                    new Key<>(Bytes.of("moving"), Bytes.of("count"), ResettableCounter.TYPE),
+                    new ResettableCounter.Operation.Increment(1));
+
+    private final Nodes nodes;
+    private final Run run;
+    private final Chance chance;
+    private final List<Client> clients = new ArrayList<>();
+    private boolean done;
+
+    MovingClients(Nodes nodes, Run run, Chance chance) {
+        this.nodes = nodes;
+        this.run = run;
+        this.chance = chance;
+    }
+
+    void start() {
+        nodes.stream().limit(2).map(Client::new).forEach(clients::add);
+        act();
+        run.agenda.in(chance.between(500_000, 900_000), this::restartOne);
+    }
+
+    void stop() {
+        done = true;
+    }
+
+    private void act() {
+        if (!done) {
+            clients.forEach(Client::act);
+            run.agenda.in(chance.between(2_000, 40_000), this::act);
+        }
+    }
+
+    private void restartOne() {
+        if (done) {
+            return;
+        }
+        var node = chance.pick(clients).home;
+        node.door()
+                .filter(door -> door.isOpen() && !door.isDraining())
+                .ifPresent(door -> door.drain(() -> restart(node)));
+        run.agenda.in(chance.between(300_000, 900_000), this::restartOne);
+    }
+
+    private void restart(SimulatedNode node) {
+        if (!done) {
+            node.crash(false);
+            nodes.forEach(other -> other.hint(new Input.Disconnected(node.name())));
+            clients.forEach(Client::act);
+            run.agenda.in(chance.between(20_000, 200_000), node::start);
+        }
+    }
+
+    private final class Client implements Asker {
+        private final SimulatedNode home;
+        private final String name;
+        private SimulatedNode at;
+        private Optional<SimulatedDoor> connection = Optional.empty();
+        private boolean isAdmitted;
+        private boolean isWriting;
+
+        Client(SimulatedNode home) {
+            this.home = home;
+            name = "client of " + home.name();
+            at = home;
+        }
+
+        void act() {
+            var open = connection.filter(SimulatedDoor::isOpen);
+            if (open.isPresent() && (!isAdmitted || isWriting || open.get().isDraining())) {
+                return;
+            }
+            var isHomeOpen = home.door().filter(SimulatedDoor::isOpen).isPresent();
+            if (open.isEmpty() || isHomeOpen && at != home) {
+                connect(isHomeOpen ? home : nodes.pick(chance));
+            } else {
+                isWriting = true;
+                at.ask(
+                        name,
+                        Event.Kind.UPDATE,
+                        VectorClock.EMPTY,
+                        Duration.ofSeconds(1),
+                        List.of(),
+                        List.of(),
+                        (id, deadline) ->
+                                new Input.Update(
+                                        id,
+                                        VectorClock.EMPTY,
+                                        deadline,
+                                        Change.all(List.of(INCREMENT))),
+                        this);
+            }
+        }
+
+        private void connect(SimulatedNode node) {
+            at = node;
+            isAdmitted = false;
+            connection = node.door().filter(SimulatedDoor::isOpen);
+            connection.ifPresent(door ->
+                    door.connect(() -> {
+                        if (connection.equals(Optional.of(door))) {
+                            isAdmitted = true;
+                            read();
+                        }
+                    }));
+        }
+
+        private void read() {
+            if (connection.filter(SimulatedDoor::isOpen).isPresent()) {
+                run.tell(new Event.ReadWithoutClock(at.self(), name, at.published()));
+            }
+        }
+
+        @Override
+        public void answered(Response response) {
+            isWriting = false;
+            read();
+        }
+
+        @Override
+        public void lost() {
+            isWriting = false;
+        }
+    }
+}

@@ -1,0 +1,192 @@
+package io.minidote.sim;
+
+import io.minidote.broadcast.PeerMessage;
+import io.minidote.clock.ReplicaId;
+import io.minidote.clock.VectorClock;
+import io.minidote.membership.Release;
+import io.minidote.replica.Action;
+import io.minidote.replica.CallId;
+import io.minidote.replica.FailoverSettings;
+import io.minidote.replica.FailoverSettings.BarrierMode;
+import io.minidote.replica.Input;
+import io.minidote.replica.Response;
+import io.minidote.sim.checker.Event;
+import io.minidote.sim.checker.P8Available;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// The door of a running replica, for [MovingClients]. It follows the replica's decisions about
+/// waits, and reports each completed wait with the members that were reachable.
+final class SimulatedDoor {
+    /// A member that was heard within this time is reachable for certain: less than three
+    /// greetings.
+    private static final long HEARD_MICROS = 250_000;
+
+    /// A request of the door, with the handler of its response.
+    record Call(Consumer<Response> then) implements CallId {}
+
+    /// @param replica the sender of the latest message; null before the first
+    private record Contact(@Nullable ReplicaId replica, long heard) {}
+
+    private final SimulatedNode node;
+    private final Nodes nodes;
+    private final Run run;
+
+    /// The connected peers by name, as the replica was told.
+    private final Map<String, Contact> contacts = new TreeMap<>();
+
+    /// The clocks of all nodes at the start; empty once the catch-up has ended or expired.
+    private Map<ReplicaId, VectorClock> atStart = new TreeMap<>();
+
+    private Action.Admit admit = new Action.Admit(false, false);
+    private boolean isDraining;
+
+    SimulatedDoor(SimulatedNode node, Nodes nodes) {
+        this.node = node;
+        this.nodes = nodes;
+        run = node.run();
+    }
+
+    /// Connects the running nodes, as the link would, and turns the waits on. Half of the seeds
+    /// have no barrier, which would hide a fault of the other waits.
+    void open() {
+        for (var other : nodes.without(node)) {
+            if (other.isUp()) {
+                node.hint(new Input.Connected(other.name()));
+                other.hint(new Input.Connected(node.name()));
+            }
+        }
+        if (node.release() == Release.ANNOUNCED) {
+            var barrier = run.setup.seed() / 2 % 2 == 0 ? BarrierMode.CHANGES : BarrierMode.OFF;
+            node.hint(
+                    new Input.CatchUp(new FailoverSettings(P8Available.CATCH_UP, barrier, false)));
+            admit = new Action.Admit(true, true);
+            atStart = shown();
+        }
+    }
+
+    boolean isOpen() {
+        return node.door().equals(Optional.of(this))
+                && !admit.isCatchingUp()
+                && node.published().membership().remains(node.self());
+    }
+
+    boolean isDraining() {
+        return isDraining;
+    }
+
+    /// Runs `then` when a new connection may use data, unless the node stops before.
+    void connect(Runnable then) {
+        if (!admit.hasBarrier()) {
+            then.run();
+            return;
+        }
+        var before = shown();
+        node.hint(
+                new Input.Barrier(
+                        new Call(response -> {
+                            if (response instanceof Response.Covered) {
+                                received("barrier", before);
+                            } else {
+                                // A member that has not answered is passed over until its next
+                                // message.
+                                contacts.replaceAll((_, contact) ->
+                                        new Contact(contact.replica(), -HEARD_MICROS));
+                            }
+                            then.run();
+                        })));
+    }
+
+    /// Holds the clients, and runs `then` when the node may stop.
+    void drain(Runnable then) {
+        if (node.release() != Release.ANNOUNCED) {
+            then.run();
+            return;
+        }
+        isDraining = true;
+        var shown = node.published().clock();
+        var deadline = node.clock().now().plusMillis(500);
+        node.hint(
+                new Input.Drain(
+                        new Call(_ -> {
+                            if (node.clock().now().isBefore(deadline)) {
+                                reachable()
+                                        .forEach(member ->
+                                                run.tell(
+                                                        new Event.Waited(
+                                                                "drain",
+                                                                node.self(),
+                                                                member,
+                                                                shown)));
+                            }
+                            then.run();
+                        }),
+                        deadline));
+    }
+
+    /// Notes an input that the replica is about to get.
+    void note(Input input) {
+        var now = run.agenda.micros();
+        switch (input) {
+            case Input.Connected(var peer) -> contacts.put(peer, new Contact(null, now));
+            case Input.Disconnected(var peer) -> contacts.remove(peer);
+            case Input.Received(var envelope) -> {
+                var isReport = envelope.message() instanceof PeerMessage.Delivered;
+                contacts.computeIfPresent(
+                        envelope.from().name(),
+                        (_, before) ->
+                                new Contact(
+                                        envelope.from(),
+                                        isReport
+                                                ? now
+                                                : envelope.from().equals(before.replica())
+                                                        ? before.heard()
+                                                        : -HEARD_MICROS));
+            }
+            default -> {}
+        }
+    }
+
+    void perform(Action.OfFailover action) {
+        if (action instanceof Action.CatchUpExpired) {
+            atStart.clear();
+        } else if (action instanceof Action.Admit decided) {
+            admit = decided;
+            if (!decided.isCatchingUp()) {
+                received("catch-up", atStart);
+                atStart.clear();
+            }
+        }
+    }
+
+    private void received(String wait, Map<ReplicaId, VectorClock> shown) {
+        for (var member : reachable()) {
+            var clock = shown.get(member);
+            if (clock != null) {
+                run.tell(new Event.Waited(wait, member, node.self(), clock));
+            }
+        }
+    }
+
+    /// The clocks that clients can have seen so far.
+    private Map<ReplicaId, VectorClock> shown() {
+        var shown = new TreeMap<ReplicaId, VectorClock>();
+        nodes.forEach(each -> shown.put(each.self(), each.published().clock()));
+        return shown;
+    }
+
+    private List<ReplicaId> reachable() {
+        return node.published().membership().remaining().stream()
+                .filter(member -> {
+                    var contact = contacts.get(member.name());
+                    return contact != null
+                            && (contact.replica() == null || member.equals(contact.replica()))
+                            && run.agenda.micros() - contact.heard() < HEARD_MICROS;
+                })
+                .toList();
+    }
+}
