@@ -227,6 +227,14 @@ groups:
           summary: 'A member told {{ $labels.instance }} to drop its data, and others contradict it'
           description: 'minidote status names the member. If all links work and this repeats, expel it.'
 
+      - alert: MinidoteFailoverWaitsExpire
+        expr: increase(minidote_failover_waits_expired_total[5m]) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: 'Clients that move to {{ $labels.instance }} may read older data'
+          description: 'A member lags, or comes and goes. minidote status names it.'
+
       - alert: MinidoteDamagedMessages
         expr: increase(minidote_troubles_total{kind=~".*malformed"}[15m]) > 0
         labels: {severity: warning}

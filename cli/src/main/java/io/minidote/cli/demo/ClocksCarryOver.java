@@ -43,6 +43,7 @@ final class ClocksCarryOver implements Finding {
         try (var writer = stage.connect(there);
                 var reader = stage.connect(here);
                 var hasty = stage.connect(here)) {
+            Stage.ok(hasty.call("GET", "note")); // a first read may wait for the other replicas
             Stage.ok(writer.call("MINIDOTE.AFTER", before, LONG_MILLIS));
             Stage.ok(writer.call("SET", "note", value.text()));
             var clock = Stage.ok(writer.call("MINIDOTE.CLOCK")).text();

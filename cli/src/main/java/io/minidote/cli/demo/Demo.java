@@ -80,6 +80,7 @@ public final class Demo {
                             new UpdatesAreSeenWhole(),
                             new ClocksCarryOver(),
                             new CutsHeal(updates),
+                            new RestartsGoUnnoticed(),
                             new AcknowledgedSurvivesKill(),
                             new WipedComesBackWhole(),
                             new NodesJoin(),

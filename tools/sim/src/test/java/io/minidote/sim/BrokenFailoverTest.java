@@ -29,7 +29,6 @@ class BrokenFailoverTest {
 
     private static void isNoticed(UnaryOperator<Input> fault) {
         checker("P15 failover")
-                
                 .in(BrokenFailoverTest::withMovingClients)
                 .notices(
                         breaking(real ->
@@ -43,29 +42,24 @@ class BrokenFailoverTest {
 
     @Test
     void aNodeStopsWithoutHandingOver() {
-        isNoticed(
-                input ->
-                        input instanceof Input.Drain drain ? new Input.Inspect(drain.id()) : input);
+        isNoticed(input ->
+                input instanceof Input.Drain drain ? new Input.Inspect(drain.id()) : input);
     }
 
     @Test
     void aNodeServesWithoutCatchingUp() {
-        isNoticed(
-                input ->
-                        input instanceof Input.CatchUp(var settings)
-                                ? new Input.CatchUp(
-                                        new FailoverSettings(
-                                                Duration.ZERO, settings.barrier(), false))
-                                : input);
+        isNoticed(input ->
+                input instanceof Input.CatchUp(var settings)
+                        ? new Input.CatchUp(
+                                new FailoverSettings(Duration.ZERO, settings.barrier(), false))
+                        : input);
     }
 
     @Test
     void aBarrierAsksNoMember() {
-        isNoticed(
-                input ->
-                        input instanceof Input.Barrier(var id)
-                                ? new Input.Await(id, VectorClock.EMPTY, Instant.MAX)
-                                : input);
+        isNoticed(input ->
+                input instanceof Input.Barrier(var id)
+                        ? new Input.Await(id, VectorClock.EMPTY, Instant.MAX)
+                        : input);
     }
-
 }

@@ -54,7 +54,7 @@ public final class P8Available extends Checker {
 
     private final Set<ReplicaId> members = new HashSet<>();
 
-/// The first step of each running replica as a member.
+    /// The first step of each running replica as a member.
     private final Map<ReplicaId, Long> started = new HashMap<>();
 
     private long now;
@@ -67,8 +67,10 @@ public final class P8Available extends Checker {
 
     @Override
     public void on(Event event) {
-        if (event instanceof Event.Published(var at, var view) && view.membership().contains(at)) { members.add(at); }
-switch (event) {
+        if (event instanceof Event.Published(var at, var view) && view.membership().contains(at)) {
+            members.add(at);
+        }
+        switch (event) {
             case Event.Asked(var at, var request) ->
                     waiting.computeIfAbsent(at, _ -> new LinkedHashMap<>())
                             .put(request.number(), new Waiting(request));
@@ -120,7 +122,9 @@ switch (event) {
             }
             case Event.Stepped(var at, var micros, var clock, var isCutOff) -> {
                 now = micros;
-                if (members.contains(at)) { started.putIfAbsent(at, micros); }
+                if (members.contains(at)) {
+                    started.putIfAbsent(at, micros);
+                }
                 if (isCutOff) {
                     cutOff.add(at);
                 } else {
