@@ -11,6 +11,7 @@ module io.minidote.doors {
     requires transitive io.netty.transport;
     requires io.netty.transport.classes.epoll;
     requires io.netty.transport.classes.io_uring;
+    requires io.netty.transport.unix.common;
     requires jdk.management;
     requires jdk.net;
     requires org.slf4j;

@@ -271,6 +271,14 @@ public sealed interface PeerMessage {
     ///   number if the disk has no known limit
     record Capacity(long memory, long snapshot) implements PeerMessage {}
 
+    /// Whether the sender can serve clients well. A node in trouble sends it twice a second, and
+    /// each healthy member answers. Format level 4.
+    ///
+    /// @param redisAddress `host:port` of the sender's Redis port; empty if it has none
+    record Health(boolean isHealthy, String redisAddress) implements PeerMessage {
+        public static final int LEVEL = 4;
+    }
+
     /// The refusal of an [AskToJoin]. The receiver asks again later.
     record Refused(String why) implements PeerMessage {}
 

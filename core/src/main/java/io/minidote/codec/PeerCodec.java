@@ -68,6 +68,8 @@ public final class PeerCodec {
     private static final int READY = 52;
     private static final int ASK_FOR_REPORT = 60;
 
+    private static final int HEALTH = 61;
+
     /// A probe is written as a pull of the events of an invented origin with this name, and its
     /// echo as the empty answer. So replicas of every release answer it.
     private static final String PROBE = "minidote.probe";
@@ -263,6 +265,11 @@ public final class PeerCodec {
                 out.writeVarint(memory);
                 out.writeVarint(snapshot);
             }
+            case PeerMessage.Health(var isHealthy, var redisAddress) -> {
+                out.writeByte(HEALTH);
+                out.writeBoolean(isHealthy);
+                out.writeText(redisAddress);
+            }
             case PeerMessage.Refused(var why) -> {
                 out.writeByte(REFUSED);
                 out.writeText(why);
@@ -340,6 +347,7 @@ public final class PeerCodec {
                             new PeerMessage.Capacity(
                                     in.readVarint(Long.MAX_VALUE, "a size"),
                                     in.readVarint(Long.MAX_VALUE, "a size"));
+                    case HEALTH -> new PeerMessage.Health(in.readBoolean(), in.readText());
                     case REFUSED -> new PeerMessage.Refused(in.readText());
                     default -> throw in.malformed(start, "a kind of message", "kind " + kind);
                 });

@@ -502,6 +502,7 @@ public final class Replica {
             case PeerMessage.Subscribers _,
                     PeerMessage.Consensus _,
                     PeerMessage.AskForSubscribers _,
+                    PeerMessage.Health _,
                     PeerMessage.Capacity _ -> {}
             case PeerMessage.Refused(var why) -> context.joinDecision.refused(why);
         }

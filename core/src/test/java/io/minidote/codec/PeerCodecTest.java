@@ -386,6 +386,8 @@ class PeerCodecTest {
                         "2901010102" + "80020000000000000007" + "ac02ffffffffffffffff",
                         new PeerMessage.AskForReport(VectorClock.EMPTY.with(A, 7)),
                         "3c010107",
+                        new PeerMessage.Health(true, "b:1"),
+                        "3d0103623a31",
                         new PeerMessage.Accused(),
                         "2a")
                 .forEach((message, hex) -> {

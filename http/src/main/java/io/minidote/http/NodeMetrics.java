@@ -8,6 +8,7 @@ import io.minidote.link.LinkStatus;
 import io.minidote.membership.Member;
 import io.minidote.membership.Member.Standing;
 import io.minidote.node.NodeStatistics;
+import io.minidote.replica.CopyStatus;
 import io.minidote.replica.Faults;
 import io.minidote.replica.GroupStatus;
 import io.minidote.replica.ReplicaAccess.Serving;
@@ -40,8 +41,9 @@ final class NodeMetrics implements MultiCollector {
         var metrics = new MetricsBuilder();
         metrics.gauge(
                 "minidote_ready",
-                "1 while the node serves clients, else 0.",
-                backend.replica().serving() instanceof Serving.Yes);
+                "1 while the node serves clients and its disk, clock and data are in order, else 0.",
+                backend.replica().serving() instanceof Serving.Yes
+                        && backend.node().flatMap(node -> node.readiness().trouble()).isEmpty());
         metrics.counter(
                 "minidote_failover_waits_expired",
                 "Waits that ended at their limit, so that a client may have read older data: barrier, catch-up or drain.",
@@ -66,6 +68,7 @@ final class NodeMetrics implements MultiCollector {
                     identity(node, metrics);
                     updates(node, metrics);
                     members(node, metrics);
+                    copies(node.replica().copies(), metrics);
                     strong(node.replica(), metrics);
                     links(node, metrics);
                     lines(node, metrics);
@@ -152,6 +155,25 @@ final class NodeMetrics implements MultiCollector {
                 "minidote_comparison_sent_bytes",
                 "Messages that this node has sent for comparisons.",
                 comparison.sentBytes());
+    }
+
+    private static void copies(CopyStatus copies, MetricsBuilder metrics) {
+        metrics.gauge(
+                "minidote_copies_reachable",
+                "1 while enough nodes are reachable for write.copies and write.sites, else 0.",
+                copies.shortage().isEmpty());
+        metrics.gauge(
+                "minidote_copies_waiting",
+                "Replies that wait for copies at other nodes; a batch counts once.",
+                copies.waiting());
+        metrics.counter(
+                "minidote_copies_refused",
+                "Writes refused because too few nodes were reachable.",
+                copies.refused());
+        metrics.counter(
+                "minidote_copies_timeouts",
+                "Replies whose copies were missing after write.timeout.",
+                copies.unknown());
     }
 
     private static void strong(Status replica, MetricsBuilder metrics) {

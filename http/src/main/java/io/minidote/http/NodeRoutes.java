@@ -7,7 +7,6 @@ import io.minidote.node.Administration;
 import io.minidote.node.Node;
 import io.minidote.node.OwnShard;
 import io.minidote.node.Setting;
-import io.minidote.node.report.ComparisonReport;
 import io.minidote.replica.ReplicaAccess.Serving;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -44,8 +43,7 @@ final class NodeRoutes {
                         "isReady",
                         "text/plain",
                         Right.NONE,
-                        "Answers 200 while the node serves clients by a right clock and no majority"
-                                + " contradicts its data, else 503 with the reason.",
+                        "Answers 200 while the node serves clients and its disk, clock and data are in order, else 503 with the reason.",
                         _ -> ready()),
                 Route.get(
                         "/v1/status",
@@ -104,18 +102,11 @@ final class NodeRoutes {
         if (backend.node().flatMap(Node::shard).filter(OwnShard::onlyAwaitsOthers).isPresent()) {
             return Reply.text(200, "ready for the other shards\n");
         }
-        var trouble =
-                backend.node()
-                        .flatMap(Node::status)
-                        .flatMap(status ->
-                                new ComparisonReport(status)
-                                        .contradiction()
-                                        .or(() -> status.clocks().troubleOf(status.self())));
+        var trouble = backend.node().flatMap(node -> node.readiness().trouble());
         return ready(backend.replica().serving(), trouble);
     }
 
-    /// A node with a wrong clock or contradicted data continues to serve, but is not ready: clients
-    /// should prefer another one.
+    /// A node in trouble continues to serve, but is not ready: clients should prefer another one.
     static Reply ready(Serving serving, Optional<String> trouble) {
         return switch (serving) {
             case Serving.Yes() ->

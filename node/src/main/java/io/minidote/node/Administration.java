@@ -24,6 +24,8 @@ import java.util.SequencedMap;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -100,16 +102,39 @@ public final class Administration {
         if (!more.isEmpty() && !more.equals(List.of("--json"))) {
             throw refusal("%s takes nothing or --json, not '%s'", word, said(more));
         }
+        var response = new CompletableFuture<Response>();
         node.ask(
-                response -> {
-                    if (response instanceof Response.Inspected(var status)) {
-                        var report = Reports.status(node, status);
-                        answer.accept(new Answer.Told(text(word, !more.isEmpty(), report)));
-                    } else {
-                        answer.accept(failed(word, response));
-                    }
-                },
-                word.equals("verify") ? Input.Verify::new : Input.Inspect::new);
+                response::complete, word.equals("verify") ? Input.Verify::new : Input.Inspect::new);
+        later(
+                word,
+                answer,
+                () ->
+                        switch (awaitStatus(word, response)) {
+                            case Response.Inspected(var status) ->
+                                    new Answer.Told(
+                                            text(
+                                                    word,
+                                                    !more.isEmpty(),
+                                                    Reports.status(node, status)));
+                            case Response failure -> failed(word, failure);
+                        });
+    }
+
+    /// While the disk hangs, the loop may not answer. The latest known status takes its place.
+    private Response awaitStatus(String word, CompletableFuture<Response> response) {
+        while (!(node.isStarted() && node.readiness().diskHangs())) {
+            var answered =
+                    response.thenApply(Optional::of)
+                            .completeOnTimeout(Optional.empty(), 200, TimeUnit.MILLISECONDS)
+                            .join();
+            if (answered.isPresent()) {
+                return answered.get();
+            }
+        }
+        return node.status()
+                .filter(_ -> !word.equals("verify"))
+                .<Response>map(Response.Inspected::new)
+                .orElse(new Response.Refused("no %s now: the disk hangs".formatted(word)));
     }
 
     private static String text(String word, boolean isJson, StatusReport report) {

@@ -16,6 +16,7 @@ import io.minidote.replica.ExpirySettings;
 import io.minidote.replica.FailoverSettings;
 import io.minidote.replica.Settings;
 import io.minidote.replica.WatchLimits;
+import io.minidote.runtime.DiskWatch;
 import io.minidote.runtime.RuntimeOptions;
 import io.minidote.shard.ShardMap;
 import io.minidote.state.DedupWindow;
@@ -488,6 +489,7 @@ public final class Configuration {
                 get(Setting.STRONG_KEYS),
                 GroupOptions.of(get(Setting.STRONG_VOTERS)),
                 copies(),
+                new DiskWatch(),
                 fresh -> replica(fresh, eviction),
                 this::logOptions);
     }

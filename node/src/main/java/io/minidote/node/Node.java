@@ -496,6 +496,10 @@ public final class Node implements ReplicaAccess, AutoCloseable {
         return status().map(status -> NodeStatistics.of(Reports.status(this, status), loop()));
     }
 
+    public Readiness readiness() {
+        return started().readiness;
+    }
+
     public Administration administration() {
         return new Administration(this);
     }

@@ -57,6 +57,7 @@ final class NodeRuntime implements RunningReplica, AutoCloseable {
     final Loop loop;
     private final Thread thread;
     final EarlierViews earlierViews;
+    final Readiness readiness;
     private final PeerReceiver receiver;
 
     /// Whether [#close] was called.
@@ -108,6 +109,7 @@ final class NodeRuntime implements RunningReplica, AutoCloseable {
         reissuer = new UpdateReissuer(storage, this);
         loop = new Loop(options, storage, link, clock, mailbox, failover, first, reissuer::begin);
         earlierViews = new EarlierViews(options, loop);
+        readiness = new Readiness(loop, options.diskWatch(), storage.log().path(""), this::send);
         receiver = new PeerReceiver(this, knownPeers);
         thread =
                 Thread.ofPlatform()
@@ -129,6 +131,12 @@ final class NodeRuntime implements RunningReplica, AutoCloseable {
             throw failed;
         }
         thread.start();
+        var watching =
+                Thread.ofPlatform()
+                        .daemon()
+                        .name(RuntimeOptions.thread(storage.replica().name(), "readiness"))
+                        .start(readiness::watch);
+        var _ = loop.ended().whenComplete((_, _) -> watching.interrupt());
         subscribers.begin(storage.replica().name());
     }
 

@@ -119,6 +119,8 @@ final class PeerReceiver implements Link.Receiver {
                     node.subscribers.asked(peer);
             case PeerMessage.Capacity told when isOfCluster(envelope) ->
                     node.loop.capacities().told(peer, told);
+            case PeerMessage.Health told when isOfCluster(envelope) ->
+                    node.readiness.told(peer, told);
             default -> node.mailbox.offer(new Input.Received(envelope), length);
         }
     }

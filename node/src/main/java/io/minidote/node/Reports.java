@@ -34,6 +34,7 @@ final class Reports {
         return new StatusReport(
                 replica,
                 node.serving(),
+                runtime.readiness.trouble(),
                 node.isReadOnly(),
                 node.view().move(),
                 shards(node, replica),

@@ -48,7 +48,7 @@ final class GroupHost implements Group.Host {
         group =
                 new Group(
                         node.storage.replica(),
-                        node.storage.log(),
+                        node.options.diskWatch().watch(node.storage.log()),
                         node.options.group(),
                         Incarnation.nonZero(),
                         this);

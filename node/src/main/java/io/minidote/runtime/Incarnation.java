@@ -76,7 +76,7 @@ public record Incarnation(
         var replay = new LogReplay(replica, saved.heads(), storage.log().path(""));
         var log =
                 OperationLog.open(
-                        storage.log(),
+                        options.diskWatch().watch(storage.log()),
                         options.log().apply(RANDOM.nextLong()),
                         saved.appends(),
                         saved.view().clock(),

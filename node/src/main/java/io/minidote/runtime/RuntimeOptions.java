@@ -31,6 +31,7 @@ import java.util.function.LongFunction;
 /// @param shutdownTimeout `shutdown.timeout`
 /// @param strongTimeout `strong.timeout`
 /// @param strongKeys `strong.keys`
+/// @param diskWatch measures the calls to the disk of the log
 /// @param replica the settings of a replica, by a random number that names a cluster it founds
 /// @param log the options of an operation log, by the salt of its checksums
 public record RuntimeOptions(
@@ -54,6 +55,7 @@ public record RuntimeOptions(
         List<StrongRule> strongKeys,
         GroupOptions group,
         CopyRule copies,
+        DiskWatch diskWatch,
         LongFunction<Settings> replica,
         LongFunction<LogOptions> log) {
 

@@ -33,7 +33,10 @@ final class FaultyStorage implements NodeStorage {
     /// No file is created until this is complete.
     volatile CompletableFuture<Void> mayCreate = CompletableFuture.completedFuture(null);
 
-    FaultyStorage(String name) {
+    /// No sync of a file ends until this is complete.
+volatile CompletableFuture<Void> maySync = CompletableFuture.completedFuture(null);
+
+FaultyStorage(String name) {
         storage = new NodeStorage.InMemory(new ReplicaId(name, 1));
         wrap();
     }
@@ -206,7 +209,7 @@ final class FaultyStorage implements NodeStorage {
 
         @Override
         public void sync() throws IOException {
-            if (broken) {
+            maySync.join(); if (broken) {
                 throw new IOException("the disk is broken");
             }
             file.sync();

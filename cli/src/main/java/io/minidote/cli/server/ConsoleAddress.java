@@ -23,7 +23,7 @@ final class ConsoleAddress {
                 .map(host -> "%s://%s:%d".formatted(scheme, host, port));
     }
 
-    private static Optional<String> hostForPeers(Configuration configuration) {
+    static Optional<String> hostForPeers(Configuration configuration) {
         return configuration
                 .get(Setting.PEER_ADVERTISE)
                 .map(Place::host)

@@ -102,6 +102,7 @@ public final class Server implements AutoCloseable {
             startSearch(node, door, login);
             var server = new Server(node, door, http, unjoinable, security);
             security.renew(door);
+            redisAddress(configuration, door.address()).ifPresent(node.readiness()::offer);
             node.shard()
                     .ifPresent(shard -> {
                         var links = ShardLinks.open(shard, login, door);
@@ -160,6 +161,15 @@ public final class Server implements AutoCloseable {
         var shards = new ShardSearches(login);
         search.reachShardsBy(shards);
         var _ = node.ended().whenComplete((_, _) -> shards.close());
+    }
+
+    /// The Redis port as the clients of other nodes can reach it.
+    private static Optional<String> redisAddress(
+            Configuration configuration, InetSocketAddress bound) {
+        var advertised = ConsoleAddress.hostForPeers(configuration).orElse(configuration.get(Setting.PEER_HOST));
+        var host = bound.getAddress().isAnyLocalAddress() ? advertised : bound.getHostString();
+        return Optional.of(host + ":" + bound.getPort())
+                .filter(_ -> !bound.getAddress().isLoopbackAddress() || host.equals(advertised));
     }
 
     private static void checkTransport() {

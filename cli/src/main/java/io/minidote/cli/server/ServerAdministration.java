@@ -90,6 +90,16 @@ final class ServerAdministration implements Admin, NodeInfo {
     }
 
     @Override
+    public boolean shouldClientsLeave() {
+        return node.isStarted() && node.readiness().shouldClientsLeave();
+    }
+
+    @Override
+    public Optional<String> substitute() {
+        return node.readiness().substitute();
+    }
+
+    @Override
     public boolean isDown(Shard shard) {
         return node.shard()
                 .filter(own -> !shard.equals(own.map().own()))

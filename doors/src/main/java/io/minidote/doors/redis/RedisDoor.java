@@ -8,6 +8,7 @@ import io.minidote.doors.redis.client.DoorContext;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.CommandTable;
 import io.minidote.doors.redis.connection.Connection;
+import io.minidote.doors.redis.control.SentinelClients;
 import io.minidote.doors.redis.control.Tunable;
 import io.minidote.doors.redis.options.Admin;
 import io.minidote.doors.redis.options.NodeInfo;
@@ -17,6 +18,7 @@ import io.minidote.doors.redis.statistics.DoorStatistics;
 import io.minidote.doors.redis.statistics.Rates;
 import io.minidote.doors.redis.statistics.SlowLog;
 import io.minidote.doors.redis.strong.Evaluation;
+import io.minidote.doors.sockets.ClientLoops;
 import io.minidote.doors.sockets.Transport;
 import io.minidote.doors.users.Users;
 import io.minidote.replica.ReplicaAccess;
@@ -25,7 +27,6 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
-import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -55,7 +56,7 @@ public final class RedisDoor implements AutoCloseable {
     /// Starts the updates that an event loop has read.
     private final Map<EventLoop, Runnable> flushes = new ConcurrentHashMap<>();
 
-    private final EventLoopGroup loops;
+    private final ClientLoops loops;
     private final Listeners listening;
     private final Runnable detach;
 
@@ -63,19 +64,18 @@ public final class RedisDoor implements AutoCloseable {
         this.context = context;
         context.replica().evaluateWith(new Evaluation(context, context.users()));
         var options = context.options();
+        loops = new ClientLoops(Transport.best(), options.threads(), "redis-door");
         var bootstrap =
-                Transport.best()
-                        .server(options.threads(), "redis-door")
+                loops.server()
                         .option(ChannelOption.SO_BACKLOG, BACKLOG)
                         .option(ChannelOption.SO_REUSEADDR, true)
                         .childOption(ChannelOption.TCP_NODELAY, true)
                         .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
                         .childHandler(connections());
-        loops = bootstrap.config().group();
         try {
             listening = new Listeners(bootstrap, options.host(), options.port());
         } catch (IOException failed) {
-            var _ = loops.shutdownGracefully(0, 0, TimeUnit.SECONDS);
+            loops.stop();
             throw failed;
         }
         context.listensAt(listening.address());
@@ -83,12 +83,13 @@ public final class RedisDoor implements AutoCloseable {
         regularly(BUSY, context::refuseBusy);
         regularly(BUSY, context::releaseListeners);
         regularly(IDLE, context.idleClients()::close);
+        regularly(SentinelClients.CHECK_EVERY, () -> SentinelClients.of(context).check(loops));
         regularly(Rates.EVERY, context.rates()::sample);
     }
 
     private void regularly(Duration every, Runnable what) {
         var _ =
-                loops.next()
+                loops.standby()
                         .scheduleWithFixedDelay(
                                 what, every.toMillis(), every.toMillis(), TimeUnit.MILLISECONDS);
     }
@@ -115,7 +116,8 @@ public final class RedisDoor implements AutoCloseable {
 
     /// Starts all updates that an event loop has read in one round, so that they share a sync.
     private Runnable flush(EventLoop loop) {
-        return new Wakeup(loop, context.replica()::flushHere);
+        return new Wakeup(
+                loop, loops.diskTask(loop, context.replica()::flushHere, context.replica()::flush));
     }
 
     /// Opens a door; clients may come in when this returns.
@@ -216,7 +218,7 @@ public final class RedisDoor implements AutoCloseable {
         detach.run();
         listening.close();
         context.close();
-        loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
+        loops.stop();
         context.users().close();
     }
 }

@@ -2,6 +2,7 @@ package io.minidote.doors.sockets;
 
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.ServerChannel;
@@ -70,10 +71,16 @@ public enum Transport {
     /// A server whose connections have threads with this name. Its event loops run until they are
     /// shut down.
     public ServerBootstrap server(int threads, String name) {
-        var factory = new DefaultThreadFactory(name, true);
+        var loops =
+                new MultiThreadIoEventLoopGroup(
+                        threads, new DefaultThreadFactory(name, true), handlers());
+        return server(loops, loops);
+    }
+
+    ServerBootstrap server(EventLoopGroup acceptors, EventLoopGroup connections) {
         var keepAlive = keepAlive();
         return new ServerBootstrap()
-                .group(new MultiThreadIoEventLoopGroup(threads, factory, handlers()))
+                .group(acceptors, connections)
                 .channel(channel())
                 .childOption(ChannelOption.SO_KEEPALIVE, true)
                 .childOption(keepAlive.idle(), KEEP_ALIVE_SECONDS)
@@ -107,7 +114,7 @@ public enum Transport {
         };
     }
 
-    private IoHandlerFactory handlers() {
+    IoHandlerFactory handlers() {
         return switch (this) {
             case IO_URING -> IoUringIoHandler.newFactory();
             case EPOLL -> EpollIoHandler.newFactory();

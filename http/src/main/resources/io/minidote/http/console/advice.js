@@ -30,6 +30,12 @@ function* troubles(status) {
   if (!status.serving) {
     yield ['bad', `This node does not serve yet: ${status.progress}`, 'Clients get LOADING until it has everything.'];
   }
+  if (status.not_ready) {
+    yield ['bad', 'This node is not ready', `Load balancers and Sentinel clients avoid it: ${status.not_ready}`];
+  }
+  if (status.copies?.shortage) {
+    yield ['bad', `Writes are refused: ${status.copies.shortage}`, 'Start the other nodes, or check their disks and the network.'];
+  }
   if (status.redis_writes_refused) {
     yield ['warn', 'This node refuses writes', 'Redis clients get READONLY, as after minidote export --switch. MINIDOTE.WRITES ON ends that.'];
   }
@@ -61,6 +67,9 @@ function* troubles(status) {
   }
   for (const warning of status.strong?.warnings ?? []) {
     yield ['warn', warning, 'Only members that the setting names can vote. Correct it at all nodes, or start the named node.'];
+  }
+  if (status.strong?.site_warning) {
+    yield ['warn', 'Strong writes depend on one site', status.strong.site_warning];
   }
   for (const key of status.strong?.keys.filter(each => !each.in_force) ?? []) {
     yield ['warn', `${key.pattern} is not strong yet`,

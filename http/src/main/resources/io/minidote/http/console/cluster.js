@@ -199,12 +199,14 @@ const curve = (values, most, slots) => values.map((value, i) =>
 
 function table(state, members) {
   const faults = state.pulse?.test_faults;
+  const hasSites = members.some(member => member.site);
   return h('table', {},
-    h('thead', {}, h('tr', {}, ['Member', 'State', 'Link'].map(name => h('th', { scope: 'col' }, name)),
+    h('thead', {}, h('tr', {}, ['Member', ...(hasSites ? ['Site'] : []), 'State', 'Link'].map(name => h('th', { scope: 'col' }, name)),
       ['Lacks', 'Lag', 'Ahead', 'Unconfirmed', 'Heard', 'Round trip', 'Catch-up', 'Sent', 'Received'].map(name => h('th', { scope: 'col', class: 'num' }, name)),
       faults && h('th', {}))),
     h('tbody', {}, members.map(member => h('tr', { 'data-key': member.replica ?? member.name },
       h('td', {}, h('b', {}, member.name)),
+      hasSites && h('td', {}, member.site ?? ''),
       h('td', {}, member.state),
       h('td', {}, link(member)),
       number(member.lacks_updates), cell(member.lag_seconds > 0 && duration(member.lag_seconds) + (member.lag_or_more ? ' +' : '')),

@@ -160,6 +160,9 @@ public record MembersReport(
                 });
         values.put("state", other.state());
         other.replica()
+                .map(replica.upgrade().sites().byMember()::get)
+                .ifPresent(site -> values.put("site", site));
+        other.replica()
                 .ifPresent(id -> {
                     values.put("updates", replica.persisted().get(id));
                     values.put("stable", replica.stable().get(id));

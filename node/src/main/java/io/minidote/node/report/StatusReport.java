@@ -31,6 +31,7 @@ import java.util.stream.Collectors;
 /// Each group of values is one method here, one object in JSON and one line or table for people.
 /// `docs/monitoring.md` explains each value.
 ///
+/// @param unready the reason why the node is not ready, even if it serves
 /// @param peakMemory peak memory of the data since the start, in bytes
 /// @param lags the lag of each peer, by its replica
 /// @param log the path of the log
@@ -47,6 +48,7 @@ import java.util.stream.Collectors;
 public record StatusReport(
         Status replica,
         Serving serving,
+        Optional<String> unready,
         boolean refusesRedisWrites,
         Move move,
         List<ShardStatus> shards,
@@ -108,6 +110,7 @@ public record StatusReport(
                 values.put("progress", progress);
             }
         }
+        unready.ifPresent(why -> values.put("not_ready", why));
         values.put("redis_writes_refused", refusesRedisWrites);
         move.obstacle().ifPresent(why -> values.put("move", why));
         move.state().ifPresent(state -> values.put("move_state", state));
@@ -292,6 +295,7 @@ public record StatusReport(
         var values = identity();
         values.put("members", cluster().members());
         values.put("upgrade", upgrade());
+        values.put("copies", new CopiesReport(replica.copies()).values());
         values.put("strong", strong.values());
         values.putAll(clocks());
         values.put("log", logged());

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
@@ -59,6 +60,10 @@ public final class StatusText {
                             "serves data that the majority contradicts";
                     case Serving.Yes() when report.certificates().hasExpired() ->
                             "has an expired certificate, so new connections fail";
+                    case Serving.Yes()
+                            when report.unready().isPresent()
+                                    && !replica.clocks().isWrong(replica.self()) ->
+                            "is not ready: " + report.unready().get();
                     case Serving.Yes() ->
                             replica.clocks().isWrong(replica.self())
                                     ? "serves with a wrong clock"
@@ -157,6 +162,8 @@ public final class StatusText {
         if (!report.unprotected().isEmpty()) {
             facts.put("ports", "UNPROTECTED: " + String.join("; ", report.unprotected()));
         }
+        sitesText().ifPresent(sites -> facts.put("sites", sites));
+        new CopiesReport(replica.copies()).line().ifPresent(line -> facts.put("copies", line));
         if (!report.strong().isEmpty()) {
             facts.put("strong", report.strong().line());
         }
@@ -273,6 +280,23 @@ public final class StatusText {
                                                 "by %s: %s".formatted(place, why),
                                                 (before, next) -> before + "; " + next)));
         return facts;
+    }
+
+    private Optional<String> sitesText() {
+        var sites = replica.upgrade().sites().byMember();
+        var names = new TreeMap<String, String>();
+        for (var member : replica.membership().remaining()) {
+            names.merge(
+                    sites.getOrDefault(member, "without node.site"),
+                    member.name(),
+                    (before, next) -> before + ", " + next);
+        }
+        return sites.isEmpty()
+                ? Optional.empty()
+                : Optional.of(
+                        names.entrySet().stream()
+                                .map(site -> site.getKey() + ": " + site.getValue())
+                                .collect(Collectors.joining("; ")));
     }
 
     private Optional<String> statesText() {

@@ -16,6 +16,7 @@ import io.minidote.shard.Slots;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 
 /// The questions of clients that look for the right server: CLUSTER, SENTINEL and the like. Every
 /// replica takes reads and writes of all keys of its cluster, so without shards the answer is the
@@ -140,12 +141,17 @@ public final class Topology {
 
     // --- where this replica is
 
-    /// The host and port that the client has reached it by.
-    private static List<Answer> address(Connection connection) {
-        var local = connection.clientInfo().local();
-        var colon = local.lastIndexOf(':');
+    private static List<Answer> hostAndPort(String address) {
+        var colon = address.lastIndexOf(':');
         return List.of(
-                Answer.bulk(local.substring(0, colon)), Answer.bulk(local.substring(colon + 1)));
+                Answer.bulk(address.substring(0, colon)),
+                Answer.bulk(address.substring(colon + 1)));
+    }
+
+    private static Optional<List<Answer>> masterAddress(Connection connection) {
+        return SentinelClients.of(connection.door())
+                .master(connection.clientInfo())
+                .map(Topology::hostAndPort);
     }
 
     /// Forty digits, as in Redis, that follow from where the door listens.
@@ -247,7 +253,11 @@ public final class Topology {
                                     .toList());
             case "MYID" -> Answer.bulk(id(connection));
             case "GET-MASTER-ADDR-BY-NAME" ->
-                    named ? new Answer.Many(address(connection)) : wrongArity(request);
+                    named
+                            ? masterAddress(connection)
+                                    .<Answer>map(Answer.Many::new)
+                                    .orElse(Answer.NO_ARRAY)
+                            : wrongArity(request);
             case "MASTER" ->
                     named ? master(connection, request.word(2).text()) : wrongArity(request);
             case "REPLICAS", "SLAVES", "SENTINELS" -> named ? Answer.NOTHING : wrongArity(request);
@@ -266,12 +276,14 @@ public final class Topology {
     }
 
     private static Answer master(Connection connection, String name) {
+        var ready = masterAddress(connection);
+        var address = ready.orElseGet(() -> hostAndPort(connection.clientInfo().local()));
         var told = new LinkedHashMap<String, Answer>();
         told.put("name", Answer.bulk(name));
-        told.put("ip", address(connection).getFirst());
-        told.put("port", address(connection).getLast());
+        told.put("ip", address.getFirst());
+        told.put("port", address.getLast());
         told.put("runid", Answer.bulk(id(connection)));
-        told.put("flags", Answer.bulk("master"));
+        told.put("flags", Answer.bulk(ready.isPresent() ? "master" : "s_down,o_down,master"));
         told.put("role-reported", Answer.bulk("master"));
         for (var none :
                 List.of(

@@ -27,6 +27,16 @@ public interface NodeInfo {
         return false;
     }
 
+    /// Whether the node is not ready, and another one is better for its clients.
+    default boolean shouldClientsLeave() {
+        return false;
+    }
+
+    /// The `host:port` of the Redis port of such a node, if it is known.
+    default Optional<String> substitute() {
+        return Optional.empty();
+    }
+
     static NodeInfo none() {
         return new NodeInfo() {
             @Override
