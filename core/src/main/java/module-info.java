@@ -74,7 +74,8 @@ module io.minidote.core {
             io.minidote.http,
             io.minidote.node,
             io.minidote.search,
-            io.minidote.sim;
+            io.minidote.sim,
+            io.minidote.storage;
     exports io.minidote.move to
             io.minidote.sim,
             io.minidote.doors;

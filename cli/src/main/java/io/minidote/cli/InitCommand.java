@@ -25,7 +25,8 @@ import picocli.CommandLine.Spec;
             "",
             "Examples:",
             "  minidote init --nodes a@10.0.0.1,b@10.0.0.2,c@10.0.0.3 shop",
-            "  minidote init --nodes d@db4.example.org shop",
+            "  minidote init --nodes a@10.0.0.1/berlin,b@10.1.0.1/paris shop",
+"  minidote init --nodes d@db4.example.org shop",
             "  minidote init --shards 2 --nodes a@127.0.0.1:7810,b@127.0.0.1:7820 trial",
             "  minidote init --from shop --shards 3 shop2"
         })
@@ -40,7 +41,7 @@ final class InitCommand implements Callable<Integer> {
             names = "--nodes",
             paramLabel = "LIST",
             description =
-                    "The machines as NAME@HOST[:PEERS[:REDIS[:HTTP]]], with commas between. The ports are 7800, 6379"
+                    "The machines as NAME@HOST[:PEERS[:REDIS[:HTTP]]][/SITE], with commas between. The ports are 7800, 6379"
                             + " and 8080, or follow another port for peers. Further nodes of a host get the next ones.")
     private List<String> nodes = new ArrayList<>();
 

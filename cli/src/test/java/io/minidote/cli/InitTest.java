@@ -380,4 +380,17 @@ class InitTest {
         Files.writeString(folder, "a file");
         refused("is no folder", "--nodes", TWO);
     }
+
+    @Test
+    void sitesAreKeptAndCanBeEdited() throws Exception {
+        refused("'24' is no name of a site", "--nodes", "a@10.0.0.1/24");
+        init("--nodes", "a@10.0.0.1:7800/Berlin,b@10.0.0.2");
+        assertThat(load("b").get(Setting.NODE_SITE)).isEmpty();
+        refused("machines.txt with site=paris", "--nodes", "b@10.0.0.2/paris");
+
+        shell.run("sed -i '/^b /s/$/ site=paris/' machines.txt");
+        init();
+        assertThat(load("a").get(Setting.NODE_SITE)).isEqualTo("berlin");
+        assertThat(load("b").get(Setting.NODE_SITE)).isEqualTo("paris");
+    }
 }

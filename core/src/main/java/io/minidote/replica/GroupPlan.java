@@ -1,6 +1,7 @@
 package io.minidote.replica;
 
 import io.minidote.clock.ReplicaId;
+import io.minidote.membership.MemberSites;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
@@ -11,17 +12,18 @@ import java.util.TreeSet;
 /// @param members the members that may keep a vote: none of them leaves or is forgotten
 /// @param reachable those of them that may get a vote: they are reachable and have all data
 /// @param relayed the members whose messages are sent by [Input.Relay]
+/// @param sites the voters are spread over them
 public record GroupPlan(
         ReplicaId group,
         ReplicaId founder,
         SortedSet<ReplicaId> members,
         SortedSet<ReplicaId> reachable,
-        SortedSet<ReplicaId> relayed) {
+        SortedSet<ReplicaId> relayed, MemberSites sites) {
     public GroupPlan(
             ReplicaId group,
             ReplicaId founder,
             SortedSet<ReplicaId> members,
             SortedSet<ReplicaId> reachable) {
-        this(group, founder, members, reachable, new TreeSet<>());
+        this(group, founder, members, reachable, new TreeSet<>(), MemberSites.NONE);
     }
 }

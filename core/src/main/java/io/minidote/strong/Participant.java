@@ -335,6 +335,6 @@ public final class Participant {
                 host.state().strong().epoch().orElseThrow().by().replica(),
                 members,
                 reachable,
-                new TreeSet<>(relays().keySet()));
+                new TreeSet<>(relays().keySet()), host.state().upgrade().sites());
     }
 }

@@ -6,6 +6,7 @@ import io.minidote.base.ByteReader;
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
 import io.minidote.clock.ReplicaId;
+import io.minidote.membership.MemberSites;
 import io.minidote.replica.Action;
 import io.minidote.replica.GroupPlan;
 import io.minidote.replica.GroupStatus;
@@ -39,7 +40,8 @@ final class Groups {
     /// The names of sender and receiver of each broken link, such as `ab`.
     final Set<String> cuts = new TreeSet<>();
 
-    int lossPercent;
+    final TreeMap<ReplicaId, String> sites = new TreeMap<>();
+int lossPercent;
     int delay = 50;
     int jitter = 1;
     boolean proposes = true;
@@ -162,7 +164,7 @@ final class Groups {
         for (var node : nodes.values()) {
             node.group.perform(
                     new Action.Configure(
-                            Optional.of(new GroupPlan(GROUP, founder, members, members))));
+                            Optional.of(new GroupPlan(GROUP, founder, members, members, new TreeSet<>(), new MemberSites(sites)))));
         }
     }
 

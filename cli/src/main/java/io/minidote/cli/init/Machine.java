@@ -3,13 +3,15 @@ package io.minidote.cli.init;
 import io.minidote.base.Excerpt;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.regex.Pattern;
 
-/// An entry of `--nodes`: `NAME@HOST[:PEERS[:REDIS[:HTTP]]]`.
+/// An entry of `--nodes`: `NAME@HOST[:PEERS[:REDIS[:HTTP]]][/SITE]`.
 ///
 /// @param name of its folder, and of its node in each shard
 /// @param ports those that were given, in the order above
-record Machine(String name, Host host, List<Integer> ports) {
+/// @param site empty if none was given
+record Machine(String name, Host host, List<Integer> ports, String site) {
 
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,63}");
     private static final Pattern WITH_PORTS =
@@ -24,6 +26,18 @@ record Machine(String name, Host host, List<Integer> ports) {
     }
 
     static Machine parse(String entry) {
+var parts = entry.split("/", -1);
+return parts.length == 2 && parts[0].contains("@") ? parse(parts[0], site(parts[1])) : parse(entry, ""); }
+
+/// A site begins with a letter, so that `10.0.0.1/24` names none.
+static String site(String text) {
+ if (!NAME.matcher(text).matches() || !Character.isLetter(text.charAt(0))) {
+  throw new InitRefused("'%s' is no name of a site; expected 1 to 64 letters, digits, dots, dashes and underscores, with a letter first", Excerpt.of(text));
+ }
+ return text.toLowerCase(Locale.ROOT);
+}
+
+private static Machine parse(String entry, String site) {
         var at = entry.indexOf('@');
         if (at < 0) {
             throw new InitRefused(
@@ -43,7 +57,7 @@ record Machine(String name, Host host, List<Integer> ports) {
                         "the end of '%s' may be a port; put the IPv6 address in brackets, as in a@[fd00::1]:7800",
                         entry);
             }
-            return new Machine(name, Host.parse(address), List.of());
+            return new Machine(name, Host.parse(address), List.of(), site);
         }
         var parts = WITH_PORTS.matcher(address);
         if (!parts.matches()) {
@@ -54,7 +68,7 @@ record Machine(String name, Host host, List<Integer> ports) {
         return new Machine(
                 name,
                 Host.parse(parts.group(1)),
-                Arrays.stream(parts.group(2).split(":", -1)).skip(1).map(Machine::port).toList());
+                Arrays.stream(parts.group(2).split(":", -1)).skip(1).map(Machine::port).toList(), site);
     }
 
     static int port(String text) {

@@ -8,7 +8,8 @@ import java.util.List;
 /// @param shard counts from 1; 0 without shards
 /// @param balancer the port on loopback at which the machine's HAProxy offers the shard; 0 without
 ///   shards
-record Member(String name, Host host, int peers, int redis, int http, int shard, int balancer) {
+/// @param site empty without one
+record Member(String name, Host host, int peers, int redis, int http, int shard, int balancer, String site) {
 
     String shardName() {
         return "s" + shard;

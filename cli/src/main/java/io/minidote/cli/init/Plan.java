@@ -36,22 +36,24 @@ record Plan(int shards, List<Member> members) {
         for (var name : plan.names()) {
             var own = plan.at(name);
             if (!own.stream().map(Member::shard).toList().equals(plan.shardNumbers())
-                    || own.stream().map(Member::host).distinct().count() > 1) {
+                    || own.stream().map(Member::host).distinct().count() > 1 || own.stream().map(Member::site).distinct().count() > 1) {
                 throw new InitRefused(
                         "%s needs one line%s",
                         name,
                         plan.shards == 0
                                 ? ""
-                                : " for each shard, in their order and with one host");
+                                : " for each shard, in their order and with one host and site");
             }
         }
         return plan.with(List.of(), List.of());
     }
 
-    private static Member parseLine(String line) {
+    private static Member parseLine(String whole) {
+var parts = whole.split("(?i)\\s+site\\s*=\\s*", 2);
+var line = parts[0];
         if (!line.matches("\\S+(\\s+\\S+){4}(\\s+s[1-9][0-9]{0,2}\\s+\\S+)?")) {
             throw new InitRefused(
-                    "expected a name, a host and three ports, and with shards a shard and a port, not '%s'",
+                    "expected a name, a host and three ports, and with shards a shard and a port, not '%s'; site=NAME may follow",
                     Excerpt.of(line));
         }
         var words = line.split("\\s+", -1);
@@ -64,7 +66,7 @@ record Plan(int shards, List<Member> members) {
                 Machine.port(words[3]),
                 Machine.port(words[4]),
                 hasShard ? Integer.parseInt(words[5].substring(1)) : 0,
-                hasShard ? Machine.port(words[6]) : 0);
+                hasShard ? Machine.port(words[6]) : 0, parts.length > 1 ? Machine.site(parts[1]) : "");
     }
 
     /// The text of [#FILE].
@@ -90,7 +92,7 @@ record Plan(int shards, List<Member> members) {
                                         each.redis(),
                                         each.http(),
                                         each.shardName(),
-                                        each.balancer()))
+                                        each.balancer()).stripTrailing() + (each.site().isEmpty() ? "\n" : "  site=" + each.site() + "\n"))
                         .collect(Collectors.joining());
     }
 
@@ -122,6 +124,9 @@ record Plan(int shards, List<Member> members) {
     }
 
     private static void requireSame(Member member, Machine machine) {
+if (!machine.site().isEmpty() && !machine.site().equals(member.site())) {
+ throw new InitRefused("the folder has %s already; to change its site, end its lines in %s with site=%s", member.name(), FILE, machine.site());
+}
         if (!member.name().equals(machine.name())
                 || !member.host().equals(machine.host())
                 || !member.ports().subList(0, machine.ports().size()).equals(machine.ports())) {

@@ -78,8 +78,7 @@ final class Ports {
                 ports.get(0),
                 ports.get(1),
                 ports.get(2),
-                shard,
-                balancer);
+                shard, balancer, machine.site());
     }
 
     /// Separate machines get the same map, so that clients can adopt that of any node. During a

@@ -2,6 +2,7 @@ package io.minidote.cli.init;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.Objects;
 import java.util.SequencedMap;
@@ -76,7 +77,8 @@ record Templates(Plan plan) {
                                         : "",
                                 member.shard() == 0 ? "" : "../",
                                 consoles());
-        if (member.shard() == 0) {
+        if (!member.site().isEmpty()) { text += "\nnode.site = \"%s\"\n".formatted(member.site()); }
+if (member.shard() == 0) {
             return text;
         }
         return text
@@ -136,7 +138,7 @@ record Templates(Plan plan) {
             // Backups come up later. Otherwise the first clients of a new shard might reach one,
             // and be cut off.
             plan.of(own.shard()).stream()
-                    .filter(other -> !other.equals(own))
+                    .filter(other -> !other.equals(own)).sorted(Comparator.comparing(other -> !other.site().equals(own.site())))
                     .forEach(other -> text.append(server(other, "backup rise 6")));
         }
         return text.toString();

@@ -2,19 +2,25 @@ package io.minidote.node.report;
 
 import io.minidote.clock.ReplicaId;
 import io.minidote.consensus.GroupOptions;
+import io.minidote.membership.MemberSites;
 import io.minidote.replica.Status;
 import io.minidote.replica.StrongStatus;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /// The strong keys and their group, as text and as values for JSON.
 ///
 /// @param warnings about the setting `strong.voters`
-public record StrongReport(StrongStatus strong, List<String> warnings) {
+/// @param siteWarning names the sites without which the voters have no majority
+public record StrongReport(StrongStatus strong, List<String> warnings, Optional<String> siteWarning) {
     private static final String NONE = "no key is strong";
 
     /// @param options from `strong.voters`
@@ -34,8 +40,18 @@ public record StrongReport(StrongStatus strong, List<String> warnings) {
                                             .map(it -> " (did you mean " + it + "?)")
                                             .orElse("")));
         }
-        return new StrongReport(status.strong(), warnings);
-    }
+        return new StrongReport(status.strong(), warnings, status.strong().group().flatMap(group -> siteWarning(members, group.voters(), status.upgrade().sites()))); }
+
+/// There is none if all members are at one site: its loss stops everything.
+static Optional<String> siteWarning(Collection<ReplicaId> members, Collection<ReplicaId> voters, MemberSites sites) {
+ var needed = new TreeMap<String, Integer>();
+ voters.forEach(voter -> needed.merge(sites.of(voter), 1, Integer::sum));
+ needed.remove("");
+ needed.values().removeIf(count -> 2 * count < voters.size());
+ if (needed.isEmpty() || members.stream().map(sites::of).distinct().count() == 1) { return Optional.empty(); }
+ return Optional.of("the loss of site %s would stop strong writes: it has %d of %d voters; each site must have fewer than half, which takes three sites"
+   .formatted(String.join(" or ", needed.keySet()), Collections.max(needed.values()), voters.size()));
+}
 
     /// Whether `status` has nothing to say about strong keys.
     boolean isEmpty() {
@@ -58,7 +74,7 @@ public record StrongReport(StrongStatus strong, List<String> warnings) {
         strong.relays().forEach((member, via) -> relays.put(member.toString(), via));
         values.put("relays", relays);
         strong.advice().ifPresent(advice -> values.put("advice", advice));
-        values.put("warnings", warnings);
+        values.put("warnings", warnings); siteWarning.ifPresent(warning -> values.put("site_warning", warning));
         values.put("waiting", strong.waiting());
         values.put("done", strong.done());
         values.put("refused", strong.refused());
@@ -130,6 +146,6 @@ public record StrongReport(StrongStatus strong, List<String> warnings) {
                                 "; %s is reached through %s".formatted(member.name(), via.name())));
         strong.advice().ifPresent(advice -> remarks.append("; ").append(advice));
         warnings.forEach(warning -> remarks.append("; WARNING: ").append(warning));
-        return remarks.toString();
+        siteWarning.ifPresent(warning -> remarks.append("; WARNING: ").append(warning)); return remarks.toString();
     }
 }
