@@ -26,7 +26,7 @@ import picocli.CommandLine.Spec;
             "Examples:",
             "  minidote init --nodes a@10.0.0.1,b@10.0.0.2,c@10.0.0.3 shop",
             "  minidote init --nodes a@10.0.0.1/berlin,b@10.1.0.1/paris shop",
-"  minidote init --nodes d@db4.example.org shop",
+            "  minidote init --nodes d@db4.example.org shop",
             "  minidote init --shards 2 --nodes a@127.0.0.1:7810,b@127.0.0.1:7820 trial",
             "  minidote init --from shop --shards 3 shop2"
         })

@@ -105,8 +105,12 @@ final class ClientRequests {
     /// The members are comparing what they have of this replica or have yet to connect, or it
     /// catches up.
     private void hold(Input.SessionRequest request) {
-        if (undecided.size() < context.settings.waitingRequests()) {
+        if (waiting() < context.settings.waitingRequests()) {
             undecided.add(request);
+        } else if (context.serves() && !context.isCatchingUp) {
+            context.copies.endStart();
+            decide();
+            run(request);
         } else {
             context.reply(request.id(), new Response.Loading(failover.progress()));
         }
@@ -318,7 +322,7 @@ final class ClientRequests {
 
     void tick() {
         while (!undecided.isEmpty() && !undecided.element().deadline().isAfter(context.now)) {
-            if (context.serves() && !failover.isStarting() && !context.copies.isStarting()) {
+            if (context.serves() && !failover.isStarting()) {
                 run(undecided.remove()); // after a freeze, requests are delayed but not refused
             } else {
                 context.reply(undecided.remove().id(), new Response.Loading(failover.progress()));

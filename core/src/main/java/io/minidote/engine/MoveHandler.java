@@ -116,6 +116,8 @@ final class MoveHandler {
         return context.serves()
                 && context.leave.isEmpty()
                 && (move.takesWrites()
-                        || !writer.roomQueue.has(Stage.ADMITTED) && !strong.hasRequests());
+                        || !writer.roomQueue.has(Stage.ADMITTED)
+                                && !strong.hasRequests()
+                                && context.copies.awaited().isEmpty());
     }
 }

@@ -18,7 +18,8 @@ public record GroupPlan(
         ReplicaId founder,
         SortedSet<ReplicaId> members,
         SortedSet<ReplicaId> reachable,
-        SortedSet<ReplicaId> relayed, MemberSites sites) {
+        SortedSet<ReplicaId> relayed,
+        MemberSites sites) {
     public GroupPlan(
             ReplicaId group,
             ReplicaId founder,

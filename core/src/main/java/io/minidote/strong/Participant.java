@@ -335,6 +335,7 @@ public final class Participant {
                 host.state().strong().epoch().orElseThrow().by().replica(),
                 members,
                 reachable,
-                new TreeSet<>(relays().keySet()), host.state().upgrade().sites());
+                new TreeSet<>(relays().keySet()),
+                host.state().upgrade().sites());
     }
 }

@@ -26,9 +26,20 @@ class DiskReadinessTest {
 
     private Node open(FaultyStorage disk) throws IOException {
         var name = disk.replica().name();
-        var node = Node.open(Configuration.defaults().with(Setting.LIMIT_TRANSACTION, 64L << 10).with(Setting.LOG_SEGMENT_BYTES, 128L << 10)
-                .with(Setting.NODES, List.of(new PeerAddress("a", "127.0.0.1", 7801), new PeerAddress("b", "127.0.0.1", 7802)))
-                .with(Setting.TEST_FAULTS, true).with(Setting.NODE_NAME, name), disk, network::link);
+        var node =
+                Node.open(
+                        Configuration.defaults()
+                                .with(Setting.LIMIT_TRANSACTION, 64L << 10)
+                                .with(Setting.LOG_SEGMENT_BYTES, 128L << 10)
+                                .with(
+                                        Setting.NODES,
+                                        List.of(
+                                                new PeerAddress("a", "127.0.0.1", 7801),
+                                                new PeerAddress("b", "127.0.0.1", 7802)))
+                                .with(Setting.TEST_FAULTS, true)
+                                .with(Setting.NODE_NAME, name),
+                        disk,
+                        network::link);
         node.readiness().offer(name + ":6379");
         return node;
     }
@@ -36,7 +47,11 @@ class DiskReadinessTest {
     private static void awaitCluster(Node a, Node b) {
         Nodes.awaitServing(a);
         Nodes.awaitServing(b);
-        await().atMost(LONG).until(() -> a.status().filter(it -> it.upgrade().isComplete() && it.members().size() == 2).isPresent());
+        await().atMost(LONG)
+                .until(() ->
+                        a.status()
+                                .filter(it -> it.upgrade().isComplete() && it.members().size() == 2)
+                                .isPresent());
     }
 
     private static void fill(Node node, FaultyStorage disk) {
@@ -48,14 +63,26 @@ class DiskReadinessTest {
 
     @Test
     void aNodeWhoseSyncHangsIsNotReadyAndItsStatusNamesTheDisk() throws IOException {
-        try (var a = open(diskOfA); var b = open(diskOfB)) {
+        try (var a = open(diskOfA);
+                var b = open(diskOfB)) {
             awaitCluster(a, b);
             diskOfA.maySync = new CompletableFuture<>();
-            var update = CompletableFuture.supplyAsync(() -> Nodes.update(a, VectorClock.EMPTY, Nodes.add("x")), Thread::startVirtualThread);
+            var update =
+                    CompletableFuture.supplyAsync(
+                            () -> Nodes.update(a, VectorClock.EMPTY, Nodes.add("x")),
+                            Thread::startVirtualThread);
             try {
-                await().atMost(LONG).untilAsserted(() -> assertThat(told(a, "status")).contains("is not ready: the disk of " + diskOfA.log().path("") + " hangs"));
+                await().atMost(LONG)
+                        .untilAsserted(() ->
+                                assertThat(told(a, "status"))
+                                        .contains(
+                                                "is not ready: the disk of "
+                                                        + diskOfA.log().path("")
+                                                        + " hangs"));
                 assertThat(a.readiness().shouldClientsLeave()).isTrue();
-                await().atMost(LONG).untilAsserted(() -> assertThat(a.readiness().substitute()).contains("b:6379"));
+                await().atMost(LONG)
+                        .untilAsserted(
+                                () -> assertThat(a.readiness().substitute()).contains("b:6379"));
                 assertThat(b.readiness().trouble()).isEmpty();
             } finally {
                 diskOfA.maySync.complete(null);
@@ -67,7 +94,8 @@ class DiskReadinessTest {
 
     @Test
     void aFullNodeIsReadyOnlyWithoutAHealthyMember() throws IOException {
-        try (var a = open(diskOfA); var b = open(diskOfB)) {
+        try (var a = open(diskOfA);
+                var b = open(diskOfB)) {
             awaitCluster(a, b);
             fill(a, diskOfA);
             await().atMost(LONG).until(a.readiness()::shouldClientsLeave);

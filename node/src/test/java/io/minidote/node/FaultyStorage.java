@@ -34,9 +34,9 @@ final class FaultyStorage implements NodeStorage {
     volatile CompletableFuture<Void> mayCreate = CompletableFuture.completedFuture(null);
 
     /// No sync of a file ends until this is complete.
-volatile CompletableFuture<Void> maySync = CompletableFuture.completedFuture(null);
+    volatile CompletableFuture<Void> maySync = CompletableFuture.completedFuture(null);
 
-FaultyStorage(String name) {
+    FaultyStorage(String name) {
         storage = new NodeStorage.InMemory(new ReplicaId(name, 1));
         wrap();
     }
@@ -209,7 +209,8 @@ FaultyStorage(String name) {
 
         @Override
         public void sync() throws IOException {
-            maySync.join(); if (broken) {
+            maySync.join();
+            if (broken) {
                 throw new IOException("the disk is broken");
             }
             file.sync();

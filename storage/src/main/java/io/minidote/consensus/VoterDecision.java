@@ -74,36 +74,51 @@ record VoterDecision(
         var learners = learners();
         var wanted = wanted();
         if (!learners.isEmpty()) {
-            return staying < wanted || learners.stream().map(Seat::replica).anyMatch(this::evensSites) ? learners.stream()
+            return staying < wanted
+                            || learners.stream().map(Seat::replica).anyMatch(this::evensSites)
+                    ? learners.stream()
                             .filter(isCurrent)
                             .filter(this::isPresent)
                             .findFirst()
                             .map(Change.Promote::new)
                     : removal(learners::contains);
         }
-        if (staying <= wanted) { return candidates().stream().filter(it -> staying < wanted || evensSites(it)).max(Comparator.comparingLong(this::votersAtSiteOf).reversed().thenComparing(this::mayLead))
+        if (staying <= wanted) {
+            return candidates().stream()
+                    .filter(it -> staying < wanted || evensSites(it))
+                    .max(
+                            Comparator.comparingLong(this::votersAtSiteOf)
+                                    .reversed()
+                                    .thenComparing(this::mayLead))
                     .map(Change.Admit::new);
         }
-        return removal(seat -> !isPresent(seat)).or(() -> removal(_ -> true)); }
+        return removal(seat -> !isPresent(seat)).or(() -> removal(_ -> true));
+    }
 
-/// Whether a member should replace a voter, because another site has two voters more than its own.
-/// It becomes a surplus voter first. That happens only while all voters are present.
-private boolean evensSites(ReplicaId member) {
- return staying() == wanted() && seats.voters().stream().allMatch(seat -> stays(seat) && isPresent(seat))
-  && seats.voters().stream().anyMatch(seat -> votersAtSiteOf(seat.replica()) >= votersAtSiteOf(member) + 2);
-}
+    /// Whether a member should replace a voter, because another site has two voters more than its
+    /// own. It becomes a surplus voter first. That happens only while all voters are present.
+    private boolean evensSites(ReplicaId member) {
+        return staying() == wanted()
+                && seats.voters().stream().allMatch(seat -> stays(seat) && isPresent(seat))
+                && seats.voters().stream()
+                        .anyMatch(seat ->
+                                votersAtSiteOf(seat.replica()) >= votersAtSiteOf(member) + 2);
+    }
 
-/// Members without a site count as one site.
-private long votersAtSiteOf(ReplicaId member) {
- var site = plan.sites().of(member);
- return seats.voters().stream().filter(seat -> stays(seat) && plan.sites().of(seat.replica()).equals(site)).count();
-}
+    /// Members without a site count as one site.
+    private long votersAtSiteOf(ReplicaId member) {
+        var site = plan.sites().of(member);
+        return seats.voters().stream()
+                .filter(seat -> stays(seat) && plan.sites().of(seat.replica()).equals(site))
+                .count();
+    }
 
     /// The leader is never removed: in MicroRaft it could then count its own vote. Nor is a voter
     /// without which no majority is present.
     private Optional<Change> removal(Predicate<Seat> isUnwanted) {
         return others().filter(isUnwanted)
-                .filter(this::isDispensable).max(Comparator.comparingLong(seat -> votersAtSiteOf(seat.replica())))
+                .filter(this::isDispensable)
+                .max(Comparator.comparingLong(seat -> votersAtSiteOf(seat.replica())))
                 .map(Change.Remove::new);
     }
 

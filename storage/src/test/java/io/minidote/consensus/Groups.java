@@ -41,7 +41,7 @@ final class Groups {
     final Set<String> cuts = new TreeSet<>();
 
     final TreeMap<ReplicaId, String> sites = new TreeMap<>();
-int lossPercent;
+    int lossPercent;
     int delay = 50;
     int jitter = 1;
     boolean proposes = true;
@@ -164,7 +164,14 @@ int lossPercent;
         for (var node : nodes.values()) {
             node.group.perform(
                     new Action.Configure(
-                            Optional.of(new GroupPlan(GROUP, founder, members, members, new TreeSet<>(), new MemberSites(sites)))));
+                            Optional.of(
+                                    new GroupPlan(
+                                            GROUP,
+                                            founder,
+                                            members,
+                                            members,
+                                            new TreeSet<>(),
+                                            new MemberSites(sites)))));
         }
     }
 

@@ -26,18 +26,23 @@ record Machine(String name, Host host, List<Integer> ports, String site) {
     }
 
     static Machine parse(String entry) {
-var parts = entry.split("/", -1);
-return parts.length == 2 && parts[0].contains("@") ? parse(parts[0], site(parts[1])) : parse(entry, ""); }
+        var parts = entry.split("/", -1);
+        return parts.length == 2 && parts[0].contains("@")
+                ? parse(parts[0], site(parts[1]))
+                : parse(entry, "");
+    }
 
-/// A site begins with a letter, so that `10.0.0.1/24` names none.
-static String site(String text) {
- if (!NAME.matcher(text).matches() || !Character.isLetter(text.charAt(0))) {
-  throw new InitRefused("'%s' is no name of a site; expected 1 to 64 letters, digits, dots, dashes and underscores, with a letter first", Excerpt.of(text));
- }
- return text.toLowerCase(Locale.ROOT);
-}
+    /// A site begins with a letter, so that `10.0.0.1/24` names none.
+    static String site(String text) {
+        if (!NAME.matcher(text).matches() || !Character.isLetter(text.charAt(0))) {
+            throw new InitRefused(
+                    "'%s' is no name of a site; expected 1 to 64 letters, digits, dots, dashes and underscores, with a letter first",
+                    Excerpt.of(text));
+        }
+        return text.toLowerCase(Locale.ROOT);
+    }
 
-private static Machine parse(String entry, String site) {
+    private static Machine parse(String entry, String site) {
         var at = entry.indexOf('@');
         if (at < 0) {
             throw new InitRefused(
@@ -68,7 +73,8 @@ private static Machine parse(String entry, String site) {
         return new Machine(
                 name,
                 Host.parse(parts.group(1)),
-                Arrays.stream(parts.group(2).split(":", -1)).skip(1).map(Machine::port).toList(), site);
+                Arrays.stream(parts.group(2).split(":", -1)).skip(1).map(Machine::port).toList(),
+                site);
     }
 
     static int port(String text) {

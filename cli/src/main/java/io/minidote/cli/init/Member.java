@@ -9,7 +9,15 @@ import java.util.List;
 /// @param balancer the port on loopback at which the machine's HAProxy offers the shard; 0 without
 ///   shards
 /// @param site empty without one
-record Member(String name, Host host, int peers, int redis, int http, int shard, int balancer, String site) {
+record Member(
+        String name,
+        Host host,
+        int peers,
+        int redis,
+        int http,
+        int shard,
+        int balancer,
+        String site) {
 
     String shardName() {
         return "s" + shard;

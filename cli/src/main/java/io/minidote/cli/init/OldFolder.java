@@ -35,7 +35,8 @@ record OldFolder(Path path, Plan plan) {
     /// Its machines, without their ports.
     List<Machine> machines() {
         return plan.names().stream()
-                .map(name -> plan.at(name).getFirst()).map(first -> new Machine(first.name(), first.host(), List.of(), first.site()))
+                .map(name -> plan.at(name).getFirst())
+                .map(first -> new Machine(first.name(), first.host(), List.of(), first.site()))
                 .toList();
     }
 

@@ -36,7 +36,8 @@ record Plan(int shards, List<Member> members) {
         for (var name : plan.names()) {
             var own = plan.at(name);
             if (!own.stream().map(Member::shard).toList().equals(plan.shardNumbers())
-                    || own.stream().map(Member::host).distinct().count() > 1 || own.stream().map(Member::site).distinct().count() > 1) {
+                    || own.stream().map(Member::host).distinct().count() > 1
+                    || own.stream().map(Member::site).distinct().count() > 1) {
                 throw new InitRefused(
                         "%s needs one line%s",
                         name,
@@ -49,8 +50,8 @@ record Plan(int shards, List<Member> members) {
     }
 
     private static Member parseLine(String whole) {
-var parts = whole.split("(?i)\\s+site\\s*=\\s*", 2);
-var line = parts[0];
+        var parts = whole.split("(?i)\\s+site\\s*=\\s*", 2);
+        var line = parts[0];
         if (!line.matches("\\S+(\\s+\\S+){4}(\\s+s[1-9][0-9]{0,2}\\s+\\S+)?")) {
             throw new InitRefused(
                     "expected a name, a host and three ports, and with shards a shard and a port, not '%s'; site=NAME may follow",
@@ -66,7 +67,8 @@ var line = parts[0];
                 Machine.port(words[3]),
                 Machine.port(words[4]),
                 hasShard ? Integer.parseInt(words[5].substring(1)) : 0,
-                hasShard ? Machine.port(words[6]) : 0, parts.length > 1 ? Machine.site(parts[1]) : "");
+                hasShard ? Machine.port(words[6]) : 0,
+                parts.length > 1 ? Machine.site(parts[1]) : "");
     }
 
     /// The text of [#FILE].
@@ -86,13 +88,17 @@ var line = parts[0];
                 + members.stream()
                         .map(each ->
                                 row.formatted(
-                                        each.name(),
-                                        each.host(),
-                                        each.peers(),
-                                        each.redis(),
-                                        each.http(),
-                                        each.shardName(),
-                                        each.balancer()).stripTrailing() + (each.site().isEmpty() ? "\n" : "  site=" + each.site() + "\n"))
+                                                        each.name(),
+                                                        each.host(),
+                                                        each.peers(),
+                                                        each.redis(),
+                                                        each.http(),
+                                                        each.shardName(),
+                                                        each.balancer())
+                                                .stripTrailing()
+                                        + (each.site().isEmpty()
+                                                ? "\n"
+                                                : "  site=" + each.site() + "\n"))
                         .collect(Collectors.joining());
     }
 
@@ -124,9 +130,11 @@ var line = parts[0];
     }
 
     private static void requireSame(Member member, Machine machine) {
-if (!machine.site().isEmpty() && !machine.site().equals(member.site())) {
- throw new InitRefused("the folder has %s already; to change its site, end its lines in %s with site=%s", member.name(), FILE, machine.site());
-}
+        if (!machine.site().isEmpty() && !machine.site().equals(member.site())) {
+            throw new InitRefused(
+                    "the folder has %s already; to change its site, end its lines in %s with site=%s",
+                    member.name(), FILE, machine.site());
+        }
         if (!member.name().equals(machine.name())
                 || !member.host().equals(machine.host())
                 || !member.ports().subList(0, machine.ports().size()).equals(machine.ports())) {

@@ -78,7 +78,9 @@ final class Ports {
                 ports.get(0),
                 ports.get(1),
                 ports.get(2),
-                shard, balancer, machine.site());
+                shard,
+                balancer,
+                machine.site());
     }
 
     /// Separate machines get the same map, so that clients can adopt that of any node. During a

@@ -77,8 +77,10 @@ record Templates(Plan plan) {
                                         : "",
                                 member.shard() == 0 ? "" : "../",
                                 consoles());
-        if (!member.site().isEmpty()) { text += "\nnode.site = \"%s\"\n".formatted(member.site()); }
-if (member.shard() == 0) {
+        if (!member.site().isEmpty()) {
+            text += "\nnode.site = \"%s\"\n".formatted(member.site());
+        }
+        if (member.shard() == 0) {
             return text;
         }
         return text
@@ -138,7 +140,8 @@ if (member.shard() == 0) {
             // Backups come up later. Otherwise the first clients of a new shard might reach one,
             // and be cut off.
             plan.of(own.shard()).stream()
-                    .filter(other -> !other.equals(own)).sorted(Comparator.comparing(other -> !other.site().equals(own.site())))
+                    .filter(other -> !other.equals(own))
+                    .sorted(Comparator.comparing(other -> !other.site().equals(own.site())))
                     .forEach(other -> text.append(server(other, "backup rise 6")));
         }
         return text.toString();

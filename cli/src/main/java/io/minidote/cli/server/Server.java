@@ -166,7 +166,9 @@ public final class Server implements AutoCloseable {
     /// The Redis port as the clients of other nodes can reach it.
     private static Optional<String> redisAddress(
             Configuration configuration, InetSocketAddress bound) {
-        var advertised = ConsoleAddress.hostForPeers(configuration).orElse(configuration.get(Setting.PEER_HOST));
+        var advertised =
+                ConsoleAddress.hostForPeers(configuration)
+                        .orElse(configuration.get(Setting.PEER_HOST));
         var host = bound.getAddress().isAnyLocalAddress() ? advertised : bound.getHostString();
         return Optional.of(host + ":" + bound.getPort())
                 .filter(_ -> !bound.getAddress().isLoopbackAddress() || host.equals(advertised));

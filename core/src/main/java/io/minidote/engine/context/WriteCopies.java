@@ -10,8 +10,10 @@ import io.minidote.replica.Response;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -24,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// The clocks of replies only grow, so the replies leave in their order, and a report is compared
 /// with the first one. A batch has one reply, and waits once.
 public final class WriteCopies {
-    /// For this time after a start, updates wait for missing members instead of being refused.
+    /// After a start, updates wait up to this time for missing members, instead of being refused.
     private static final Duration START = Duration.ofSeconds(3);
 
     private record Held(Action.Reply reply, VectorClock clock, Instant until) {}
@@ -72,10 +74,16 @@ public final class WriteCopies {
         return isStarting;
     }
 
+    /// Ends that wait early.
+    public void endStart() {
+        isStarting = false;
+    }
+
     public void tick() {
-        if (isStarting && context.serves()) {
+        if (isStarting && context.serves() && !context.isCatchingUp) {
             if (startEnds.equals(Instant.MAX)) {
-                startEnds = context.steadyTime.plus(START);
+                startEnds =
+                        context.steadyTime.plus(Collections.min(List.of(START, rule.timeout())));
             }
             isStarting = context.steadyTime.isBefore(startEnds) && !isEnough(reachable());
         }

@@ -31,27 +31,50 @@ class SentinelClientsTest {
     private final CompletableFuture<Void> hangs = new CompletableFuture<>();
     private final CompletableFuture<Void> recovered = new CompletableFuture<>();
 
-    private final NodeInfo node = new NodeInfo() {
-        @Override public SequencedMap<String, String> section(String name) { return new TreeMap<>(); }
-        @Override public SortedMap<String, String> settings() { return new TreeMap<>(); }
-        @Override public boolean shouldClientsLeave() { return hangs.isDone() && !recovered.isDone(); }
-        @Override public Optional<String> substitute() { return Optional.of("other:6380"); }
-    };
+    private final NodeInfo node =
+            new NodeInfo() {
+                @Override
+                public SequencedMap<String, String> section(String name) {
+                    return new TreeMap<>();
+                }
+
+                @Override
+                public SortedMap<String, String> settings() {
+                    return new TreeMap<>();
+                }
+
+                @Override
+                public boolean shouldClientsLeave() {
+                    return hangs.isDone() && !recovered.isDone();
+                }
+
+                @Override
+                public Optional<String> substitute() {
+                    return Optional.of("other:6380");
+                }
+            };
 
     /// A replica whose disk stops the event loop that writes to it.
     private ReplicaAccess hanging(ReplicaAccess replica) {
-        return (ReplicaAccess) Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {ReplicaAccess.class},
-            (_, method, arguments) -> {
-                if (method.getName().equals("flushHere")) { hangs.complete(null); recovered.join(); }
-                return method.invoke(replica, arguments);
-            });
+        return (ReplicaAccess)
+                Proxy.newProxyInstance(
+                        getClass().getClassLoader(),
+                        new Class<?>[] {ReplicaAccess.class},
+                        (_, method, arguments) -> {
+                            if (method.getName().equals("flushHere")) {
+                                hangs.complete(null);
+                                recovered.join();
+                            }
+                            return method.invoke(replica, arguments);
+                        });
     }
 
     /// Sends commands, and returns all replies until the connection ends.
     private static String talk(RedisDoor door, String... commands) throws IOException {
         try (var socket = new Socket(InetAddress.getLoopbackAddress(), door.address().getPort())) {
             socket.setSoTimeout(60_000);
-            socket.getOutputStream().write((String.join("\r\n", commands) + "\r\n").getBytes(UTF_8));
+            socket.getOutputStream()
+                    .write((String.join("\r\n", commands) + "\r\n").getBytes(UTF_8));
             return new String(socket.getInputStream().readAllBytes(), UTF_8);
         }
     }
@@ -60,8 +83,13 @@ class SentinelClientsTest {
     @ValueSource(strings = {"", "nio"})
     void clientsLeaveANodeWhoseOnlyEventLoopHangs(String transport) throws IOException {
         System.setProperty(TRANSPORT, transport);
-        try (var replicas = new Replicas("a");
-             var door = RedisDoor.open(OneDoor.OPTIONS.withThreads(1), hanging(replicas.node("a")), Admin.none(), node)) {
+        var replicas = new Replicas("a");
+        try (var door =
+                RedisDoor.open(
+                        OneDoor.OPTIONS.withThreads(1),
+                        hanging(replicas.node("a")),
+                        Admin.none(),
+                        node)) {
             var port = Integer.toString(door.address().getPort());
             try {
                 assertThat(talk(door, WHERE, "QUIT")).contains(port);
@@ -69,7 +97,8 @@ class SentinelClientsTest {
 
                 assertThat(talk(door, WHERE, "QUIT")).startsWith("*-1");
                 assertThat(talk(door, "SENTINEL MASTERS", "QUIT")).contains("s_down");
-                assertThat(talk(door, "CLIENT SETINFO lib-name Lettuce", WHERE, "QUIT")).contains("other", "6380");
+                assertThat(talk(door, "CLIENT SETINFO lib-name Lettuce", WHERE, "QUIT"))
+                        .contains("other", "6380");
             } finally {
                 recovered.complete(null);
             }

@@ -20,7 +20,8 @@ import java.util.stream.Collectors;
 ///
 /// @param warnings about the setting `strong.voters`
 /// @param siteWarning names the sites without which the voters have no majority
-public record StrongReport(StrongStatus strong, List<String> warnings, Optional<String> siteWarning) {
+public record StrongReport(
+        StrongStatus strong, List<String> warnings, Optional<String> siteWarning) {
     private static final String NONE = "no key is strong";
 
     /// @param options from `strong.voters`
@@ -40,18 +41,32 @@ public record StrongReport(StrongStatus strong, List<String> warnings, Optional<
                                             .map(it -> " (did you mean " + it + "?)")
                                             .orElse("")));
         }
-        return new StrongReport(status.strong(), warnings, status.strong().group().flatMap(group -> siteWarning(members, group.voters(), status.upgrade().sites()))); }
+        return new StrongReport(
+                status.strong(),
+                warnings,
+                status.strong()
+                        .group()
+                        .flatMap(group ->
+                                siteWarning(members, group.voters(), status.upgrade().sites())));
+    }
 
-/// There is none if all members are at one site: its loss stops everything.
-static Optional<String> siteWarning(Collection<ReplicaId> members, Collection<ReplicaId> voters, MemberSites sites) {
- var needed = new TreeMap<String, Integer>();
- voters.forEach(voter -> needed.merge(sites.of(voter), 1, Integer::sum));
- needed.remove("");
- needed.values().removeIf(count -> 2 * count < voters.size());
- if (needed.isEmpty() || members.stream().map(sites::of).distinct().count() == 1) { return Optional.empty(); }
- return Optional.of("the loss of site %s would stop strong writes: it has %d of %d voters; each site must have fewer than half, which takes three sites"
-   .formatted(String.join(" or ", needed.keySet()), Collections.max(needed.values()), voters.size()));
-}
+    /// There is none if all members are at one site: its loss stops everything.
+    static Optional<String> siteWarning(
+            Collection<ReplicaId> members, Collection<ReplicaId> voters, MemberSites sites) {
+        var needed = new TreeMap<String, Integer>();
+        voters.forEach(voter -> needed.merge(sites.of(voter), 1, Integer::sum));
+        needed.remove("");
+        needed.values().removeIf(count -> 2 * count < voters.size());
+        if (needed.isEmpty() || members.stream().map(sites::of).distinct().count() == 1) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                "the loss of site %s would stop strong writes: it has %d of %d voters; each site must have fewer than half, which takes three sites"
+                        .formatted(
+                                String.join(" or ", needed.keySet()),
+                                Collections.max(needed.values()),
+                                voters.size()));
+    }
 
     /// Whether `status` has nothing to say about strong keys.
     boolean isEmpty() {
@@ -74,7 +89,8 @@ static Optional<String> siteWarning(Collection<ReplicaId> members, Collection<Re
         strong.relays().forEach((member, via) -> relays.put(member.toString(), via));
         values.put("relays", relays);
         strong.advice().ifPresent(advice -> values.put("advice", advice));
-        values.put("warnings", warnings); siteWarning.ifPresent(warning -> values.put("site_warning", warning));
+        values.put("warnings", warnings);
+        siteWarning.ifPresent(warning -> values.put("site_warning", warning));
         values.put("waiting", strong.waiting());
         values.put("done", strong.done());
         values.put("refused", strong.refused());
@@ -146,6 +162,7 @@ static Optional<String> siteWarning(Collection<ReplicaId> members, Collection<Re
                                 "; %s is reached through %s".formatted(member.name(), via.name())));
         strong.advice().ifPresent(advice -> remarks.append("; ").append(advice));
         warnings.forEach(warning -> remarks.append("; WARNING: ").append(warning));
-        siteWarning.ifPresent(warning -> remarks.append("; WARNING: ").append(warning)); return remarks.toString();
+        siteWarning.ifPresent(warning -> remarks.append("; WARNING: ").append(warning));
+        return remarks.toString();
     }
 }

@@ -12,7 +12,9 @@ class SiteWarningTest {
     /// @param sites a letter for each voter, or a dash for one without a site
     private static String warning(String sites) {
         var all = new TreeMap<ReplicaId, String>();
-        for (var i = 0; i < sites.length(); i++) { all.put(new ReplicaId("n" + i, 1), sites.substring(i, i + 1)); }
+        for (var i = 0; i < sites.length(); i++) {
+            all.put(new ReplicaId("n" + i, 1), sites.substring(i, i + 1));
+        }
         var voters = List.copyOf(all.keySet());
         all.values().removeIf("-"::equals);
         return StrongReport.siteWarning(voters, voters, new MemberSites(all)).orElse("");
@@ -26,6 +28,7 @@ class SiteWarningTest {
 
     @Test
     void spreadVotersAndASingleSiteGetNoWarning() {
-        assertThat(List.of("xxyyz", "xyz", "xxx", "---")).allSatisfy(sites -> assertThat(warning(sites)).isEmpty());
+        assertThat(List.of("xxyyz", "xyz", "xxx", "---"))
+                .allSatisfy(sites -> assertThat(warning(sites)).isEmpty());
     }
 }

@@ -23,6 +23,7 @@ enum Feature {
     RATE_LIMITS(30, "within the limit"),
     MOVE_HOLD(30, Count.WRITES_HELD),
     FAILOVER(30, "P15 failover"),
+    WRITE_COPIES(15, "P16 copies"),
     MIXED_RELEASES(25, Count.EARLIER_RELEASE_STARTED),
     PACED_PUSHES(30, Count.PUSHES_PACED),
 

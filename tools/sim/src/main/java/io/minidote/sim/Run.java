@@ -16,6 +16,9 @@ final class Run {
     private long requests;
     private boolean hasFaultyMember;
 
+    /// Whether the faults have stopped.
+    boolean isCalm;
+
     Run(List<Checker> checkers, Setup setup) {
         this.checkers = checkers;
         this.setup = setup;

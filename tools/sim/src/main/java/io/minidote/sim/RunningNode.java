@@ -13,6 +13,7 @@ import io.minidote.membership.Release;
 import io.minidote.membership.Seeds;
 import io.minidote.replica.Action;
 import io.minidote.replica.CallId;
+import io.minidote.replica.CopyRule;
 import io.minidote.replica.ExpirySettings;
 import io.minidote.replica.Input;
 import io.minidote.replica.Response;
@@ -106,6 +107,7 @@ final class RunningNode {
     private View published = View.EMPTY;
     private final Revisits revisits;
     private boolean serves;
+    private CopyRule copyRule = CopyRule.LOCAL;
 
     /// Empty in a run without [MovingClients].
     Optional<SimulatedDoor> door = Optional.empty();
@@ -146,10 +148,30 @@ final class RunningNode {
         if (settings.release() != Release.ANNOUNCED) {
             run.tally.add(Count.EARLIER_RELEASE_STARTED);
         }
+        if (run.has(Feature.WRITE_COPIES) && settings.release() == Release.ANNOUNCED) {
+            requireCopies();
+        }
         if (run.has(Feature.PACED_PUSHES) && settings.release() != Release.EARLIER) {
             run.tally.add(Count.PUSHES_PACED);
             inbox.add(new Input.Pace(Duration.ofMillis(chance.between(1, 20))));
         }
+    }
+
+    /// The nodes alternate between two sites. Each start draws a rule.
+    private void requireCopies() {
+        var rule =
+                new CopyRule(
+                        "site" + (node.name().hashCode() & 1),
+                        chance.pick(List.of(1, 2, 2, 3)),
+                        chance.pick(List.of(1, 1, 2)),
+                        Duration.ofMillis(300));
+        require(rule);
+    }
+
+    private void require(CopyRule rule) {
+        copyRule = rule;
+        run.tell(new Event.CopiesRequired(self, rule));
+        inbox.add(new Input.RequireCopies(rule));
     }
 
     /// Starts from the data on the disk.
@@ -290,6 +312,10 @@ final class RunningNode {
 
     /// Steps the replica with the current time.
     void tick() {
+        if (run.isCalm && !copyRule.isLocal()) {
+            // The last writes must succeed, also with few nodes or links.
+            require(new CopyRule(copyRule.site(), 1, 1, copyRule.timeout()));
+        }
         schedule();
         if (chance.percent(20)) {
             prepareSpare();

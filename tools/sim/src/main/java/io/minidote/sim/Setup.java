@@ -82,7 +82,11 @@ record Setup(long seed, Kind kind, Set<Feature> features) {
 
     /// A [FaultyMember] must be noticed within a fixed time, at nodes that only its clients change.
     private static final List<Feature> ONLY_HONEST =
-            List.of(Feature.STRONG_KEYS, Feature.SLOW_LINKS, Feature.EVICTION);
+            List.of(
+                    Feature.STRONG_KEYS,
+                    Feature.SLOW_LINKS,
+                    Feature.EVICTION,
+                    Feature.WRITE_COPIES);
 
     /// For tests that bring their own clients and faults.
     static final Setup PLAIN = new Setup(0, Kind.FIXED, EnumSet.copyOf(ALWAYS));

@@ -197,6 +197,7 @@ public final class Simulation {
         while (events < run.setup.events(options.steps())) {
             next();
         }
+        run.isCalm = true;
         faultInjector.stop();
         stopClients();
         strongOperator.ifPresent(it -> it.stop(faultInjector.everyLinkWorks()));

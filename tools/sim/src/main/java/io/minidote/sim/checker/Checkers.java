@@ -26,6 +26,7 @@ public final class Checkers {
                 new P12Intact(),
                 new P14Linearizable(),
                 new P15Failover(),
+                new P16Copies(),
                 new OnlyTheGroupEndsLives(),
                 new HoldStopsWrites(),
                 new OneDotOnePayload(),

@@ -9,9 +9,11 @@ import io.minidote.replica.Response;
 import io.minidote.transaction.Transaction;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /// Clients that wait for an element are served by any element that arrives, in the order of their
 /// requests, and an element they receive is taken: a replica that knows this does not hand it out
@@ -40,6 +42,9 @@ final class EachServedInTurn extends Checker {
     /// The latest taking of each replica, until a view there shows it.
     private final Map<ReplicaId, Dot> unpublished = new HashMap<>();
 
+    /// The replicas at which a client that has taken its element still waits for the reply.
+    private final Set<ReplicaId> awaitsCopies = new HashSet<>();
+
     private final Map<Bytes, Taking> byTaker = new HashMap<>();
     private final Map<Bytes, List<Taking>> byElement = new HashMap<>();
 
@@ -56,6 +61,8 @@ final class EachServedInTurn extends Checker {
                 forgetLost(at, recovered);
                 forgetLost(before, recovered);
             }
+            case Event.CopiesRequired(var at, var rule) when !rule.isLocal() ->
+                    awaitsCopies.add(at);
             case Event.Stopped(var at) -> waiting.remove(at);
             case Event.Asked(var at, var request) when request.kind() == Event.Kind.TAKE ->
                     waiting.computeIfAbsent(at, _ -> new LinkedHashMap<>())
@@ -133,6 +140,7 @@ final class EachServedInTurn extends Checker {
     }
 
     /// A client that received an element has taken it, and a client that received none has not.
+    /// Only a taking can lack its copies, and so have an unknown result.
     private void answered(ReplicaId at, Event.Request request, Response response) {
         var taking = byTaker.get(Bytes.of(request.session()));
         var given =
@@ -141,7 +149,7 @@ final class EachServedInTurn extends Checker {
                         : Pile.NOTHING;
         var took = taking == null ? Pile.NOTHING : taking.taken().element();
         check(
-                given.equals(took),
+                given.equals(took) || taking != null && response instanceof Response.Unknown,
                 "%s answered %s with %s, and took %s for him",
                 at,
                 request.session(),
@@ -152,7 +160,9 @@ final class EachServedInTurn extends Checker {
     private void nobodyWaits(ReplicaId at, long micros) {
         for (var request : waiting.getOrDefault(at, Map.of()).values()) {
             check(
-                    micros < request.micros() + ARRIVED_MICROS,
+                    micros < request.micros() + ARRIVED_MICROS
+                            || awaitsCopies.contains(at)
+                                    && byTaker.containsKey(Bytes.of(request.session())),
                     "%s has something to take, and lets %s wait for it since %d µs",
                     at,
                     request.session(),

@@ -7,6 +7,7 @@ import io.minidote.broadcast.Tagged;
 import io.minidote.clock.Dot;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
+import io.minidote.replica.CopyRule;
 import io.minidote.replica.RequestId;
 import io.minidote.replica.Response;
 import io.minidote.replica.Settings;
@@ -34,6 +35,9 @@ public sealed interface Event {
     /// @param fresh whether the disk was empty
     record Started(ReplicaId at, ReplicaId before, VectorClock recovered, boolean fresh)
             implements Event {}
+
+    /// The site of a replica that starts, and the copies that its updates need.
+    record CopiesRequired(ReplicaId at, CopyRule rule) implements Event {}
 
     /// A replica has crashed. What was asked of it and not answered never will be.
     record Stopped(ReplicaId at) implements Event {}
