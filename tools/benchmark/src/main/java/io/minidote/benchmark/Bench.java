@@ -19,6 +19,7 @@ import io.minidote.benchmark.measurement.Metadata;
 import io.minidote.benchmark.measurement.PacedLatency;
 import io.minidote.benchmark.measurement.Parts;
 import io.minidote.benchmark.measurement.Resharding;
+import io.minidote.benchmark.measurement.Searches;
 import io.minidote.benchmark.measurement.Security;
 import io.minidote.benchmark.measurement.Sets;
 import io.minidote.benchmark.measurement.Shards;
@@ -65,6 +66,7 @@ public final class Bench {
                     new BullMq(),
                     new StrongWrites(),
                     new Documents(),
+                    new Searches(),
                     Sweep.ONE_NODE,
                     Sweep.THREE_REPLICAS,
                     new Throughput(),

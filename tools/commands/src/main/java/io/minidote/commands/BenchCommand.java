@@ -52,6 +52,7 @@ import picocli.CommandLine.Spec;
             "  bullmq      BullMQ adds jobs and works them off (needs node and npm)",
             "  strong      conditional writes of strong keys at three nodes, beside etcd",
             "  json        JSON documents at three sites: beside strings, and large beside small",
+            "  search      indexing, searches and vectors, beside a server that has FT.SEARCH",
             "  sweep       processor time of every data command at three sizes, worst first",
             "  sweep-three the same at three replicas, until each has every write",
             "  throughput  SET, GET, INCR, SADD by redis-benchmark, 50 clients, -P 1, 16, 64",
