@@ -22,6 +22,10 @@
             <artifactId>minidote-doors</artifactId>
         </dependency>
         <dependency>
+            <groupId>io.minidote</groupId>
+            <artifactId>minidote-search</artifactId>
+        </dependency>
+        <dependency>
             <groupId>tools.jackson.core</groupId>
             <artifactId>jackson-core</artifactId>
         </dependency>

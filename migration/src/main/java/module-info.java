@@ -6,6 +6,7 @@ module io.minidote.migration {
     requires io.minidote.client;
     requires io.minidote.doors;
     requires io.minidote.node;
+    requires io.minidote.search;
     requires tools.jackson.core;
 
     exports io.minidote.migration.backup;

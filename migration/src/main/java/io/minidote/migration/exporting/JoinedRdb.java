@@ -9,7 +9,9 @@ import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import java.util.zip.CheckedOutputStream;
 
@@ -25,6 +27,10 @@ final class JoinedRdb {
     private final CheckedOutputStream file;
     private final String dialect;
     private final PrintWriter report;
+
+    /// The reported search indexes and aliases. Every shard has all of them.
+    private final Set<List<String>> indexes = new HashSet<>();
+
     private List<String> libraries = List.of();
     private boolean hasHeader;
 
@@ -52,7 +58,7 @@ final class JoinedRdb {
                     unwritten = unwritten.substring(to);
                     from = 0;
                 }
-            } else {
+            } else if (!reply.get(3).contains(" FT.") || indexes.add(reply)) {
                 omitted++;
                 report.println(
                         "left out of %s/%s: %s"

@@ -46,7 +46,10 @@ final class DryRun implements Import {
 
     private void check(Item item, int shard) {
         var databases = router.limits().get(shard).databases();
-        var obstacle = Commands.obstacle(item, databases);
+        var obstacle =
+                IndexCommands.includes(item)
+                        ? IndexCommands.obstacle(item)
+                        : Commands.obstacle(item, databases);
         if (obstacle.isEmpty()) {
             needed.get(shard).add(item);
         } else if (!item.continues() || item.database() < databases) {

@@ -237,6 +237,9 @@ final class Loader extends Destination {
     /// Checks an item of a Redis Cluster. Clients change functions at all primaries, so a load may
     /// be repeated, and other changes count only at the first one.
     private @Nullable Item ofPrimary(Item item, BitSet owned) {
+        if (source > 0 && IndexCommands.includes(item)) {
+            return null; // each primary has the same indexes
+        }
         if (command(item).equals("FUNCTION") && item.words().size() > 1) {
             if (item.words().get(1).text().equalsIgnoreCase("LOAD")) {
                 return Item.library(item.words().getLast());

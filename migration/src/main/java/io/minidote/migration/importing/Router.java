@@ -65,6 +65,11 @@ record Router(List<SlotOwner> shards, List<Limits> limits) {
 
     /// Passes on an item, or its parts, with the index of each shard that needs it.
     void route(Item item, ObjIntConsumer<Item> toShard) {
+        if (IndexCommands.includes(item)) {
+            IntStream.range(0, shards.size())
+                    .forEach(i -> toShard.accept(IndexCommands.forNode(item), i));
+            return;
+        }
         if (shards.size() == 1) {
             toShard.accept(item, 0);
             return;

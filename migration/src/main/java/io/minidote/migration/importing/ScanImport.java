@@ -81,6 +81,7 @@ final class ScanImport {
             } while (cursor != 0);
         }
         copyLibraries(at);
+        copyIndexes(at);
         destination.commit(at);
     }
 
@@ -108,6 +109,32 @@ final class ScanImport {
                         new ImportFailed(
                                 ImportFailed.Reason.BAD_DATA, source + " sent damaged functions"))
                 .forEach(code -> destination.add(Item.library(code), at));
+    }
+
+    private void copyIndexes(Position at) throws IOException {
+        if (at.database() != 0) {
+            source.call(connection, "SELECT", "0");
+        }
+        var list = connection.call("FT._LIST");
+        if (list.failsWith("NOPERM")) {
+            destination.progress.omit("search indexes, because the source refused FT._LIST");
+        }
+        for (var name : list instanceof Reply.Many ? list.texts() : List.<String>of()) {
+            destination.progress.omit(
+                    "the aliases of search indexes, and the options that FT.INFO does not show");
+            try {
+                var words = IndexInfo.definition(connection.call("FT.INFO", name));
+                Item.index(bytes(name), words.stream().map(ScanImport::bytes).toList())
+                        .forEach(item -> destination.add(item, at));
+            } catch (Reply.UnexpectedReply _) {
+                destination.add(
+                        Item.skipped(
+                                0,
+                                bytes(name),
+                                "FT.INFO does not show the definition of this search index; repeat its FT.CREATE"),
+                        at);
+            }
+        }
     }
 
     private static Bytes bytes(String text) {

@@ -9,6 +9,7 @@ import io.minidote.doors.redis.types.RdbOutput;
 import io.minidote.doors.redis.types.RedisType;
 import io.minidote.doors.redis.types.RedisTypes;
 import io.minidote.state.Location;
+import io.minidote.state.StoredIndex;
 import io.minidote.state.View;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
@@ -62,7 +63,10 @@ record RedisKey(@Nullable Value<?> value, OptionalLong due) {
         }
         var index = at.bucket().integer().orElse(-1);
         if (databases != ALL_BUCKETS && (index < 0 || index >= databases)) {
-            if (!at.bucket().text().startsWith("minidote:")) {
+            if (at.bucket().equals(StoredIndex.BUCKET)) {
+                StoredIndex.at(at.key())
+                        .ifPresent(stored -> IndexCommand.report(view, stored, omissions));
+            } else if (!at.bucket().text().startsWith("minidote:")) {
                 omissions.add(at, "a key of a bucket that is no database");
             }
             return ABSENT;

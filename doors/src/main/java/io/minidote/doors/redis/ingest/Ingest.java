@@ -233,9 +233,12 @@ public final class Ingest {
         var bucket = request.word(3);
         var keys = new ArrayList<Bytes>();
         var next = ImportBatch.nextKeys(writing.bucket(bucket), cursor, keys);
-        if (request.size() > 5) {
-            var slots = BitSet.valueOf(request.word(5).asBuffer());
+        var slots = request.size() > 5 ? BitSet.valueOf(request.word(5).asBuffer()) : null;
+        if (slots != null) {
             keys.removeIf(key -> !slots.get(Slots.of(key)));
+        }
+        if (cursor == 0 && (slots == null || slots.get(0))) {
+            Databases.dropIndexes(writing, List.of(bucket)); // they came from the first primary
         }
         for (var key : keys) {
             if (request.deleting().delete(writing, bucket, key) instanceof Answer.Failure failure) {

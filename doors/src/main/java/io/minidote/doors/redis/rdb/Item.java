@@ -2,6 +2,7 @@ package io.minidote.doors.redis.rdb;
 
 import io.minidote.base.Bytes;
 import io.minidote.crdt.pieces.Piece;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -34,6 +35,17 @@ public sealed interface Item {
     static Item library(Bytes code) {
         return new Call(
                 0, List.of(Bytes.of("FUNCTION"), Bytes.of("LOAD"), Bytes.of("REPLACE"), code));
+    }
+
+    /// The commands that replace the search index of this name. Redis has indexes only in database
+    /// 0.
+    ///
+    /// @param definition the words of `FT.CREATE` after the name
+    static List<Item> index(Bytes name, List<Bytes> definition) {
+        var create = new ArrayList<>(List.of(Bytes.of("FT._CREATEIFNX"), name));
+        create.addAll(definition);
+        return List.of(
+                new Call(0, List.of(Bytes.of("FT._DROPINDEXIFX"), name)), new Call(0, create));
     }
 
     /// Reports data that is not imported.

@@ -82,10 +82,7 @@ public final class RdbFile {
                 case KEY_METADATA -> skipMetadata();
                 case SLOT_SIZES -> in.skipNumbers(3);
                 case LIBRARY -> items.accept(Item.library(in.string(sizes.structure())));
-                case MODULE_DATA ->
-                        in.omit(
-                                "data that the module %s keeps beside the values"
-                                        .formatted(RdbValue.skipModule(in)));
+                case MODULE_DATA -> readModuleData(items);
                 case IDLE_TIME -> {
                     in.number();
                     in.omit("the idle times of keys, which guide eviction");
@@ -123,6 +120,22 @@ public final class RdbFile {
             streamDatabase = value.integer().orElse(0);
         } else if (name.equals("lua")) {
             items.accept(new Item.Call(0, List.of(Bytes.of("SCRIPT"), Bytes.of("LOAD"), value)));
+        }
+    }
+
+    private void readModuleData(Consumer<Item> items) throws IOException {
+        var id = in.number();
+        var module = RdbValue.moduleName(id);
+        var encoding = (int) id & 0x3ff;
+        if (module.equals(RdbIndexes.MODULE) && RdbIndexes.knows(encoding)) {
+            new RdbIndexes(in, encoding).read(items);
+        } else {
+            RdbValue.skipModuleData(in);
+            in.omit(
+                    module.equals(RdbIndexes.MODULE)
+                            ? "search indexes in the format %d of ft_index0; repeat their FT.CREATE"
+                                    .formatted(encoding)
+                            : "data that the module %s keeps beside the values".formatted(module));
         }
     }
 

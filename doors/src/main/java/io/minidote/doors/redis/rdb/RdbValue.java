@@ -211,7 +211,8 @@ public final class RdbValue {
 
     private void module(long id) throws IOException {
         if (!RdbDocument.hasId(id)) {
-            unfit = "Minidote lacks the module type " + skipModule(id, in);
+            unfit = "Minidote lacks the module type " + moduleName(id);
+            skipModuleData(in);
             return;
         }
         try {
@@ -237,17 +238,12 @@ public final class RdbValue {
         }
     }
 
-    /// Skips the id of a module's type and its data. Returns the name of the type.
-    static String skipModule(RdbInput in) throws IOException {
-        return skipModule(in.number(), in);
-    }
-
-    private static String skipModule(long id, RdbInput in) throws IOException {
+    /// The name in the id of a module's type.
+    static String moduleName(long id) {
         var name = new StringBuilder();
         for (var shift = 58; shift >= 10; shift -= 6) {
             name.append(MODULE_LETTERS.charAt((int) (id >>> shift) & 63));
         }
-        skipModuleData(in);
         return name.toString();
     }
 
