@@ -18,10 +18,18 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.RedisClient;
 import redis.clients.jedis.RedisProtocol;
 import redis.clients.jedis.csc.CacheConfig;
+import redis.clients.jedis.search.FTCreateParams;
+import redis.clients.jedis.search.Query;
+import redis.clients.jedis.search.aggr.AggregationBuilder;
+import redis.clients.jedis.search.aggr.Reducers;
+import redis.clients.jedis.search.schemafields.NumericField;
+import redis.clients.jedis.search.schemafields.TagField;
+import redis.clients.jedis.search.schemafields.TextField;
 
 /// Applications of others, from Debian and Maven, at two replicas: `src/test/applications` has a
 /// script for each, which says what is done and fails where it does not come out.
@@ -59,7 +67,8 @@ class ApplicationsTest {
         "sidekiq, SIDEKIQ",
         "php, PHP",
         "limits, LIMITS",
-        "redisson, MAVEN"
+        "redisson, MAVEN",
+        "spring-ai, MAVEN"
     })
     void applicationsRunUnchanged(String name, Program program, @TempDir Path own)
             throws Exception {
@@ -74,6 +83,67 @@ class ApplicationsTest {
                                 Path.of(System.getProperty("java.home"), "bin", "java").toString()))
                 .in(own)
                 .expect(0);
+    }
+
+    @Test
+    void redisVlAndRedisPySearchAtTheOtherReplica() throws Exception {
+        Child.of(Program.REDIS_VL.server(), SOURCES.resolve("search.py").toString())
+                .and(Integer.toString(cluster.node(0).place().redisPort()))
+                .and(Integer.toString(cluster.node(1).place().redisPort()))
+                .expect(0);
+    }
+
+    @ParameterizedTest
+    @EnumSource(RedisProtocol.class)
+    void jedisSearchesAtTheOtherReplica(RedisProtocol protocol) {
+        removeKeys();
+        try (var writer = client(0, protocol);
+                var reader = client(1, protocol)) {
+            writer.ftCreate(
+                    "goods",
+                    FTCreateParams.createParams().prefix("good:"),
+                    TextField.of("title"),
+                    TagField.of("shelf"),
+                    NumericField.of("price").sortable());
+            writer.hset(
+                    "good:1", Map.of("title", "running shoes", "shelf", "sport", "price", "80"));
+            writer.hset(
+                    "good:2", Map.of("title", "a shirt for runs", "shelf", "sport", "price", "20"));
+            writer.hset("good:3", Map.of("title", "a spade", "shelf", "garden", "price", "30"));
+            await().atMost(Duration.ofMinutes(1)).until(() -> reader.exists("good:3"));
+
+            var found =
+                    reader.ftSearch(
+                            "goods",
+                            new Query("$word").addParam("word", "run").setSortBy("price", true));
+            assertThat(found.getDocuments())
+                    .extracting(each -> each.getString("price"))
+                    .containsExactly("20", "80");
+            var sums =
+                    reader.ftAggregate(
+                            "goods",
+                            new AggregationBuilder()
+                                    .groupBy("@shelf", Reducers.sum("@price").as("sum"))
+                                    .sortByAsc("@sum"));
+            assertThat(sums.getRows())
+                    .extracting(row -> row.getLong("sum"))
+                    .containsExactly(30L, 100L);
+            assertThat(reader.ftInfo("goods")).containsEntry("index_name", "goods");
+            assertThat(reader.ftTagVals("goods", "shelf"))
+                    .containsExactlyInAnyOrder("sport", "garden");
+        }
+    }
+
+    private static RedisClient client(int node, RedisProtocol protocol) {
+        var place = cluster.node(node).place();
+        return RedisClient.builder()
+                .hostAndPort(place.host(), place.redisPort())
+                .clientConfig(
+                        DefaultJedisClientConfig.builder()
+                                .protocol(protocol)
+                                .timeoutMillis(60_000)
+                                .build())
+                .build();
     }
 
     /// Applications choose equal names for their locks, and some leave theirs behind.

@@ -104,6 +104,7 @@ class NpmTest {
                 "rooms",
                 "streams",
                 "documents",
+                "search",
                 "brokers"
             })
     void applicationsRunUnchanged(String name) throws Exception {

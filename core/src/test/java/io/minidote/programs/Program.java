@@ -20,9 +20,16 @@ import org.junit.jupiter.api.Assumptions;
 public enum Program {
     /// Other versions have other commands, error texts and payloads.
     REDIS_SERVER("Redis 7.0", "redis-server", "redis-server --version | grep -F ' v=7.0.'"),
-    REDIS_6("Redis 6.2", new CondaServer("redis6", "redis", "6.2")),
-    REDIS_8("Redis 8.8", new CondaServer("redis", "redis", "8.8")),
-    VALKEY("Valkey 9.1", new CondaServer("valkey", "valkey", "9.1")),
+    REDIS_6("Redis 6.2", Conda.server("redis6", "redis", "6.2")),
+    REDIS_8("Redis 8.8", Conda.server("redis", "redis", "8.8")),
+    VALKEY("Valkey 9.1", Conda.server("valkey", "valkey", "9.1")),
+    REDIS_VL(
+            "RedisVL 0.16",
+            new Conda(
+                    "redisvl",
+                    "redisvl=0.16",
+                    "python",
+                    "-c 'import importlib.metadata as m; print(m.version(\"redisvl\"))' | grep '^0.16'")),
     REDIS_CLI("redis-cli 7 or newer", "redis-tools", atLeastSeven("redis-cli")),
     REDIS_BENCHMARK("redis-benchmark 7 or newer", "redis-tools", atLeastSeven("redis-benchmark")),
     CHROMIUM("Chromium", "chromium", "chromium --version"),
@@ -54,12 +61,22 @@ public enum Program {
 
     private static final Map<Program, Boolean> INSTALLED = new ConcurrentHashMap<>();
 
-    /// A server from conda-forge, which is installed in `target/servers` of the top folder.
-    private record CondaServer(String folder, String name, String version) {
+    /// A program from conda-forge, which is installed in `target/servers` of the top folder.
+    ///
+    /// @param check arguments and a filter that succeed for the right version
+    private record Conda(String folder, String requirement, String program, String check) {
+        static Conda server(String folder, String name, String version) {
+            return new Conda(
+                    folder,
+                    name + "-server=" + version,
+                    name + "-server",
+                    "--version | grep -F ' v=%s.'".formatted(version));
+        }
+
         String executable() {
             return Path.of(System.getProperty(LIST, "../target/missing-programs.txt"))
                     .toAbsolutePath()
-                    .resolveSibling("servers/%s/bin/%s-server".formatted(folder, name))
+                    .resolveSibling("servers/%s/bin/%s".formatted(folder, program))
                     .toString();
         }
     }
@@ -78,16 +95,17 @@ public enum Program {
         server = packages;
     }
 
-    Program(String title, CondaServer conda) {
+    Program(String title, Conda conda) {
         this.title = title;
         server = conda.executable();
-        probe = "'%s' --version | grep -F ' v=%s.'".formatted(server, conda.version());
+        probe = "'%s' %s".formatted(server, conda.check());
         remedy =
-                "micromamba create -y -p \"$PWD/target/servers/%s\" -c conda-forge %s-server=%s"
-                        .formatted(conda.folder(), conda.name(), conda.version());
+                "micromamba create -y -p \"$PWD/target/servers/%s\" -c conda-forge %s"
+                        .formatted(conda.folder(), conda.requirement());
     }
 
-    /// The executable of a Redis or Valkey. Skips the running test if it is missing.
+    /// The executable of a Redis or Valkey, or the Python that has RedisVL. Skips the running test
+    /// if it is missing.
     public String server() {
         require();
         return server;
@@ -106,7 +124,8 @@ public enum Program {
     /// Skips the running test unless this program is installed. Quick tests need only the JDK.
     public void require() {
         if ("!slow".equals(System.getProperty("minidote.tags"))) {
-            throw new AssertionError("a test that needs %s must have @Tag(\"slow\")".formatted(title));
+            throw new AssertionError(
+                    "a test that needs %s must have @Tag(\"slow\")".formatted(title));
         }
         if (!INSTALLED.computeIfAbsent(this, _ -> succeeds(probe))) {
             skip(title, remedy);
