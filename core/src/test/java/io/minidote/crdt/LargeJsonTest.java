@@ -21,12 +21,14 @@ import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// Documents of many runs, and their cost. Allocated bytes stand for time, because they don't
 /// depend on the load of the machine. `WeightTest` compares weights with the heap.
+@Tag("slow")
 class LargeJsonTest {
 
     private static final JsonPlace COUNT = JsonPlace.ROOT.member(Bytes.of("n"));

@@ -17,11 +17,13 @@ import java.util.List;
 import java.util.Random;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Random histories of three replicas that are long enough to fill trees. Each replica has a twin,
 /// which deletes elements by their names and is often rebuilt from its bytes. Both must have the
 /// same bytes.
+@Tag("slow")
 class LongSequenceHistoryTest {
 
     @Test

@@ -20,7 +20,9 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 
+@Tag("slow")
 class SequenceTest extends CrdtContract<Sequence, Operation, Effect> {
 
     private static final ReplicaId A = new ReplicaId("a", 1);

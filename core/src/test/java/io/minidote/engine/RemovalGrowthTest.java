@@ -18,10 +18,12 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Removals that must name their elements take the same work for each element at any size. The work
 /// is the allocated bytes of both replicas, until the removal is stable.
+@Tag("slow")
 class RemovalGrowthTest {
 
     private static final int FEW = 400;

@@ -9,9 +9,11 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// What is pruned leaves the disk, also while others read it.
+@Tag("slow")
 class LogPruningTest extends LogScenario {
 
     @Test

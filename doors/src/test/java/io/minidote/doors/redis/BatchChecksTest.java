@@ -8,11 +8,13 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Requests in a batch have the replies, the data and the checks of single ones.
+@Tag("slow")
 class BatchChecksTest extends OneDoor {
 
     private static final List<String> NUMBERS =

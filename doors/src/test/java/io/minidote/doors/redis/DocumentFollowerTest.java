@@ -13,10 +13,12 @@ import java.util.Random;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A follower gets JSON documents as commands. No server here has the module, so a second node runs
 /// them.
+@Tag("slow")
 class DocumentFollowerTest extends OneDoor {
 
     /// `#` is a digit.

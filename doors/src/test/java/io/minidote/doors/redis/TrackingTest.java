@@ -10,11 +10,13 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// Clients with a cache of their own are told what has changed behind it, at whichever replica.
 @Timeout(60)
+@Tag("slow")
 class TrackingTest {
 
     private static final String CHANGED = ">[\"invalidate\", [\"k\"]]";
