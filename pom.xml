@@ -502,7 +502,7 @@
                                 </requireMavenVersion>
                                 <requireJavaVersion>
                                     <version>[17,)</version>
-                                    <message>Maven itself needs Java 17 or newer here; the code is compiled by a JDK 25, which is looked for on its own.</message>
+                                    <message>Maven itself needs Java 17 or newer here; the code is compiled by a JDK 25 or newer, which is looked for on its own.</message>
                                 </requireJavaVersion>
                                 <banDuplicatePomDependencyVersions/>
                             </rules>
@@ -519,7 +519,7 @@
                             <goal>select-jdk-toolchain</goal>
                         </goals>
                         <configuration>
-                            <version>[25,26)</version>
+                            <version>[25,)</version>
                         </configuration>
                     </execution>
                 </executions>
@@ -669,8 +669,8 @@
                                 <configuration>
                                     <rules>
                                         <requireJavaVersion>
-                                            <version>[25,26)</version>
-                                            <message>The javadoc plugin reads classes in Maven's own JVM: set JAVA_HOME to a JDK 25.</message>
+                                            <version>[25,)</version>
+                                            <message>The javadoc plugin reads classes in Maven's own JVM: set JAVA_HOME to a JDK 25 or newer.</message>
                                         </requireJavaVersion>
                                     </rules>
                                 </configuration>

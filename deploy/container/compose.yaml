@@ -13,7 +13,8 @@ x-node: &node
   restart: unless-stopped
   stop_grace_period: 30s # more than twice shutdown.timeout: a stop waits for clients, then writes a snapshot
   read_only: true
-  tmpfs: [/tmp]
+  tmpfs: ["/tmp:exec,size=64m,mode=1777"] # native libraries are loaded from here
+  mem_limit: 2g # for 640 MiB of data; from 4g on, data gets 40 %
   cap_drop: [ALL]
   security_opt: ["no-new-privileges:true"]
 

@@ -18,11 +18,21 @@ version_of() {
     done <"$1/release"
 }
 
-# Sets `java_home` and `version` to the first Java 25, else to the first newer one. Ends with 10 if there is none.
+# Sets `java_home` and `version` to MINIDOTE_JAVA_HOME, else to the first Java 25, else to the first newer one.
+# Ends with 10 if there is none.
 # $1: `java`, or `javac` if programs are to be compiled. $2: a runtime that comes with the installation.
 find_java() {
     local tool=$1 candidate major path_java='' newer='' newer_version='' kind=Java
     [ "$tool" = java ] || kind=JDK
+    if [ -n "${MINIDOTE_JAVA_HOME:-}" ]; then
+        version_of "$MINIDOTE_JAVA_HOME"
+        major=${version%%[!0-9]*}
+        if [ "${major:-0}" -ge 25 ]; then
+            java_home=$MINIDOTE_JAVA_HOME
+            return
+        fi
+        say "minidote: MINIDOTE_JAVA_HOME is ignored: $MINIDOTE_JAVA_HOME has no $kind 25 or newer"
+    fi
     local candidates=("${MINIDOTE_JAVA_HOME:-}" "${2:-}" "${JAVA_HOME:-}")
     if path_java=$(command -v java); then
         path_java=$(readlink -f "$path_java")

@@ -17,6 +17,7 @@ module io.minidote.doors {
     requires org.slf4j;
 
     exports io.minidote.doors.heap to
+            io.minidote.cli,
             io.minidote.http,
             io.minidote.migration;
     exports io.minidote.doors.redis;

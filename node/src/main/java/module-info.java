@@ -15,6 +15,7 @@ module io.minidote.node {
     exports io.minidote.api;
     exports io.minidote.link;
     exports io.minidote.link.tls;
+    exports io.minidote.memory;
     exports io.minidote.node;
     exports io.minidote.node.report;
     exports io.minidote.runtime to

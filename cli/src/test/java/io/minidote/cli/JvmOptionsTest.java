@@ -2,9 +2,11 @@ package io.minidote.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.minidote.programs.Child;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -59,11 +61,79 @@ class JvmOptionsTest {
     void youngGenerationFollowsTheContainerOnAHostWith64Processors(
             String group, String file, String limit, String mebibytes) throws Exception {
         write("proc/self/cgroup", group);
+        write("proc/meminfo", "MemTotal:  268435456 kB");
         write("sys/fs/cgroup/cpu,cpuacct/cpu.cfs_period_us", "100000");
         write("sys/fs/cgroup/" + file, limit);
-        var commands =
-                ". \"$DEPLOY/lib/young-generation.sh\"; size_young_generation 64 .; echo $young";
+        var commands = ". \"$DEPLOY/lib/machine.sh\"; measure_machine 64 .; size_heap; echo $young";
         assertThat(new Shell(folder).run(commands)).isEqualTo(mebibytes);
+    }
+
+    /// The arguments that a Java of this version gets.
+    private String arguments(String version, String commands) throws Exception {
+        return launch(0, version, commands);
+    }
+
+    private String launch(int exitCode, String version, String commands) throws Exception {
+        write("java/release", "JAVA_VERSION=\"%s\"".formatted(version));
+        write("java/bin/java", "#!/bin/sh\necho \"$@\"");
+        return new Shell(folder)
+                .run(
+                        exitCode,
+                        "cp -r \"$DEPLOY\"/{bin,lib,conf} .; chmod +x java/bin/java; export MINIDOTE_JAVA_HOME=java; "
+                                + commands);
+    }
+
+    @Test
+    void namedJavaOfAnUntestedVersionGetsNoTuning() throws Exception {
+        assertThat(arguments("25.0.3", "bin/minidote serve")).contains("-XX:G1", "-XX:+Unlock");
+        assertThat(arguments("27-ea", "bin/minidote serve"))
+                .contains("-XX:+UseG1GC", "-Dminidote.elastic-heap")
+                .doesNotContain("-XX:G1", "-XX:+Unlock", "AOT", "Compiler", "Inline");
+    }
+
+    @Test
+    void optionsFileMayComeFromAnotherSystem() throws Exception {
+        write(
+                "own",
+                "\uFEFF-Da \r\n[26, 27 node]\r\n  -Db # why\r\n[27 tool]\r\n-Dc\r\n[25]\r\n-Dd\r");
+        assertThat(
+                        arguments(
+                                "27",
+                                "cp own conf/jvm.options; MINIDOTE_JAVA_OPTS=-De bin/minidote serve"))
+                .contains(" -Da -Db -De ");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"[nodes], 'nodes'' is no condition'", "Xmx1g, expected an option"})
+    void wrongLineIsNamed(String line, String message) throws Exception {
+        write("own", "\n" + line);
+        assertThat(launch(2, "25", "cp own conf/jvm.options; bin/minidote serve 2>&1"))
+                .contains("jvm.options:2:", message);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "-XX:MaxRAM=512m, 53, true",
+        "-XX:MaxRAM=4G, 77, true",
+        "-XX:MaxRAM=48g, 64, true",
+        "-XX:MaxRAM=4g -Xmx1g, 50, false",
+        "-XX:MaxRAM=4g -XX:+UseZGC, 50, false"
+    })
+    void heapFollowsTheMemoryUnlessTheOperatorChooses(
+            String options, int percent, boolean isElastic) throws Exception {
+        var arguments =
+                arguments("25", "MINIDOTE_JAVA_OPTS='%s' bin/minidote serve".formatted(options));
+        assertThat(arguments).contains("-XX:MaxRAMPercentage=" + percent);
+        assertThat(arguments.contains("elastic-heap")).isEqualTo(isElastic);
+    }
+
+    @Test
+    void importPrintsNothingOfTheJvm() throws Exception {
+        assertThat(
+                        Child.minidote("import", "--help")
+                                .with(Map.of("MINIDOTE_JAVA_OPTS", ""))
+                                .expect(0))
+                .startsWith("Usage:");
     }
 
     private void write(String name, String text) throws IOException {

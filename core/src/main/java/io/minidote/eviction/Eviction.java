@@ -10,6 +10,7 @@ public final class Eviction {
 
     private volatile EvictionPolicy policy = EvictionPolicy.NOEVICTION;
     private volatile long max;
+    private volatile long room = Long.MAX_VALUE;
     private volatile Predicate<Bytes> buckets = databases(16);
 
     /// Null unless the policy depends on the use of keys.
@@ -46,10 +47,15 @@ public final class Eviction {
         max = bytes;
     }
 
+    /// Sets the weight for which the process has memory; [Long#MAX_VALUE] if it has enough.
+    public void setRoom(long bytes) {
+        room = bytes;
+    }
+
     /// The limit of the data's weight that is in force.
     public long limit(long memoryMax) {
         var lower = max;
-        return lower == 0 ? memoryMax : Math.min(lower, memoryMax);
+        return Math.min(room, lower == 0 ? memoryMax : Math.min(lower, memoryMax));
     }
 
     /// Chooses the buckets whose keys may be evicted.

@@ -112,7 +112,7 @@ public sealed interface Response {
         /// Whether the queue of requests is full. Such a request is refused before the call
         /// returns, and may be repeated a moment later.
         public boolean isQueueFull() {
-            return limit.startsWith("limit.queue");
+            return limit.startsWith("limit.queue") || limit.equals("memory.total");
         }
     }
 

@@ -10,6 +10,7 @@ import io.minidote.crdt.DataType;
 import io.minidote.crdt.Key;
 import io.minidote.store.KeyMap;
 import io.minidote.store.Layout;
+import io.minidote.store.Tables;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -68,6 +69,11 @@ public final class Objects implements Weighed {
     /// A builder for objects in memory with this layout.
     public static ObjectsBuilder in(Layout layout) {
         return new ObjectsBuilder(NONE, layout);
+    }
+
+    /// The present tables of the writer that made these objects. Only for its thread.
+    public Tables tables() {
+        return maker.map(builder -> builder.tables).orElseGet(Tables::new);
     }
 
     /// The same objects for a reader from which they can be taken back.

@@ -10,6 +10,7 @@ import io.minidote.crdt.dots.Stamp;
 import io.minidote.membership.Upgrade;
 import io.minidote.store.KeyMap;
 import io.minidote.store.Layout;
+import io.minidote.store.Tables;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +27,8 @@ public final class ObjectsBuilder implements Weighed {
 
     /// Maximum number of keys that are loaded at a time.
     private static final int MOST_EXPECTED = 64;
+
+    final Tables tables = new Tables();
 
     private final Layout layout;
 
@@ -373,10 +376,12 @@ public final class ObjectsBuilder implements Weighed {
         if (keys.isEmpty()) {
             oldBytes += keys.moreOldBytes(true);
             buckets.remove(name);
+            tables.note(name, KeyMap.empty());
         } else {
             var before = keys.build();
             var after = KeyMap.arrange(before, this, FORM, layout);
             buckets.put(name, after);
+            tables.note(name, after);
             oldBytes += keys.moreOldBytes(after != before);
             weight += weight(name, after.size(), after) - weight(name, before.size(), before);
         }

@@ -45,6 +45,9 @@ final class Retired {
     /// Bytes of the records in [#kept].
     private long keptBytes;
 
+    /// Bytes of all records here.
+    private long allBytes;
+
     /// The records that were removed from their chains since the last collection.
     private final LongQueue unlinked = new LongQueue();
 
@@ -84,6 +87,11 @@ final class Retired {
         replaced.add((long) record << 32 | Integer.toUnsignedLong(successor));
         replaced.add(version << 16 | kindAndFlags);
         replaced.add(from);
+        allBytes += bytes(kindAndFlags);
+    }
+
+    long allBytes() {
+        return allBytes;
     }
 
     /// Number of replaced records that are not free yet.
@@ -234,6 +242,7 @@ final class Retired {
     private void free(long names, long facts) {
         if (record(names) != 0) {
             records.blocks.free(record(names), kind(facts));
+            allBytes -= bytes(facts);
         }
     }
 }

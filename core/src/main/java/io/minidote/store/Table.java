@@ -402,6 +402,24 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
         return toldOldBytes - before;
     }
 
+    long oldBytes() {
+        return retired.allBytes();
+    }
+
+    /// Frees replaced records between two versions.
+    void reclaim(int most) {
+        if (changes == 0) {
+            retired.reclaim(most, version);
+            isLocated = false;
+        }
+    }
+
+    /// See [Tables#dropOldVersions].
+    void dropOldVersions() {
+        views.keepOnly(built.version());
+        reclaim(Integer.MAX_VALUE);
+    }
+
     // --- for tests
 
     Views views() {

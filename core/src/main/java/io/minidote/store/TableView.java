@@ -32,6 +32,10 @@ final class TableView<V extends Weighed> implements KeyMap<V> {
         return table.fitted(owner, this);
     }
 
+    Table<V> table() {
+        return table;
+    }
+
     long version() {
         return version;
     }

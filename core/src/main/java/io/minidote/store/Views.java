@@ -92,7 +92,7 @@ final class Views {
         return pinned.length;
     }
 
-    /// For tests: drops all views but some, as a collection would.
+    /// Drops all views but some, as a collection would.
     void keepOnly(long... versions) {
         held.stream()
                 .filter(view -> Arrays.stream(versions).noneMatch(kept -> kept == view.version))

@@ -109,7 +109,7 @@ final class RequestMemory {
                 throw new Problem(
                                 otherwise,
                                 "the request needs at least %d bytes of heap, and %d are free for it:"
-                                        + " divide it, or raise -Xmx",
+                                        + " divide it, or raise memory.total or -Xmx",
                                 taken,
                                 most)
                         .with("limit", "heap");

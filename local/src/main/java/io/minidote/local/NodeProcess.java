@@ -62,11 +62,8 @@ public final class NodeProcess {
                     "-XX:MaxInlineLevel=",
                     "-XX:InlineSmallCode=",
                     "-XX:FreqInlineSize=",
-                    "-XX:Loop",
-                    "-XX:CICompilerCount=",
-                    "-XX:Tier0",
-                    "-XX:Tier3",
-                    "-XX:Tier4",
+                    "-Dminidote.memory=",
+                    "--add-modules=jdk.incubator.",
                     "-Dio.netty.",
                     "-Xlog:",
                     "--enable-native-access");

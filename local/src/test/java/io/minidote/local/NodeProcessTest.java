@@ -14,7 +14,9 @@ class NodeProcessTest {
     /// Otherwise `minidote bench` would measure other nodes than `minidote serve` starts.
     @Test
     void nodesGetTheLaunchersOptionsForCompilerAndCollector() throws IOException {
-        var launcher = Files.readString(Path.of("..", "deploy", "bin", "minidote"));
+        var launcher =
+                Files.readString(Path.of("..", "deploy", "bin", "minidote"))
+                        + Files.readString(Path.of("..", "deploy", "conf", "jvm.options"));
         var withheld =
                 Pattern.compile("-XX:\\w+=")
                         .matcher(launcher)
@@ -26,7 +28,8 @@ class NodeProcessTest {
                         "-XX:MaxRAMPercentage=",
                         "-XX:OnOutOfMemoryError=",
                         "-XX:ActiveProcessorCount=",
-                        "-XX:TieredStopAtLevel=",
+                        "-XX:MaxRAM=",
+                        "-XX:MaxDirectMemorySize=",
                         "-XX:AOTCacheOutput=");
     }
 }

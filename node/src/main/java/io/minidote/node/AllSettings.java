@@ -78,6 +78,7 @@ interface AllSettings
                     LOG_RETENTION_TIME,
                     LOG_HISTORY_BYTES,
                     LOG_HISTORY_TIME,
+                    MEMORY_TOTAL,
                     MEMORY_MAX,
                     MEMORY_RESERVE,
                     LIMIT_VALUE,

@@ -11,6 +11,8 @@ import io.minidote.link.TlsFiles;
 import io.minidote.membership.Bans;
 import io.minidote.membership.Release;
 import io.minidote.membership.Seeds;
+import io.minidote.memory.MemoryGuard;
+import io.minidote.memory.MemoryPlan;
 import io.minidote.replica.CopyRule;
 import io.minidote.replica.ExpirySettings;
 import io.minidote.replica.FailoverSettings;
@@ -32,6 +34,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -193,7 +196,8 @@ public final class Configuration {
         if (setting == Setting.PEER_PORT && self().isPresent()) {
             return (T) (Integer) self().get().port();
         }
-        return ValueLimits.follow(this, setting)
+        return TotalLimits.follow(this, setting)
+                .or(() -> ValueLimits.follow(this, setting))
                 .map(bytes -> (T) bytes)
                 .orElse(setting.byDefault());
     }
@@ -209,6 +213,9 @@ public final class Configuration {
         var here = chosen.get(setting.key());
         if (here != null) {
             return here.source();
+        }
+        if (TotalLimits.follow(this, setting).isPresent()) {
+            return Setting.MEMORY_TOTAL.key();
         }
         return (setting == Setting.PEER_HOST || setting == Setting.PEER_PORT) && self().isPresent()
                 ? Setting.NODES.key()
@@ -339,6 +346,13 @@ public final class Configuration {
                     shown(Setting.MEMORY_RESERVE),
                     SettingType.printBytes(heap));
         }
+        if (isSet(Setting.MEMORY_TOTAL)
+                && memoryPlan().total() > 0
+                && memory().max() > memoryPlan().aim() - MemoryPlan.jvm(0)) {
+            throw wrong(
+                    "memory.max is %s, for which memory.total, %s, has no room: a node needs 2.5 times its data",
+                    shown(Setting.MEMORY_MAX), shown(Setting.MEMORY_TOTAL));
+        }
         demandAtLeast(Setting.LIMIT_OUTPUT, 1, Setting.LIMIT_CLIENT_OUTPUT);
         demandAtLeast(Setting.LIMIT_INPUT, 1, Setting.LIMIT_QUERY);
         demandAtLeast(Setting.LIMIT_QUERY, 1, Setting.LIMIT_BULK);
@@ -413,8 +427,25 @@ public final class Configuration {
                 usual.retryAfter());
     }
 
+    /// The division of this process's memory.
+    public MemoryPlan memoryPlan() {
+        var total = get(Setting.MEMORY_TOTAL);
+        return MemoryPlan.of(
+                total.equals(Setting.MEMORY_TOTAL.byDefault())
+                        ? OptionalLong.empty()
+                        : OptionalLong.of(total.bytes(MemoryPlan.machine())));
+    }
+
+    private MemoryGuard memoryGuard(Eviction eviction) {
+        var plan = memoryPlan();
+        return new MemoryGuard(
+                plan,
+                Math.max(plan.oldVersions(memory().max()), memory().old()),
+                eviction::setRoom);
+    }
+
     public MemoryLimit memory() {
-        var heap = Runtime.getRuntime().maxMemory();
+        var heap = memoryPlan().base();
         return new MemoryLimit(
                 get(Setting.MEMORY_MAX).bytes(heap),
                 get(Setting.MEMORY_RESERVE).bytes(heap),
@@ -444,7 +475,7 @@ public final class Configuration {
 
     /// What a view of an earlier moment may weigh.
     long earlierView() {
-        return get(Setting.LIMIT_EARLIER_VIEW).bytes(Runtime.getRuntime().maxMemory());
+        return get(Setting.LIMIT_EARLIER_VIEW).bytes(memoryPlan().base());
     }
 
     SyncMode sync() {
@@ -479,6 +510,7 @@ public final class Configuration {
                 get(Setting.LIMIT_EARLIER_VIEWS),
                 earlierView(),
                 get(Setting.LIMIT_QUEUE_BYTES),
+                memoryGuard(eviction),
                 bans(),
                 get(Setting.SHUTDOWN_TIMEOUT),
                 new FailoverSettings(

@@ -4,6 +4,7 @@ import static io.minidote.node.SettingType.GIB;
 import static io.minidote.node.SettingType.MIB;
 import static io.minidote.node.SettingType.MOST;
 
+import io.minidote.memory.MemoryPlan;
 import io.minidote.storage.LogOptions;
 import io.minidote.storage.SyncMode;
 import java.nio.file.Path;
@@ -79,13 +80,22 @@ interface DataSettings {
                     Duration.ZERO,
                     "time for which the log is kept for reads of earlier moments");
 
+    Setting<Amount> MEMORY_TOTAL =
+            new Setting<>(
+                    "memory.total",
+                    SettingType.amount(MemoryPlan.LEAST_TOTAL, "the machine's memory"),
+                    new Amount.Share(100),
+                    "memory of the whole process, in bytes or as a share of the container or machine; "
+                            + "a server stays below 90 % of it. Shares of the heap refer to half of it, unless -Xmx is set");
+
     Setting<Amount> MEMORY_MAX =
             new Setting<>(
                     "memory.max",
                     SettingType.amount(MIB),
                     new Amount.Share(50),
                     "maximum memory of the data, in bytes or as a share of the heap; updates of "
-                            + "clients that would exceed it are refused");
+                            + "clients that would exceed it are refused. If not set, a server takes "
+                            + "25 to 40 % of memory.total");
 
     Setting<Amount> MEMORY_RESERVE =
             new Setting<>(

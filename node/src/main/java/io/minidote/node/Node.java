@@ -14,6 +14,7 @@ import io.minidote.link.Link;
 import io.minidote.link.LinkOptions;
 import io.minidote.link.MemoryNetwork;
 import io.minidote.link.tcp.JGroupsLink;
+import io.minidote.memory.MemoryGuard;
 import io.minidote.replica.Batch;
 import io.minidote.replica.CallId;
 import io.minidote.replica.Failover;
@@ -171,6 +172,11 @@ public final class Node implements ReplicaAccess, AutoCloseable {
         started.beginReissuing();
         var _ = started.loop.ended().whenComplete((_, _) -> subscribers.close());
         LOG.info("{} runs on {}", storage.replica(), storage.log().path(""));
+    }
+
+    /// The guard of `memory.total`, to which a server reports its process.
+    public MemoryGuard memoryGuard() {
+        return started().memory;
     }
 
     /// Whether the data has been read.

@@ -11,6 +11,7 @@ import io.minidote.link.CuttableLink;
 import io.minidote.link.Link;
 import io.minidote.link.LinkOptions;
 import io.minidote.link.Priority;
+import io.minidote.memory.MemoryGuard;
 import io.minidote.replica.CallId;
 import io.minidote.replica.Input;
 import io.minidote.replica.ReplicaAccess.Serving;
@@ -53,6 +54,7 @@ final class NodeRuntime implements RunningReplica, AutoCloseable {
     final Optional<OwnShard> shard;
     final Subscribers subscribers;
     final Mailbox mailbox;
+    final MemoryGuard memory;
     final UpdateReissuer reissuer;
     final Loop loop;
     private final Thread thread;
@@ -99,6 +101,7 @@ final class NodeRuntime implements RunningReplica, AutoCloseable {
                 EvictionPolicy.of(configuration.get(Setting.MAXMEMORY_POLICY)).orElseThrow());
         eviction.cover(Eviction.databases(configuration.get(Setting.DATABASES)));
         var options = configuration.runtime(eviction);
+        memory = options.memory();
         var first = Incarnation.recover(1, storage, options, LOG::info);
         var refusal = OwnShard.refusal(configuration.shards(), first.replica().recovered());
         if (refusal.isPresent()) {

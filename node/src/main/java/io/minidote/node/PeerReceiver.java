@@ -121,6 +121,8 @@ final class PeerReceiver implements Link.Receiver {
                     node.loop.capacities().told(peer, told);
             case PeerMessage.Health told when isOfCluster(envelope) ->
                     node.readiness.told(peer, told);
+            case PeerMessage.Updates _, PeerMessage.Brief _ when node.memory.holdsBackPeers() ->
+                    node.mailbox.countDropped();
             default -> node.mailbox.offer(new Input.Received(envelope), length);
         }
     }

@@ -41,6 +41,7 @@ final class Reports {
                 strong(node, replica),
                 node.age(),
                 loop.statusReader().peakMemory(),
+                runtime.memory.report(System.nanoTime()),
                 lags,
                 runtime.storage.log().path(""),
                 loop.writer().appendedBytes(),

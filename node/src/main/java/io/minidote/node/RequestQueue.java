@@ -1,9 +1,11 @@
 package io.minidote.node;
 
+import io.minidote.memory.MemoryGuard;
 import io.minidote.replica.CallId;
 import io.minidote.replica.Input;
 import io.minidote.replica.Response;
 import io.minidote.runtime.PendingCall;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -12,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 final class RequestQueue {
 
     static final String LOADING = "reading the data directory";
+
+    private static final long LOOK_AGAIN_NANOS = 10_000_000;
 
     private RequestQueue() {}
 
@@ -29,6 +33,16 @@ final class RequestQueue {
             answer.accept(new Response.Loading(here.shard.orElseThrow().progress()));
             return;
         }
+        if (call.bytes() >= MemoryGuard.LARGE
+                && !here.memory.announce(call.bytes(), System.nanoTime())) {
+            var data = here.view().objects().weight();
+            answer.accept(new Response.OutOfMemory(data, data));
+            return;
+        }
+        if (here.memory.isPaused() && !awaitMemory(here)) {
+            refuse(here, answer, withoutMemory(here.memory));
+            return;
+        }
         var unanswered = here.loop.gateway().unanswered();
         if (!unanswered.take(call.bytes())) {
             refuse(
@@ -42,6 +56,31 @@ final class RequestQueue {
         } else if (!offer(here, answer, request)) {
             unanswered.giveBack(call.bytes());
         }
+    }
+
+    /// The virtual thread of an HTTP request can wait here. An event loop must ask again.
+    ///
+    /// @return whether the pause is over
+    private static boolean awaitMemory(NodeRuntime here) {
+        var thread = Thread.currentThread();
+        while (here.memory.isPaused()) {
+            if (!thread.isVirtual()
+                    || thread.isInterrupted()
+                    || here.isClosing()
+                    || here.memory.isOverdue(System.nanoTime())) {
+                return false;
+            }
+            LockSupport.parkNanos(LOOK_AGAIN_NANOS);
+        }
+        return true;
+    }
+
+    private static Response.Busy withoutMemory(MemoryGuard memory) {
+        return memory.isOverdue(System.nanoTime())
+                ? new Response.Busy(
+                        Setting.LIMIT_OLD_VERSIONS.key(),
+                        "a snapshot, backup, transaction or state transfer keeps all free memory; raise memory.total")
+                : new Response.Busy(Setting.MEMORY_TOTAL.key(), "updates wait for memory");
     }
 
     /// Queues another request, and wakes the loop.

@@ -202,9 +202,14 @@ record SettingType<T>(String right, Function<String, T> parse, Function<T, Strin
     }
 
     static SettingType<Amount> amount(long least) {
+        return amount(least, "the JVM's heap");
+    }
+
+    /// @param whole the memory that a share refers to
+    static SettingType<Amount> amount(long least, String whole) {
         return new SettingType<>(
-                "bytes, such as 2 GiB, from %s on, or a share of the JVM's heap, such as 50 %%"
-                        .formatted(printBytes(least)),
+                "bytes, such as 2 GiB, from %s on, or a share of %s, such as 50 %%"
+                        .formatted(printBytes(least), whole),
                 text -> {
                     var share = SHARE.matcher(text);
                     if (share.matches()) {

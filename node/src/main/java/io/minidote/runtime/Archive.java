@@ -197,6 +197,11 @@ public final class Archive {
 
     // --- snapshots
 
+    /// Lets the snapshot in progress continue without rests.
+    void hurry() {
+        pace.hurry();
+    }
+
     void save(Incarnation incarnation, SavedState saved, long appended) {
         var before = bytesAtSnapshot;
         bytesAtSnapshot = appended;

@@ -7,8 +7,10 @@ import io.minidote.broadcast.Tagged;
 import io.minidote.clock.ReplicaId;
 import io.minidote.codec.FrameCodec;
 import io.minidote.engine.Replica;
+import io.minidote.state.Objects;
 import io.minidote.storage.CorruptFile;
 import io.minidote.storage.OperationLog;
+import io.minidote.store.Tables;
 import io.minidote.transaction.Transaction;
 import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
@@ -28,6 +30,12 @@ final class LogReplay implements Consumer<Frame> {
     /// Maximum changes in a batch: their objects fit into the processor's caches.
     private static final int BATCH = 512;
 
+    /// Maximum bytes of the frames in a batch, except for its last one.
+    private static final int BATCH_BYTES = 1 << 20;
+
+    /// Old versions are dropped when tables have this many bytes of them, and after as much log.
+    private static final int OLD_BYTES = 4 << 20;
+
     /// Maximum batches that wait to be applied.
     private static final int AHEAD = 4;
 
@@ -41,6 +49,15 @@ final class LogReplay implements Consumer<Frame> {
     private List<Tagged<Transaction>> batch = new ArrayList<>(BATCH);
     private int changes;
     private long bytes;
+    private long batchBytes;
+
+    /// The objects of the snapshot, which the replica keeps until its first step.
+    private final Objects saved;
+
+    private final Tables tables;
+
+    /// Bytes of the frames that were applied since old versions were dropped.
+    private long sinceDrop;
 
     /// @param heads the ends of the origins' streams in the snapshot that the replica was made from
     /// @param log its path, for messages
@@ -48,6 +65,8 @@ final class LogReplay implements Consumer<Frame> {
         this.replica = replica;
         this.heads = new HashMap<>(heads);
         this.log = log;
+        saved = replica.recovered();
+        tables = saved.tables();
         applied.add(CompletableFuture.completedFuture(null));
     }
 
@@ -73,18 +92,37 @@ final class LogReplay implements Consumer<Frame> {
             }
         }
         bytes += OperationLog.cost(frame);
-        if (Math.max(batch.size(), changes) >= BATCH) {
+        batchBytes += frame.bytes().length();
+        if (Math.max(batch.size(), changes) >= BATCH || batchBytes >= BATCH_BYTES) {
             apply();
         }
     }
 
     private void apply() {
         var next = batch;
+        var length = batchBytes;
+        batchBytes = 0;
         batch = new ArrayList<>(BATCH);
         changes = 0;
-        applied.add(applied.getLast().thenRunAsync(() -> replica.replay(next)));
+        applied.add(applied.getLast().thenRunAsync(() -> replay(next, length)));
         if (applied.size() > AHEAD) {
             await(applied.remove());
+        }
+        if (length > AHEAD * BATCH_BYTES) {
+            await(applied.getLast());
+        }
+    }
+
+    /// No client reads during a replay, so replaced values need not wait for the garbage collector.
+    private void replay(List<Tagged<Transaction>> next, long length) {
+        replica.replay(next);
+        sinceDrop += length;
+        if (Math.max(sinceDrop, tables.oldBytes()) >= OLD_BYTES) {
+            sinceDrop = 0;
+            if (replica.recovered() != saved && saved != Objects.NONE) {
+                saved.takeBack("the log has newer data");
+            }
+            tables.dropOldVersions();
         }
     }
 

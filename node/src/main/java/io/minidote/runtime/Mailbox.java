@@ -493,6 +493,16 @@ public final class Mailbox {
         }
     }
 
+    /// Counts a message for which the process had no memory.
+    public void countDropped() {
+        lock.lock();
+        try {
+            dropped++;
+        } finally {
+            lock.unlock();
+        }
+    }
+
     /// How many messages did not fit.
     public long dropped() {
         lock.lock();

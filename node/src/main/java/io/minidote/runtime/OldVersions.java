@@ -27,7 +27,7 @@ final class OldVersions {
                     .getVMOption("ExplicitGCInvokesConcurrent")
                     .getValue()
                     .equals("true");
-        } catch (RuntimeException _) { // another JVM
+        } catch (RuntimeException | LinkageError _) { // another JVM
             return false;
         }
     }

@@ -20,11 +20,18 @@ final class OutsideChunks implements Chunks {
     /// A class of its own, so that a node without tables does not ask the JVM.
     private static final class Jvm {
         /// 0 if the option is not set.
-        static final long LIMIT =
-                Long.parseLong(
+        static final long LIMIT = limit();
+
+        private static long limit() {
+            try {
+                return Long.parseLong(
                         ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class)
                                 .getVMOption("MaxDirectMemorySize")
                                 .getValue());
+            } catch (RuntimeException | LinkageError _) { // another JVM
+                return 0;
+            }
+        }
 
         static long used() {
             return ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class).stream()

@@ -3,6 +3,7 @@ package io.minidote.runtime;
 import io.minidote.base.Durations;
 import io.minidote.consensus.GroupOptions;
 import io.minidote.membership.Bans;
+import io.minidote.memory.MemoryGuard;
 import io.minidote.replica.CopyRule;
 import io.minidote.replica.FailoverSettings;
 import io.minidote.replica.Settings;
@@ -27,6 +28,7 @@ import java.util.function.LongFunction;
 /// @param earlierViews `limit.earlier-views`
 /// @param earlierView `limit.earlier-view`, in bytes
 /// @param queueBytes `limit.queue-bytes`
+/// @param memory the guard of `memory.total`
 /// @param bans `peer.banned` and `peer.admitted`
 /// @param shutdownTimeout `shutdown.timeout`
 /// @param strongTimeout `strong.timeout`
@@ -48,6 +50,7 @@ public record RuntimeOptions(
         int earlierViews,
         long earlierView,
         long queueBytes,
+        MemoryGuard memory,
         Bans bans,
         Duration shutdownTimeout,
         FailoverSettings failover,

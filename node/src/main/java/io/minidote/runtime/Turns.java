@@ -55,6 +55,7 @@ final class Turns {
     final StatusReader statusReader;
     final PeerCapacities capacities;
     private final PeerSender sender;
+    private final MemoryReporter memory;
     private final MessageQuota quota = new MessageQuota();
     private final LongTurns longTurns = new LongTurns(LOG::warn);
 
@@ -81,6 +82,7 @@ final class Turns {
         this.pacing = pacing;
         this.onSetAside = onSetAside;
         statusReader = new StatusReader(node.clock, node.gateway, this::inspected);
+        memory = new MemoryReporter(node);
         capacities = new PeerCapacities(node.link);
         sender = new PeerSender(node.link, node.clock);
     }
@@ -200,6 +202,7 @@ final class Turns {
         if (node.incarnation().replica().awaitsReports()) {
             pacing.hurry(finished);
         }
+        memory.afterTurn(finished);
         pacing.count(began, finished, mails);
         longTurns.count(began, stepped, finished, actions);
         if (renewing.isPresent()) {
@@ -224,6 +227,7 @@ final class Turns {
     }
 
     private void inspected(Status seen) {
+        memory.inspected(seen);
         node.writer.noteMemory(seen.memory().used());
         capacities.tell(
                 node.clock.now(),

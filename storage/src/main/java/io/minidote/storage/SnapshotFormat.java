@@ -23,6 +23,9 @@ final class SnapshotFormat {
     private static final String PREFIX = "snapshot-";
     private static final String SUFFIX = ".snap";
 
+    /// A chunk up to this size is copied behind its header, which saves a write.
+    private static final int LARGEST_COPY = 256 << 10;
+
     private SnapshotFormat() {}
 
     static String fileName(long logIndex) {
@@ -76,10 +79,17 @@ final class SnapshotFormat {
             header.writeInt(chunk.length());
             header.writeInt(checksum(chunks, chunk.asBuffer()));
             header.writeInt(checksum(header));
-            var whole = ByteBuffer.allocate(CHUNK_HEADER + chunk.length()).put(header.toArray());
-            chunk.copyTo(whole);
-            file.write(position, whole.flip());
-            position += whole.capacity();
+            if (chunk.length() > LARGEST_COPY) {
+                put(header);
+                file.write(position, chunk.asBuffer());
+                position += chunk.length();
+            } else {
+                var whole =
+                        ByteBuffer.allocate(CHUNK_HEADER + chunk.length()).put(header.toArray());
+                chunk.copyTo(whole);
+                file.write(position, whole.flip());
+                position += whole.capacity();
+            }
             chunks++;
             payload += chunk.length();
         }

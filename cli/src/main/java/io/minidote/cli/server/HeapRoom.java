@@ -1,16 +1,6 @@
 package io.minidote.cli.server;
 
-import com.sun.management.HotSpotDiagnosticMXBean;
-import com.sun.management.ThreadMXBean;
-import java.lang.management.BufferPoolMXBean;
-import java.lang.management.CompilationMXBean;
-import java.lang.management.GarbageCollectorMXBean;
-import java.lang.management.ManagementFactory;
-import java.lang.management.MemoryPoolMXBean;
-import java.lang.ref.WeakReference;
 import java.time.Duration;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /// Keeps as much room in the heap as the node has allocated in the last ten seconds, up to the
 /// [YoungGeneration] and a share of the old objects.
@@ -19,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /// for a young generation, and lets a calm node with much data hold memory that it does not use.
 final class HeapRoom {
 
-    private static final Duration LOOK_EVERY = Duration.ofMillis(250);
+    static final Duration LOOK_EVERY = Duration.ofMillis(250);
 
     /// Allocations count for this number of looks.
     static final int LOOKS = 40;
@@ -27,7 +17,7 @@ final class HeapRoom {
     /// The heap shrinks this number of looks later, when the end of a load no longer counts.
     static final int SETTLING = 6;
 
-    private static final long LEAST_ROOM = 8 << 20;
+    static final long LEAST_ROOM = 8 << 20;
 
     /// G1 frees the garbage that a marking has found within this number of young collections.
     private static final int COLLECTIONS_TO_FREE = 10;
@@ -104,42 +94,34 @@ final class HeapRoom {
     /// The size below which the heap does not shrink.
     private final long smallest;
 
+    private long ceiling = Long.MAX_VALUE;
+
     HeapRoom(Heap heap, long mostYoung, long smallest) {
         this.heap = heap;
         generation = new YoungGeneration(mostYoung);
         this.smallest = smallest;
     }
 
-    /// Watches this JVM until it ends.
-    static void start() {
-        Thread.ofPlatform().daemon().name("minidote-heap").start(HeapRoom::watch);
+    /// Sets the size that the heap should not exceed.
+    void limitTo(long bytes) {
+        ceiling = bytes;
     }
 
-    private static void watch() {
-        try {
-            Thread.sleep(Duration.ofSeconds(1)); // the first requests need the processors
-            var jvm = new G1Heap();
-            // If the operator has chosen the collector, a marking might stop the node.
-            if (!jvm.option("ExplicitGCInvokesConcurrent").equals("true")) {
-                return;
+    /// Collects the whole heap, and returns the memory beyond its limit.
+    ///
+    /// @param compacts whether the garbage between live objects must go, too
+    void relieve(boolean compacts) throws InterruptedException {
+        var size = Math.min(heap.size(), ceiling);
+        heap.mark(0, size);
+        if (compacts) {
+            heap.compact();
+            live = heap.content();
+            if (heap.size() > ceiling) {
+                heap.mark(0, size);
             }
-            var threads = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
-            var runtime = ManagementFactory.getRuntimeMXBean();
-            var room =
-                    new HeapRoom(
-                            jvm,
-                            Long.parseLong(jvm.option("MaxNewSize")),
-                            Long.parseLong(jvm.option("MinHeapSize")));
-            while (true) {
-                room.look(
-                        threads.getTotalThreadAllocatedBytes()
-                                - threads.getCurrentThreadAllocatedBytes(),
-                        runtime.getUptime());
-                Thread.sleep(LOOK_EVERY);
-            }
-        } catch (InterruptedException | IllegalArgumentException _) {
-            // The process ends, or this JVM has no G1.
         }
+        largest = 0;
+        aim(allocated, generation.recent());
     }
 
     /// @param total the bytes that the node has allocated since its start
@@ -165,7 +147,7 @@ final class HeapRoom {
         var size = heap.size();
         var free = size - heap.content();
         if (free < Math.min(recent, young) * 3 / 4) {
-            if (size != largest && (isCompact || isFreed(total))) {
+            if (size != largest && size < ceiling - LEAST_ROOM && (isCompact || isFreed(total))) {
                 isCompact &= !isBusy;
                 heap.mark(live + room, Math.max(size, live + room));
                 largest = heap.size() == size && size < live + room / 2 ? size : 0;
@@ -222,139 +204,15 @@ final class HeapRoom {
         lowest = Math.min(lowest, content);
         live = isFreed(total) ? lowest : Math.min(live, lowest);
         var room = Math.max(LEAST_ROOM + live / 32, Math.min(recent, young + live / 2));
+        var allowed = Math.max(LEAST_ROOM, ceiling - live);
+        room = Math.min(room, allowed);
         var least = Math.max(0, live + room - content);
+        if (live + 2 * room > ceiling) {
+            least = 0; // G1 counts new objects as used, and would grow beyond the limit
+        }
         // The upper bound of a busy node is loose: memory that comes back costs page faults.
-        var most = isBusy ? 2 * room : room;
+        var most = Math.min(isBusy ? 2 * room : room, allowed);
         heap.keepFree((int) (100 * least / (live + room)), (int) (100 * most / (live + most)));
         return room;
-    }
-
-    private static final class G1Heap implements Heap {
-
-        private static final int MOST_COLLECTIONS = 16;
-        private static final int GARBAGE = 128 << 10;
-        private static final int MOST_ARRAYS = 1 << 15;
-        private static final int LEAST_FREE_PERCENT = 4;
-        private static final Duration ADJUST_EVERY = Duration.ofMillis(10);
-
-        private final HotSpotDiagnosticMXBean options =
-                ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
-        private final @Nullable CompilationMXBean compilers =
-                ManagementFactory.getCompilationMXBean();
-        private final MemoryPoolMXBean old = pool("G1 Old Gen");
-        private final MemoryPoolMXBean survivors = pool("G1 Survivor Space");
-        private final List<BufferPoolMXBean> buffers =
-                ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class);
-        private final List<GarbageCollectorMXBean> markers =
-                ManagementFactory.getGarbageCollectorMXBeans().stream()
-                        .filter(each -> !each.getName().contains("Young"))
-                        .toList();
-
-        private final GarbageCollectorMXBean collector =
-                ManagementFactory.getGarbageCollectorMXBeans().stream()
-                        .filter(each -> !markers.contains(each))
-                        .findFirst()
-                        .orElseThrow(() -> new IllegalArgumentException("no young collector"));
-
-        @SuppressWarnings("UnusedVariable") // the compiler must not remove the allocation
-        private volatile byte[] garbage = {};
-
-        private int least = -1;
-        private int most = -1;
-
-        private static MemoryPoolMXBean pool(String name) {
-            return ManagementFactory.getMemoryPoolMXBeans().stream()
-                    .filter(pool -> pool.getName().equals(name))
-                    .findFirst()
-                    .orElseThrow(() -> new IllegalArgumentException("no pool " + name));
-        }
-
-        String option(String name) {
-            return options.getVMOption(name).getValue();
-        }
-
-        @Override
-        public long size() {
-            return Runtime.getRuntime().totalMemory();
-        }
-
-        /// Before the first collection the pools know nothing of the node's objects.
-        @Override
-        public long content() {
-            return Math.max(LEAST_ROOM, old.getUsage().getUsed() + survivors.getUsage().getUsed());
-        }
-
-        @Override
-        public long outside() {
-            return buffers.stream()
-                    .filter(pool -> pool.getName().equals("direct"))
-                    .mapToLong(BufferPoolMXBean::getMemoryUsed)
-                    .sum();
-        }
-
-        @Override
-        public long markings() {
-            return markers.stream().mapToLong(GarbageCollectorMXBean::getCollectionCount).sum();
-        }
-
-        @Override
-        public long collections() {
-            return collector.getCollectionCount();
-        }
-
-        @Override
-        public long pausedMillis() {
-            return collector.getCollectionTime();
-        }
-
-        @Override
-        public long compiledMillis() {
-            return compilers == null ? 0 : compilers.getTotalCompilationTime();
-        }
-
-        @Override
-        public void keepFree(int least, int most) {
-            if (least != this.least || most != this.most) {
-                this.least = least;
-                this.most = most;
-                options.setVMOption("MinHeapFreeRatio", "0"); // the JVM refuses bounds that cross
-                options.setVMOption("MaxHeapFreeRatio", Integer.toString(most));
-                options.setVMOption("MinHeapFreeRatio", Integer.toString(least));
-            }
-        }
-
-        /// G1 applies its shares to the memory in use near the end of the marking, new objects
-        /// included. So the shares follow that memory meanwhile.
-        @Override
-        public void mark(long leastSize, long mostSize) throws InterruptedException {
-            var marking = Thread.ofPlatform().daemon().name("minidote-mark").start(System::gc);
-            do {
-                var used = size() - Runtime.getRuntime().freeMemory();
-                keepFree(
-                        freePercent(used, leastSize),
-                        Math.max(LEAST_FREE_PERCENT, freePercent(used, mostSize)));
-            } while (!marking.join(ADJUST_EVERY));
-        }
-
-        private static int freePercent(long used, long size) {
-            return size <= used ? 0 : (int) (100 * (size - used) / size);
-        }
-
-        /// G1 empties such regions only in the young collections that follow, and a calm node has
-        /// few. So this makes garbage until they free no more.
-        @Override
-        public void compact() {
-            var arrays = 0;
-            var lowest = Long.MAX_VALUE;
-            var useless = 0;
-            for (var i = 0; i < MOST_COLLECTIONS && useless < 2; i++) {
-                var canary = new WeakReference<>(new Object());
-                while (!canary.refersTo(null) && arrays++ < MOST_ARRAYS) {
-                    garbage = new byte[GARBAGE];
-                }
-                useless = content() < lowest - (1 << 20) ? 0 : useless + 1;
-                lowest = Math.min(lowest, content());
-            }
-        }
     }
 }

@@ -93,6 +93,7 @@ public record Serve(Optional<Path> file, Map<String, String> flags, boolean stop
         if (stopWithParent) {
             Thread.ofPlatform().daemon().name("watch-parent").start(() -> awaitEnd(System.in));
         }
+        var memory = MemoryWatch.start(configuration.memoryPlan());
         try (var server = Server.open(configuration)) {
             var stop = new Thread(() -> stop(server), "stop");
             Runtime.getRuntime().addShutdownHook(stop);
@@ -100,7 +101,7 @@ public record Serve(Optional<Path> file, Map<String, String> flags, boolean stop
                 server.replica()
                         .ifPresent(replica -> out.println(ready(configuration, server, replica)));
                 out.flush();
-                HeapRoom.start();
+                memory.guard(server);
                 server.awaitEnd();
             } finally {
                 remove(stop);

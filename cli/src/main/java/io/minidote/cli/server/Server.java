@@ -39,6 +39,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import org.slf4j.LoggerFactory;
 
 /// A node and its doors.
 public final class Server implements AutoCloseable {
@@ -84,7 +85,7 @@ public final class Server implements AutoCloseable {
     /// @throws CommandFailed with the exit code for the reason
     public static Server open(Configuration wanted) {
         checkTransport();
-        var heap = Runtime.getRuntime().maxMemory();
+        var heap = wanted.memoryPlan().base();
         var disk = FileDisk.size(wanted.get(Setting.DATA_DIR)).orElse(Long.MAX_VALUE);
         var configuration = wanted.within(heap).onDisk(disk).withClientLimits(heap);
         var security = DoorSecurity.of(configuration);
@@ -176,7 +177,7 @@ public final class Server implements AutoCloseable {
 
     private static void checkTransport() {
         try {
-            var _ = Transport.best();
+            Transport.fallback().ifPresent(LoggerFactory.getLogger(Server.class)::warn);
         } catch (IllegalArgumentException wrong) {
             throw CommandFailed.usage(wrong);
         }
@@ -359,6 +360,10 @@ public final class Server implements AutoCloseable {
 
     public Node node() {
         return node;
+    }
+
+    RedisDoor redisDoor() {
+        return door;
     }
 
     public InetSocketAddress redis() {

@@ -9,16 +9,27 @@ public final class FreeHeap {
     /// The size from which a step is checked.
     static final int LARGE = 1 << 20;
 
+    /// The part of the largest heap for which the process has no memory.
+    private static volatile long withheld;
+
     public static final HeapBudget BUDGET =
             new HeapBudget(
                     Runtime.getRuntime().maxMemory(),
-                    () -> Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory(),
+                    () ->
+                            Runtime.getRuntime().totalMemory()
+                                    - Runtime.getRuntime().freeMemory()
+                                    + withheld,
                     System::gc);
 
     /// A growing collection is checked at each multiple of this size.
     private static final int STRIDE = 1 << 14;
 
     private FreeHeap() {}
+
+    /// Sets the size to which the heap may grow at present.
+    public static void limitTo(long bytes) {
+        withheld = Math.max(0, BUDGET.heap() - BUDGET.reserve() - bytes);
+    }
 
     public static void require(long bytes) {
         if (bytes >= LARGE && BUDGET.room(bytes) < bytes) {

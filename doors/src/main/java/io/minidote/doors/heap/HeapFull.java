@@ -4,7 +4,7 @@ package io.minidote.doors.heap;
 public final class HeapFull extends RuntimeException {
 
     public static final String WHY =
-            "not enough memory for this request: split it, or raise the heap (-Xmx)";
+            "not enough memory for this request: split it, or raise memory.total or the heap (-Xmx)";
 
     private static final long serialVersionUID = 1;
 

@@ -82,6 +82,7 @@ public final class RedisDoor implements AutoCloseable {
         detach = context.replica().failover().attach(new OpenConnections(context));
         regularly(BUSY, context::refuseBusy);
         regularly(BUSY, context::releaseListeners);
+        regularly(BUSY, context.largeRequests()::check);
         regularly(IDLE, context.idleClients()::close);
         regularly(SentinelClients.CHECK_EVERY, () -> SentinelClients.of(context).check(loops));
         regularly(Rates.EVERY, context.rates()::sample);
@@ -193,6 +194,26 @@ public final class RedisDoor implements AutoCloseable {
                 context.connections().stream().filter(each -> each.clientInfo().id == id).findAny();
         found.ifPresent(Connected::close);
         return found.isPresent();
+    }
+
+    /// Whether a backup is reading the data of an earlier moment.
+    public boolean hasBackups() {
+        return context.exports().availablePermits() < DoorContext.EXPORTS;
+    }
+
+    /// Closes the connections of the backups that have requested nothing for this time.
+    ///
+    /// @return their number
+    public int endIdleBackups(Duration idle) {
+        var now = System.nanoTime();
+        var ended =
+                context.connections().stream()
+                        .filter(each ->
+                                each instanceof Connection connection
+                                        && connection.exports().isIdle(now, idle))
+                        .toList();
+        ended.forEach(Connected::close);
+        return ended.size();
     }
 
     public SlowLog slowLog() {

@@ -1,6 +1,8 @@
 package io.minidote.doors.sockets;
 
 import io.netty.bootstrap.ServerBootstrap;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.ByteBufAllocatorMetricProvider;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoHandlerFactory;
@@ -18,6 +20,7 @@ import io.netty.channel.uring.IoUringChannelOption;
 import io.netty.channel.uring.IoUringIoHandler;
 import io.netty.channel.uring.IoUringServerSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import java.util.Optional;
 import java.util.stream.Stream;
 import jdk.net.ExtendedSocketOptions;
 
@@ -58,6 +61,28 @@ public enum Transport {
                         new IllegalArgumentException(
                                 "%s is one of io_uring, epoll and nio, not '%s'"
                                         .formatted(PROPERTY, name)));
+    }
+
+    /// A warning if Linux has to do with the slowest transport.
+    ///
+    /// @throws IllegalArgumentException as [#best] does
+    public static Optional<String> fallback() {
+        return best() == NIO
+                        && System.getProperty("os.name", "").equals("Linux")
+                        && !Epoll.isAvailable()
+                ? Optional.of(
+                        "native sockets are not available, so clients are served more slowly; %s must be writable and not mounted noexec: %s"
+                                .formatted(
+                                        System.getProperty("java.io.tmpdir"),
+                                        Epoll.unavailabilityCause()))
+                : Optional.empty();
+    }
+
+    /// The memory outside the heap that the buffers of all connections take.
+    public static long bufferBytes() {
+        return ByteBufAllocator.DEFAULT instanceof ByteBufAllocatorMetricProvider buffers
+                ? buffers.metric().usedDirectMemory()
+                : 0;
     }
 
     boolean isAvailable() {

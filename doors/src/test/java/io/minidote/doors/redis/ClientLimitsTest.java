@@ -78,7 +78,7 @@ class ClientLimitsTest extends OneDoor {
                     client.say("GET", "k");
                 }
             }
-            for (var i = 0; i < 100_000 && stat(other, "stats", CLOSED_FOR_OUTPUT) == 0; i++) {
+            for (var i = 0; i < 1_000_000 && stat(other, "stats", CLOSED_FOR_OUTPUT) == 0; i++) {
                 // A client in the middle of a long answer also leaves much untaken.
                 assertThat(other.ask("PING")).isEqualTo("+PONG");
             }
@@ -119,7 +119,7 @@ class ClientLimitsTest extends OneDoor {
                     }
                 });
             }
-            for (var i = 0; i < 100_000 && stat(other, "stats", CLOSED_FOR_INPUT) < 8; i++) {
+            for (var i = 0; i < 1_000_000 && stat(other, "stats", CLOSED_FOR_INPUT) < 8; i++) {
                 assertThat(other.ask("PING")).isEqualTo("+PONG");
             }
             assertThat(stat(other, "stats", CLOSED_FOR_INPUT)).isBetween(8L, 10L);
@@ -155,7 +155,7 @@ class ClientLimitsTest extends OneDoor {
                     }
                 });
             }
-            for (var i = 0; i < 100_000 && stat(other, "stats", CLOSED_FOR_INPUT) < 11; i++) {
+            for (var i = 0; i < 1_000_000 && stat(other, "stats", CLOSED_FOR_INPUT) < 11; i++) {
                 assertThat(other.ask("PING")).isEqualTo("+PONG");
             }
             assertThat(stat(other, "stats", CLOSED_FOR_INPUT)).isBetween(11L, 13L);

@@ -5,6 +5,7 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.link.LinkStatus;
 import io.minidote.membership.Member;
+import io.minidote.memory.MemoryGuard;
 import io.minidote.replica.ReplicaAccess.Serving;
 import io.minidote.replica.Status;
 import io.minidote.runtime.LagTracker;
@@ -33,6 +34,7 @@ import java.util.stream.Collectors;
 ///
 /// @param unready the reason why the node is not ready, even if it serves
 /// @param peakMemory peak memory of the data since the start, in bytes
+/// @param process the memory of the process, if it is a server
 /// @param lags the lag of each peer, by its replica
 /// @param log the path of the log
 /// @param appendedBytes bytes appended to the log since the start
@@ -55,6 +57,7 @@ public record StatusReport(
         StrongReport strong,
         Duration up,
         long peakMemory,
+        Optional<MemoryGuard.Report> process,
         Map<ReplicaId, LagTracker.Lag> lags,
         String log,
         long appendedBytes,
@@ -190,6 +193,7 @@ public record StatusReport(
         values.put("holds_back_peers", memory.holdsBackPeers());
         values.put("policy", memory.policy().toString());
         values.put("keys_evicted", memory.evictedKeys());
+        process.ifPresent(measured -> ProcessReport.putValues(measured, values));
         return values;
     }
 

@@ -201,6 +201,7 @@ public final class StatusText {
                                                 .formatted(
                                                         count(memory.refusedUpdates()),
                                                         count(memory.droppedFrames()))));
+        report.process().ifPresent(process -> facts.put("process", ProcessReport.text(process)));
         if (memory.policy() != EvictionPolicy.NOEVICTION) {
             facts.put(
                     "eviction",

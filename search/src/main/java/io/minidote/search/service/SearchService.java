@@ -64,7 +64,7 @@ public final class SearchService implements AutoCloseable {
         this.node = node;
         var configuration = node.configuration();
         var memory =
-                configuration.get(Setting.SEARCH_MEMORY).bytes(Runtime.getRuntime().maxMemory());
+                configuration.get(Setting.SEARCH_MEMORY).bytes(configuration.memoryPlan().base());
         timeout = configuration.get(Setting.SEARCH_TIMEOUT);
         indexes = new Indexes(node.journal()::take, node::now, memory / 2);
         indexer = new Indexer(indexes, node.folder().map(folder -> folder.resolve("search")));

@@ -14,6 +14,10 @@ public final class WaitingLine {
     /// Read on each request, without the lock.
     private volatile boolean empty = true;
 
+    public boolean hasClients() {
+        return !empty;
+    }
+
     /// Whether a client may send a request now.
     boolean admits(PatientClient client) {
         return empty || isFirst(client);

@@ -4,6 +4,7 @@ import io.minidote.base.Bytes;
 import io.minidote.clock.ReplicaId;
 import io.minidote.crdt.stream.StreamReaders;
 import io.minidote.doors.heap.OutputBudget;
+import io.minidote.doors.redis.backpressure.LargeRequests;
 import io.minidote.doors.redis.backpressure.Pause;
 import io.minidote.doors.redis.backpressure.Throttle;
 import io.minidote.doors.redis.backpressure.WaitingLine;
@@ -95,6 +96,8 @@ public final class DoorContext implements ScriptContext {
     private final OutputBudget output;
     private final OutputBudget input;
 
+    private final LargeRequests largeRequests;
+
     private final Map<Connected, Channel> connections = new ConcurrentHashMap<>();
     private final Map<Class<?>, Object> lateParts = new ConcurrentHashMap<>();
     private final IdleClients idleClients = new IdleClients(connections.keySet());
@@ -133,6 +136,11 @@ public final class DoorContext implements ScriptContext {
         var limit = options.limits().output();
         output = new OutputBudget(limit, limit, 100_000_000, System::nanoTime, _ -> {});
         input = new OutputBudget(options.limits().input());
+        largeRequests =
+                new LargeRequests(
+                        line::hasClients,
+                        () -> input.bytes() > options.limits().input() / 8,
+                        System::nanoTime);
         deleting = new Deleting(options.deleteWins());
         subscriptions = new Subscriptions(replica);
         keyEvents = new KeyEvents(replica, subscriptions);
@@ -315,6 +323,10 @@ public final class DoorContext implements ScriptContext {
 
     public void throttle(Throttle next) {
         throttle = next;
+    }
+
+    public LargeRequests largeRequests() {
+        return largeRequests;
     }
 
     public Pause pause() {

@@ -22,6 +22,8 @@ public final class Incoming {
     /// Decoded requests, which precede [#in].
     private final ArrayDeque<Bytes[]> ahead = new ArrayDeque<>();
 
+    private long taken;
+
     public Incoming(RequestDecoder decoder) {
         this.decoder = decoder;
     }
@@ -60,7 +62,18 @@ public final class Incoming {
         return ahead.isEmpty() ? decoder.next(in) : RequestDecoder.Found.REQUEST;
     }
 
+    /// The received bytes of the next request, if it is not complete.
+    long incomplete() {
+        return in.readableBytes() + decoder.unfinished();
+    }
+
+    /// The number of calls of [#take].
+    long taken() {
+        return taken;
+    }
+
     public Bytes[] take() {
+        taken++;
         return ahead.isEmpty() ? decoder.words() : ahead.remove();
     }
 

@@ -20,6 +20,7 @@ import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.users.Users;
 import io.minidote.membership.Upgrade;
 import io.minidote.state.View;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -57,7 +58,10 @@ public final class BackupReads {
             Answer.error("there is no export on this connection: MINIDOTE.EXPORT BEGIN opens one");
 
     private final Client client;
-    private @Nullable Moment open;
+    private volatile @Nullable Moment open;
+
+    /// The time of the latest request, by [System#nanoTime].
+    private volatile long askedAt;
 
     BackupReads(Client client) {
         this.client = client;
@@ -73,7 +77,14 @@ public final class BackupReads {
         return true;
     }
 
+    /// Whether an export is open, and its client has requested nothing for this time. From any
+    /// thread.
+    public boolean isIdle(long now, Duration idle) {
+        return open != null && now - askedAt > idle.toNanos();
+    }
+
     public Answer answer(Request request) {
+        askedAt = System.nanoTime();
         if (request.size() > 2 && !request.keyword(1).equals("BEGIN")) {
             return Errors.SYNTAX;
         }
@@ -131,6 +142,7 @@ public final class BackupReads {
                         Math.min(
                                 LARGEST_WHOLE,
                                 client.door().options().limits().clientOutput() / 4));
+        askedAt = System.nanoTime();
         open = export;
         return export.begin();
     }

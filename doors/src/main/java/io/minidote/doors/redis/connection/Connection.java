@@ -7,6 +7,7 @@ import io.minidote.doors.redis.client.ClientSession;
 import io.minidote.doors.redis.client.Connected;
 import io.minidote.doors.redis.client.DoorContext;
 import io.minidote.doors.redis.client.Incoming;
+import io.minidote.doors.redis.client.InputTurn;
 import io.minidote.doors.redis.client.Outgoing;
 import io.minidote.doors.redis.client.ReplyMode;
 import io.minidote.doors.redis.client.ReplyQueue;
@@ -55,6 +56,7 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Co
 
     private final Client client;
     private final Incoming incoming;
+    private final InputTurn inputTurn;
     private final Updates updates;
     private final BackupReads exports;
     private final Outgoing outgoing;
@@ -88,6 +90,7 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Co
         login = client.login();
         decoder = new RequestDecoder(limits, door::largestValue);
         incoming = new Incoming(decoder);
+        inputTurn = new InputTurn(client, incoming);
         replyQueue = new ReplyQueue(client, channel);
         outgoing = replyQueue.outgoing();
         session = new ClientSession(door.replica());
@@ -295,6 +298,7 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Co
         door.monitors().leave(clientInfo);
         outgoing.writeMessages();
         incoming.release();
+        inputTurn.leave();
         unfinished.waitsNow(0);
         outgoing.release();
     }
@@ -311,6 +315,10 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Co
         } else {
             incoming.add(more);
             read();
+            if (incoming.undecoded() >= READ_AHEAD && channel.isActive()) {
+                weighInput();
+                chooseReading(); // or the socket would deliver up to a megabyte in this round
+            }
         }
     }
 
@@ -441,15 +449,7 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Co
             var _ = updates.unblock(new Answer.Silence());
         }
         incoming.keepNoMoreThanNeeded();
-        clientInfo.unfinished = incoming.weight();
-        clientInfo.transaction = transaction.weight();
-        unfinished.waitsNow(
-                clientInfo.unfinished
-                        + clientInfo.transaction
-                        + updates.blockedBytes()
-                        + subscriptions.weight()
-                        + objectWatch.weight()
-                        + tracking.weight());
+        weighInput();
         if (!moreFollows || !outgoing.hasLittle()) {
             outgoing.flush();
         }
@@ -465,11 +465,29 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Co
         } else if (!outgoing.hasRoom()) {
             outgoing.awaitRoom();
         }
+        chooseReading();
+    }
+
+    private void weighInput() {
+        clientInfo.unfinished = incoming.weight();
+        clientInfo.transaction = transaction.weight();
+        unfinished.waitsNow(
+                clientInfo.unfinished
+                        + clientInfo.transaction
+                        + updates.blockedBytes()
+                        + subscriptions.weight()
+                        + objectWatch.weight()
+                        + tracking.weight());
+    }
+
+    private void chooseReading() {
+        var hasRoom = !replyQueue.isFull() && outgoing.hasRoom();
+        var hasTurn = inputTurn.mayRead(hasRoom && replyQueue.isOpen() && !client.isClosing());
         var wanted =
                 client.isClosing()
-                        || (replyQueue.isOpen() || incoming.undecoded() < READ_AHEAD)
-                                && !replyQueue.isFull()
-                                && outgoing.hasRoom();
+                        || hasRoom
+                                && hasTurn
+                                && (replyQueue.isOpen() || incoming.undecoded() < READ_AHEAD);
         if (channel.config().isAutoRead() != wanted) {
             channel.config().setAutoRead(wanted);
         }

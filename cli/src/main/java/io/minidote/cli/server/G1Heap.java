@@ -1,0 +1,155 @@
+package io.minidote.cli.server;
+
+import com.sun.management.HotSpotDiagnosticMXBean;
+import java.lang.management.BufferPoolMXBean;
+import java.lang.management.CompilationMXBean;
+import java.lang.management.GarbageCollectorMXBean;
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryPoolMXBean;
+import java.lang.ref.WeakReference;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// The heap of this JVM.
+final class G1Heap implements HeapRoom.Heap {
+
+    private static final int MOST_COLLECTIONS = 16;
+    private static final int GARBAGE = 128 << 10;
+    private static final int MOST_ARRAYS = 1 << 15;
+    private static final int LEAST_FREE_PERCENT = 4;
+    private static final Duration ADJUST_EVERY = Duration.ofMillis(10);
+
+    private final HotSpotDiagnosticMXBean options =
+            ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
+    private final @Nullable CompilationMXBean compilers = ManagementFactory.getCompilationMXBean();
+    private final MemoryPoolMXBean old = pool("G1 Old Gen");
+    private final MemoryPoolMXBean survivors = pool("G1 Survivor Space");
+    private final List<BufferPoolMXBean> buffers =
+            ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class);
+    private final List<GarbageCollectorMXBean> markers =
+            ManagementFactory.getGarbageCollectorMXBeans().stream()
+                    .filter(each -> !each.getName().contains("Young"))
+                    .toList();
+
+    private final GarbageCollectorMXBean collector =
+            ManagementFactory.getGarbageCollectorMXBeans().stream()
+                    .filter(each -> !markers.contains(each))
+                    .findFirst()
+                    .orElseThrow(() -> new IllegalArgumentException("no young collector"));
+
+    @SuppressWarnings("UnusedVariable") // the compiler must not remove the allocation
+    private volatile byte[] garbage = {};
+
+    private int least = -1;
+    private int most = -1;
+
+    private G1Heap() {}
+
+    /// Empty with another JVM or collector, and if a marking would stop the node.
+    static Optional<G1Heap> ofThisJvm() {
+        try {
+            return Optional.of(new G1Heap())
+                    .filter(heap -> heap.option("ExplicitGCInvokesConcurrent").equals("true"));
+        } catch (RuntimeException | LinkageError _) {
+            return Optional.empty();
+        }
+    }
+
+    private static MemoryPoolMXBean pool(String name) {
+        return ManagementFactory.getMemoryPoolMXBeans().stream()
+                .filter(pool -> pool.getName().equals(name))
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException("no pool " + name));
+    }
+
+    String option(String name) {
+        return options.getVMOption(name).getValue();
+    }
+
+    @Override
+    public long size() {
+        return Runtime.getRuntime().totalMemory();
+    }
+
+    /// Before the first collection the pools know nothing of the node's objects.
+    @Override
+    public long content() {
+        return Math.max(
+                HeapRoom.LEAST_ROOM, old.getUsage().getUsed() + survivors.getUsage().getUsed());
+    }
+
+    @Override
+    public long outside() {
+        return buffers.stream()
+                .filter(pool -> pool.getName().equals("direct"))
+                .mapToLong(BufferPoolMXBean::getMemoryUsed)
+                .sum();
+    }
+
+    @Override
+    public long markings() {
+        return markers.stream().mapToLong(GarbageCollectorMXBean::getCollectionCount).sum();
+    }
+
+    @Override
+    public long collections() {
+        return collector.getCollectionCount();
+    }
+
+    @Override
+    public long pausedMillis() {
+        return collector.getCollectionTime();
+    }
+
+    @Override
+    public long compiledMillis() {
+        return compilers == null ? 0 : compilers.getTotalCompilationTime();
+    }
+
+    @Override
+    public void keepFree(int least, int most) {
+        if (least != this.least || most != this.most) {
+            this.least = least;
+            this.most = most;
+            options.setVMOption("MinHeapFreeRatio", "0"); // the JVM refuses bounds that cross
+            options.setVMOption("MaxHeapFreeRatio", Integer.toString(most));
+            options.setVMOption("MinHeapFreeRatio", Integer.toString(least));
+        }
+    }
+
+    /// G1 applies its shares to the memory in use near the end of the marking, new objects
+    /// included. So the shares follow that memory meanwhile.
+    @Override
+    public void mark(long leastSize, long mostSize) throws InterruptedException {
+        var marking = Thread.ofPlatform().daemon().name("minidote-mark").start(System::gc);
+        do {
+            var used = size() - Runtime.getRuntime().freeMemory();
+            keepFree(
+                    freePercent(used, leastSize),
+                    Math.max(LEAST_FREE_PERCENT, freePercent(used, mostSize)));
+        } while (!marking.join(ADJUST_EVERY));
+    }
+
+    private static int freePercent(long used, long size) {
+        return size <= used ? 0 : (int) (100 * (size - used) / size);
+    }
+
+    /// G1 empties such regions only in the young collections that follow, and a calm node has few.
+    /// So this makes garbage until they free no more.
+    @Override
+    public void compact() {
+        var arrays = 0;
+        var lowest = Long.MAX_VALUE;
+        var useless = 0;
+        for (var i = 0; i < MOST_COLLECTIONS && useless < 2; i++) {
+            var canary = new WeakReference<>(new Object());
+            while (!canary.refersTo(null) && arrays++ < MOST_ARRAYS) {
+                garbage = new byte[GARBAGE];
+            }
+            useless = content() < lowest - (1 << 20) ? 0 : useless + 1;
+            lowest = Math.min(lowest, content());
+        }
+    }
+}

@@ -1,0 +1,170 @@
+package io.minidote.cli.server;
+
+import com.sun.management.ThreadMXBean;
+import io.minidote.doors.heap.FreeHeap;
+import io.minidote.doors.redis.RedisDoor;
+import io.minidote.doors.sockets.Transport;
+import io.minidote.memory.MemoryGuard;
+import io.minidote.memory.MemoryPlan;
+import io.minidote.memory.MemoryUse;
+import java.lang.management.ManagementFactory;
+import java.time.Duration;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Keeps this process within its [MemoryPlan], until it ends.
+///
+/// One thread measures the process for the [MemoryGuard]. Another one sizes the heap and collects
+/// it, which can take seconds.
+final class MemoryWatch {
+
+    private static final Logger LOG = LoggerFactory.getLogger(MemoryWatch.class);
+
+    /// A process grows by less than this in a millisecond. So one with much room is measured
+    /// rarely.
+    private static final long GROWTH = 2 << 20;
+
+    private static final long SHORTEST_REST_MILLIS = 5;
+    private static final long LOOK_MILLIS = HeapRoom.LOOK_EVERY.toMillis();
+
+    /// A backup that reads nothing for this time must not keep updates waiting.
+    private static final Duration IDLE_BACKUP = Duration.ofSeconds(10);
+
+    /// The rest between two collections, in lengths of the first.
+    private static final int REST_TO_WORK = 4;
+
+    private record Served(MemoryGuard guard, RedisDoor door) {}
+
+    private final MemoryPlan plan;
+    private final Thread sizer =
+            Thread.ofPlatform().daemon().name("minidote-heap").unstarted(this::run);
+
+    /// Null while the node reads its data.
+    private volatile @Nullable Served served;
+
+    /// The size that the heap may have.
+    private volatile long ceiling = Long.MAX_VALUE;
+
+    private MemoryWatch(MemoryPlan plan) {
+        this.plan = plan;
+    }
+
+    static MemoryWatch start(MemoryPlan plan) {
+        var watch = new MemoryWatch(plan);
+        watch.sizer.start();
+        return watch;
+    }
+
+    /// The node has read its data.
+    void guard(Server server) {
+        served = new Served(server.node().memoryGuard(), server.redisDoor());
+        LockSupport.unpark(sizer);
+    }
+
+    private void run() {
+        LockSupport.parkNanos(
+                Duration.ofSeconds(1).toNanos()); // a short start needs the processors
+        var heap = G1Heap.ofThisJvm();
+        if (heap.isEmpty()) {
+            if (plan.total() > 0) {
+                LOG.warn(
+                        "the process may exceed memory.total: its limit needs the options for G1 in conf/jvm.options");
+            }
+            return;
+        }
+        if (plan.total() > 0) {
+            if (plan.total() < MemoryPlan.LEAST_TOTAL) {
+                LOG.warn(
+                        "the process may exceed its {} MiB of memory: a node needs 512 MiB",
+                        plan.total() >> 20);
+            }
+            Thread.ofPlatform().daemon().name("minidote-budget").start(() -> measure(heap.get()));
+        }
+        try {
+            size(heap.get());
+        } catch (InterruptedException _) {
+            // The process ends.
+        }
+    }
+
+    private void measure(G1Heap heap) {
+        while (true) {
+            var size = heap.size();
+            var resident = ResidentMemory.now();
+            var use =
+                    new MemoryUse(
+                            resident,
+                            Math.max(size, heap.size()),
+                            heap.content(),
+                            Runtime.getRuntime().maxMemory(),
+                            heap.outside(),
+                            Transport.bufferBytes());
+            ceiling = use.heapWithin(plan.aim());
+            FreeHeap.limitTo(use.heapWithin(plan.aim() + plan.margin()));
+            var node = served;
+            if (node != null) {
+                report(node, use);
+            }
+            var isScarce = node != null && node.guard().isScarce();
+            if (isScarce || use.heap() > ceiling) {
+                LockSupport.unpark(sizer);
+            }
+            var room = isScarce ? 0 : ceiling - use.content();
+            LockSupport.parkNanos(
+                    Duration.ofMillis(
+                                    Math.clamp(
+                                            room / GROWTH / 2, SHORTEST_REST_MILLIS, LOOK_MILLIS))
+                            .toNanos());
+        }
+    }
+
+    private static void report(Served node, MemoryUse use) {
+        var hasBackups = node.door().hasBackups();
+        node.guard().reportProcess(use, hasBackups, System.nanoTime());
+        if (hasBackups && node.guard().isPaused() && node.door().endIdleBackups(IDLE_BACKUP) > 0) {
+            LOG.warn(
+                    "ended a backup that has read nothing for {} s: updates need its memory",
+                    IDLE_BACKUP.toSeconds());
+        }
+    }
+
+    private void size(G1Heap heap) throws InterruptedException {
+        var threads = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
+        var runtime = ManagementFactory.getRuntimeMXBean();
+        var room =
+                new HeapRoom(
+                        heap,
+                        Long.parseLong(heap.option("MaxNewSize")),
+                        Long.parseLong(heap.option("MinHeapSize")));
+        var free = MemoryGuard.freeHeap(Math.min(Runtime.getRuntime().maxMemory(), plan.aim()));
+        var nextLook = 0L;
+        var relievedAt = 0L;
+        var reliefMillis = 0L;
+        while (true) {
+            var now = runtime.getUptime();
+            room.limitTo(Math.max(free, ceiling - free / 2));
+            if (now >= nextLook) {
+                room.look(
+                        threads.getTotalThreadAllocatedBytes()
+                                - threads.getCurrentThreadAllocatedBytes(),
+                        now);
+                nextLook = runtime.getUptime() + LOOK_MILLIS;
+            }
+            var node = served;
+            var isWanted = heap.size() > ceiling || node != null && node.guard().isScarce();
+            // While a reader keeps the memory, collections free little, and take its processor.
+            var isUrgent = node != null && node.guard().awaitsCollection();
+            if (isUrgent || isWanted && now - relievedAt >= REST_TO_WORK * reliefMillis) {
+                room.relieve(node == null || node.guard().isHeapTight());
+                if (node != null) {
+                    node.guard().reportCollection();
+                }
+                relievedAt = runtime.getUptime();
+                reliefMillis = relievedAt - now;
+            }
+            LockSupport.parkNanos(HeapRoom.LOOK_EVERY.toNanos());
+        }
+    }
+}

@@ -1,0 +1,130 @@
+package io.minidote.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assumptions.assumeThat;
+
+import io.minidote.local.FreePorts;
+import io.minidote.local.LocalCluster;
+import io.minidote.local.NodeProcess;
+import io.minidote.local.Surroundings;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import redis.clients.jedis.Jedis;
+
+/// A node with 512 MiB stays below 90 % of them, and keeps all that it has acknowledged.
+@Tag("slow")
+class MemoryBudgetTest {
+
+    private static final long MOST_KIBIBYTES = 512 * 1024 * 9 / 10;
+    private static final Duration PATIENCE = Duration.ofMinutes(3);
+
+    @TempDir private Path folder;
+    private NodeProcess node;
+
+    @BeforeEach
+    void start() throws Exception {
+        var ports = FreePorts.find(2);
+        node =
+                NodeProcess.start(
+                        LocalCluster.place(folder, "n1", ports.get(0), ports.get(1)),
+                        new Surroundings(
+                                List.of(
+                                        "env",
+                                        "MINIDOTE_JAVA_OPTS=-XX:MaxRAM=512m -XX:TieredStopAtLevel=1")),
+                        1,
+                        List.of("--snapshot-log-bytes", "128 MiB"));
+        node.awaitServing(PATIENCE);
+    }
+
+    @AfterEach
+    void kill() throws InterruptedException {
+        node.kill();
+    }
+
+    @ParameterizedTest(name = "{0} values of {1} bytes from {2} clients")
+    @CsvSource({"5500, 20000, 4", "110, 1000000, 110"})
+    void overwritesDuringSnapshotsAndTheirReplay(int keys, int bytes, int clients)
+            throws Exception {
+        for (var letter : List.of("a", "b", "c", "d")) {
+            write(keys, letter.repeat(bytes), clients);
+        }
+        assertWithinBudget();
+        kill();
+        start();
+        var last = "d".repeat(bytes);
+        try (var client = connect()) {
+            assertThat(IntStream.range(0, keys).filter(key -> !last.equals(client.get("k" + key))))
+                    .isEmpty();
+        }
+        assertWithinBudget();
+    }
+
+    @Test
+    void stalledBackupIsEndedWhenUpdatesNeedItsMemory() throws Exception {
+        write(3_000, "a".repeat(20_000), 2);
+        try (var backup = node.connect()) {
+            backup.call("MINIDOTE.EXPORT", "BEGIN");
+            write(3_000, "b".repeat(20_000), 2);
+        }
+        assertThat(node.place().log()).content().contains("ended a backup");
+        try (var client = connect()) {
+            assertThat(client.info("memory"))
+                    .contains("memory_total:536870912", "maxmemory:134217728")
+                    .containsPattern("memory_paused_millis:[1-9]");
+        }
+        assertWithinBudget();
+    }
+
+    private Jedis connect() {
+        return new Jedis("127.0.0.1", node.place().redisPort(), (int) PATIENCE.toMillis());
+    }
+
+    /// Each client sends its keys in one pipeline.
+    private void write(int keys, String text, int clients) throws Exception {
+        var value = text.getBytes(UTF_8);
+        var writers =
+                IntStream.range(0, clients)
+                        .<Callable<List<Object>>>mapToObj(first ->
+                                () -> {
+                                    try (var client = connect();
+                                            var pipeline = client.pipelined()) {
+                                        for (var key = first; key < keys; key += clients) {
+                                            pipeline.set(("k" + key).getBytes(UTF_8), value);
+                                        }
+                                        return pipeline.syncAndReturnAll();
+                                    }
+                                })
+                        .toList();
+        try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            for (var replies : threads.invokeAll(writers)) {
+                assertThat(replies.get()).containsOnly("OK");
+            }
+        }
+    }
+
+    private void assertWithinBudget() throws IOException {
+        var status = Path.of("/proc/%d/status".formatted(node.pid()));
+        assumeThat(Path.of("/proc/self")).exists();
+        var peak =
+                Files.readAllLines(status).stream()
+                        .filter(line -> line.startsWith("VmHWM:"))
+                        .findFirst()
+                        .orElseThrow();
+        System.out.println(peak);
+        assertThat(Long.parseLong(peak.replaceAll("\\D", ""))).isLessThan(MOST_KIBIBYTES);
+    }
+}

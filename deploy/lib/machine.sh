@@ -1,0 +1,61 @@
+# Finds the processors and the memory that this process may use, and sizes the heap by them. Sourced by bin/minidote.
+
+# Sets `processors`, and `memory` to bytes, or to 0 if they are unknown.
+# $1: the processors that the process may run on. $2: the folder with proc and sys, for tests.
+measure_machine() {
+    local root=${2:-} controllers group kibibytes
+    processors=$1
+    if { read -r _ kibibytes _ <"$root/proc/meminfo"; } 2>/dev/null; then
+        memory=$((kibibytes << 10))
+    else
+        memory=$(sysctl -n hw.memsize 2>/dev/null) || memory=0
+    fi
+    if [ -r "$root/proc/self/cgroup" ]; then
+        while IFS=: read -r _ controllers group; do
+            case ,$controllers, in
+                ,, | *,cpu,* | *,memory,*) ;;
+                *) continue ;;
+            esac
+            # The limits of enclosing groups hold, too. A container often sees its own group as the outermost.
+            while [[ $group == /?* ]]; do
+                apply_control_group "$root/sys/fs/cgroup/$controllers$group"
+                group=${group%/*}
+            done
+            apply_control_group "$root/sys/fs/cgroup/$controllers"
+        done <"$root/proc/self/cgroup"
+    fi
+}
+
+# Lowers both to the limits of the control group in the folder $1, of version 2 or 1.
+apply_control_group() {
+    local quota='' period='' bytes='' most number='^[1-9][0-9]{0,17}$'
+    {
+        read -r quota period <"$1/cpu.max" || { read -r quota <"$1/cpu.cfs_quota_us" && read -r period <"$1/cpu.cfs_period_us"; }
+        read -r bytes <"$1/memory.max" || read -r bytes <"$1/memory.limit_in_bytes"
+    } 2>/dev/null
+    if [[ $quota =~ $number && $period =~ $number ]]; then
+        most=$(((quota + period - 1) / period))
+        processors=$((most < processors ? most : processors))
+    fi
+    if [[ $bytes =~ $number ]]; then
+        memory=$((memory == 0 || bytes < memory ? bytes : memory))
+    fi
+}
+
+# Sets `young` to MiB: 64 for each processor, at most an eighth of the memory, and at least 128.
+# Sets `heap_percent` to the share of the memory that a node's heap may take if all data lies in it.
+size_heap() {
+    local mebibytes=$((memory >> 20))
+    young=$((processors * 64))
+    heap_percent=50
+    if [ "$mebibytes" -gt 0 ]; then
+        young=$((mebibytes / 8 < young ? mebibytes / 8 : young))
+        heap_percent=$((80 - 14000 / mebibytes))
+        # Beyond 31 GiB each reference takes twice the memory.
+        if ((mebibytes * heap_percent > 3174400 && mebibytes * 50 <= 3174400)); then
+            heap_percent=$((3174400 / mebibytes))
+        fi
+        heap_percent=$((heap_percent < 50 ? 50 : heap_percent))
+    fi
+    young=$((young < 128 ? 128 : young))
+}

@@ -1,0 +1,239 @@
+package io.minidote.memory;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/// Decides when updates must wait for memory.
+///
+/// They wait while tables have too many old versions, or while the heap is nearly as full as the
+/// budget allows. A garbage collection or the end of a reader cures both. If neither helps, the
+/// data itself takes the memory. Then it may not grow, and updates continue, so that clients can
+/// remove keys.
+///
+/// The writer reports its tables, and a server reports the process. Without a server's reports no
+/// update waits. Times are those of [System#nanoTime].
+public final class MemoryGuard {
+
+    /// Updates are refused when a pause has lasted this long.
+    public static final Duration PATIENCE = Duration.ofSeconds(30);
+
+    /// A pause without a known reader ends after this time and [#COLLECTIONS].
+    private static final long FUTILE_NANOS = Duration.ofSeconds(3).toNanos();
+
+    /// The first may have begun before the pause, and a table frees some records only after two.
+    private static final int COLLECTIONS = 3;
+
+    private static final long MIB = 1 << 20;
+
+    /// An update is large from this size on.
+    public static final long LARGE = 2 * MIB;
+
+    /// A large update is copied for the log, for the peers, and for a snapshot.
+    private static final int COPIES = 3;
+
+    /// The room for these copies stays free for this time.
+    private static final long LARGE_NANOS = Duration.ofSeconds(10).toNanos();
+
+    private final MemoryPlan plan;
+    private final long oldRoom;
+    private final LongConsumer limitData;
+
+    private volatile @Nullable MemoryUse use;
+    private volatile boolean isPaused;
+    private volatile boolean isScarce;
+    private volatile boolean isExhausted;
+    private volatile boolean isHeapTight;
+    private volatile long pausedAt;
+    private long pausedNanos;
+
+    private Data data = new Data(0, 0, false, false, false);
+
+    /// Whether old versions of a long reader remain.
+    private boolean hadLongReader;
+
+    private boolean clientReads;
+    private boolean isFull;
+
+    /// The old versions, and the lack of heap, that a pause could not cure.
+    private long toleratedOld;
+
+    private long toleratedLack;
+
+    /// The begin of the pause or the end of its last reader, and the collections since then.
+    private long hopefulAt;
+
+    private int collections;
+
+    /// The size of the largest recent update, and its time.
+    private long largest;
+
+    private long largestAt;
+
+    /// @param oldRoom the room for old versions in tables
+    /// @param limitData receives the weight beyond which the data may not grow, or [Long#MAX_VALUE]
+    public MemoryGuard(MemoryPlan plan, long oldRoom, LongConsumer limitData) {
+        this.plan = plan;
+        this.oldRoom = oldRoom;
+        this.limitData = limitData;
+    }
+
+    /// The state of the writer.
+    ///
+    /// @param weight of the data
+    /// @param old the bytes of replaced records in tables
+    /// @param hasLongReader whether a state transfer or a transaction keeps old versions
+    public record Data(
+            long weight, long old, boolean hasPeers, boolean isSaving, boolean hasLongReader) {}
+
+    public synchronized void reportData(Data reported, long now) {
+        data = reported;
+        decide(now);
+    }
+
+    /// @param hasReader whether a backup keeps old versions
+    public synchronized void reportProcess(MemoryUse measured, boolean hasReader, long now) {
+        use = measured;
+        clientReads = hasReader;
+        decide(now);
+    }
+
+    /// Announces a [large][#LARGE] update, which may begin a pause.
+    ///
+    /// @return false if it does not fit, and no pause would change that
+    public synchronized boolean announce(long bytes, long now) {
+        if (bytes >= largest) {
+            largest = bytes;
+            largestAt = now;
+            decide(now);
+        }
+        var measured = use;
+        return measured == null
+                || isPaused
+                || !isFull
+                || measured.content() + 2 * bytes < measured.heapWithin(plan.aim() + plan.margin());
+    }
+
+    /// Reports the end of a collection of the whole heap.
+    public synchronized void reportCollection() {
+        collections++;
+    }
+
+    /// The part of the heap that stays free for new objects.
+    public static long freeHeap(long largestHeap) {
+        return Math.min(largestHeap / 8, Math.clamp(largestHeap / 24, 32 * MIB, 512 * MIB));
+    }
+
+    private void decide(long now) {
+        var measured = use;
+        if (measured == null) {
+            return;
+        }
+        var free = freeHeap(Math.min(measured.largestHeap(), plan.aim()));
+        var ceiling = measured.heapWithin(plan.aim());
+        if (now - largestAt > LARGE_NANOS) {
+            largest = 0;
+        }
+        var needed = measured.content() + Math.max(free, free / 2 + COPIES * largest);
+        var lack = Math.max(needed, measured.heap() - plan.margin() / 2) - ceiling;
+        var old = data.old();
+        var oldLimit = oldLimit();
+        if (!isPaused || hasReader()) {
+            hopefulAt = now;
+            collections = 0;
+        } else if (collections >= COLLECTIONS && now - hopefulAt >= FUTILE_NANOS) {
+            tolerate(old, oldLimit, lack, free);
+        }
+        toleratedOld = Math.min(toleratedOld, old);
+        toleratedLack = Math.min(toleratedLack, Math.max(0, lack) + free / 2);
+        if (isFull && needed + free < ceiling) {
+            isFull = false;
+            toleratedLack = 0;
+            limitData.accept(Long.MAX_VALUE);
+        }
+        // A pause ends only with some room, or the next one would begin at once.
+        var spare = isPaused && needed + free / 4 > ceiling + toleratedLack;
+        pause(old - toleratedOld > oldLimit || lack > toleratedLack || spare, now);
+        isScarce = isPaused || old - toleratedOld > oldLimit / 2;
+        isExhausted = isFull && measured.content() > ceiling;
+        isHeapTight = needed + free > ceiling;
+    }
+
+    private boolean hasReader() {
+        return data.isSaving() || data.hasLongReader() || clientReads;
+    }
+
+    /// A snapshot ends soon, so updates rather wait for it than take the room of a later merge.
+    private long oldLimit() {
+        var besideMerge = Math.min(oldRoom, plan.oldVersionsBesideMerge(data.weight()));
+        hadLongReader =
+                data.hasLongReader() || clientReads || hadLongReader && data.old() > besideMerge;
+        return data.hasPeers() && !hadLongReader ? besideMerge : oldRoom;
+    }
+
+    private void tolerate(long old, long oldLimit, long lack, long free) {
+        if (old - toleratedOld > oldLimit) {
+            toleratedOld = old - oldLimit / 4;
+            return;
+        }
+        toleratedLack = Math.max(0, lack) + free / 2;
+        if (!isFull) {
+            isFull = true;
+            limitData.accept(Math.max(MIB, data.weight()));
+        }
+    }
+
+    private void pause(boolean wanted, long now) {
+        if (wanted && !isPaused) {
+            pausedAt = now;
+            isPaused = true;
+        } else if (!wanted && isPaused) {
+            pausedNanos += now - pausedAt;
+            isPaused = false;
+        }
+    }
+
+    /// Whether updates wait for nothing but a garbage collection.
+    public synchronized boolean awaitsCollection() {
+        return isPaused && !hasReader() && collections < COLLECTIONS;
+    }
+
+    /// Whether the updates of clients wait.
+    public boolean isPaused() {
+        return isPaused;
+    }
+
+    /// Whether they have waited for longer than [#PATIENCE].
+    public boolean isOverdue(long now) {
+        return isPaused && now - pausedAt > PATIENCE.toNanos();
+    }
+
+    /// Whether the updates of peers are dropped. Their origins send them again.
+    public boolean holdsBackPeers() {
+        return isPaused || isExhausted;
+    }
+
+    /// Whether readers should hurry, and garbage should be collected.
+    public boolean isScarce() {
+        return isScarce;
+    }
+
+    /// Whether the garbage between live objects must be freed, too.
+    public boolean isHeapTight() {
+        return isHeapTight;
+    }
+
+    /// Empty unless a server measures the process.
+    public synchronized Optional<Report> report(long now) {
+        var paused = Duration.ofNanos(pausedNanos + (isPaused ? now - pausedAt : 0));
+        return Optional.ofNullable(use)
+                .map(measured -> new Report(plan.total(), measured, data.old(), paused, isFull));
+    }
+
+    /// @param oldVersions the bytes of replaced records in tables
+    /// @param paused the time for which updates have waited since the start
+    /// @param isFull whether the data may not grow, because the process has no room
+    public record Report(
+            long total, MemoryUse use, long oldVersions, Duration paused, boolean isFull) {}
+}

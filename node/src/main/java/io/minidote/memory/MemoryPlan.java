@@ -1,0 +1,88 @@
+package io.minidote.memory;
+
+import java.util.OptionalLong;
+
+/// The division of a process's memory. All sizes are bytes.
+///
+/// @param total `memory.total`; 0 if it is unknown, as in a program that embeds a node
+/// @param base the size that shares in settings refer to
+/// @param data the default of `memory.max`
+public record MemoryPlan(long total, long base, long data) {
+
+    private static final long MIB = 1 << 20;
+
+    /// A process needs this much, whatever its total is.
+    public static final long LEAST_TOTAL = 512 * MIB;
+
+    /// The memory of the container or the machine, as the launcher has found it; otherwise 0.
+    public static long machine() {
+        return Long.getLong("minidote.memory", 0);
+    }
+
+    /// The plan of this JVM.
+    ///
+    /// @param wanted `memory.total`, if it is set
+    public static MemoryPlan of(OptionalLong wanted) {
+        return of(
+                wanted,
+                machine(),
+                Runtime.getRuntime().maxMemory(),
+                Boolean.getBoolean("minidote.elastic-heap"));
+    }
+
+    /// @param isElastic whether the launcher has chosen the heap's maximum. It is an upper bound
+    ///   then, of which the heap gets the part that the tables leave
+    static MemoryPlan of(OptionalLong wanted, long machine, long heap, boolean isElastic) {
+        var total = wanted.orElse(machine);
+        if (machine > 0) {
+            total = Math.min(total, machine);
+        }
+        if (total == 0 || !isElastic && wanted.isEmpty()) {
+            return new MemoryPlan(total, heap, half(heap));
+        }
+        var base = Math.min(heap, total / 2);
+        // The merge of a peer's state needs the data twice.
+        var data = Math.clamp(total / 2 - 384 * MIB, total / 4, Math.ceilDiv(2 * total, 5));
+        return new MemoryPlan(
+                total,
+                base,
+                Math.min(Math.ceilDiv(data, MIB) * MIB, isElastic ? heap - base / 8 : half(heap)));
+    }
+
+    /// Rounded as the share `50 %` is.
+    private static long half(long bytes) {
+        return bytes / 100 * 50;
+    }
+
+    private long budget() {
+        return Math.max(total, LEAST_TOTAL);
+    }
+
+    /// The size at which the process stops growing.
+    public long aim() {
+        return budget() / 100 * 90 - margin();
+    }
+
+    /// The room for the work that has begun when updates are paused.
+    public long margin() {
+        return 16 * MIB + budget() / 64;
+    }
+
+    /// An estimate of the JVM's own memory: code, classes, threads and the collector's tables.
+    public static long jvm(long heap) {
+        return 112 * MIB + heap / 32;
+    }
+
+    /// The room for replaced records that leaves room for a peer's state beside data of this
+    /// weight.
+    public long oldVersionsBesideMerge(long weight) {
+        return Math.max(budget() / 24, aim() - jvm(0) - 64 * MIB - 2 * weight);
+    }
+
+    /// The room for replaced records in tables. A table keeps its memory, so the room for
+    /// `memory.max` and for the work in the heap is not available to them.
+    public long oldVersions(long memoryMax) {
+        var work = 96 * MIB + budget() / 12;
+        return Math.max(budget() / 16, aim() - jvm(budget()) - memoryMax - work);
+    }
+}

@@ -1,0 +1,50 @@
+package io.minidote.node;
+
+import io.minidote.memory.MemoryPlan;
+import java.util.Optional;
+
+/// The limits that follow from `memory.total` unless they are set.
+final class TotalLimits {
+
+    private static final long MIB = 1 << 20;
+
+    private TotalLimits() {}
+
+    /// The value of such a setting; empty if its own default holds.
+    static Optional<Object> follow(Configuration configuration, Setting<?> setting) {
+        if (setting == Setting.MEMORY_MAX) {
+            var plan = configuration.memoryPlan();
+            return plan.data() == Setting.MEMORY_MAX.byDefault().bytes(plan.base())
+                    ? Optional.empty()
+                    : Optional.of(new Amount.Fixed(plan.data()));
+        } else if (setting == Setting.LIMIT_OLD_VERSIONS) {
+            return oldVersions(configuration, configuration.memoryPlan());
+        } else if (setting == Setting.LIMIT_QUEUE_BYTES) {
+            return queue(configuration, Setting.LIMIT_QUEUE_BYTES, 64);
+        } else if (setting == Setting.LIMIT_INBOX) {
+            return queue(configuration, Setting.LIMIT_INBOX, 16);
+        }
+        return Optional.empty();
+    }
+
+    /// Transactions end before their old versions make updates wait.
+    private static Optional<Object> oldVersions(Configuration configuration, MemoryPlan plan) {
+        var most =
+                plan.oldVersions(configuration.get(Setting.MEMORY_MAX).bytes(plan.base()))
+                        / MIB
+                        * 3
+                        / 4
+                        * MIB;
+        return plan.total() > 0 && most < Setting.LIMIT_OLD_VERSIONS.byDefault().bytes(plan.base())
+                ? Optional.of(new Amount.Fixed(most))
+                : Optional.empty();
+    }
+
+    /// These queues accept a single item of any size, so they may be smaller than a value.
+    private static Optional<Object> queue(
+            Configuration configuration, Setting<Long> setting, int divisor) {
+        var total = configuration.memoryPlan().total();
+        var most = Math.max(total, MemoryPlan.LEAST_TOTAL) / divisor / MIB * MIB;
+        return total > 0 && most < setting.byDefault() ? Optional.of(most) : Optional.empty();
+    }
+}

@@ -1,0 +1,44 @@
+package io.minidote.node.report;
+
+import static io.minidote.runtime.Readable.bytes;
+
+import io.minidote.memory.MemoryGuard;
+import java.util.Map;
+
+/// The memory of a server's process in its status.
+final class ProcessReport {
+
+    private ProcessReport() {}
+
+    static void putValues(MemoryGuard.Report process, Map<String, Object> values) {
+        values.put("total", process.total());
+        values.put("resident", process.use().resident());
+        values.put("heap", process.use().heap());
+        values.put("tables", process.use().tables());
+        values.put("old_versions", process.oldVersions());
+        values.put("buffers", process.use().buffers());
+        values.put("jvm", process.use().jvm());
+        values.put("paused_millis", process.paused().toMillis());
+        values.put("process_full", process.isFull());
+    }
+
+    static String text(MemoryGuard.Report process) {
+        var use = process.use();
+        return "%s of %s: heap %s, tables %s (old versions %s), buffers %s, JVM about %s%s%s"
+                .formatted(
+                        use.resident() == 0 ? "a part" : bytes(use.resident()),
+                        bytes(process.total()),
+                        bytes(use.heap()),
+                        bytes(use.tables()),
+                        bytes(process.oldVersions()),
+                        bytes(use.buffers()),
+                        bytes(use.jvm()),
+                        process.paused().isZero()
+                                ? ""
+                                : "; updates have waited %d ms for memory"
+                                        .formatted(process.paused().toMillis()),
+                        process.isFull()
+                                ? "; no room for more data: raise memory.total, or remove data"
+                                : "");
+    }
+}

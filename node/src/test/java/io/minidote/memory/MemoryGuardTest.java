@@ -1,0 +1,108 @@
+package io.minidote.memory;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+/// A process of 512 MiB. Sizes are MiB.
+class MemoryGuardTest {
+
+    private long dataLimit = Long.MAX_VALUE;
+    private long now;
+    private final MemoryGuard guard =
+            new MemoryGuard(
+                    new MemoryPlan(512 << 20, 256 << 20, 128 << 20),
+                    40 << 20,
+                    limit -> dataLimit = limit);
+
+    private void process(long content, long tables) {
+        guard.reportProcess(
+                new MemoryUse(0, content << 20, content << 20, 270 << 20, tables << 20, 0),
+                false,
+                now);
+    }
+
+    private void old(long old, boolean isSaving) {
+        guard.reportData(new MemoryGuard.Data(100 << 20, old << 20, false, isSaving, false), now);
+    }
+
+    private void collectFor(int seconds) {
+        for (var i = 0; i < seconds; i++) {
+            guard.reportCollection();
+            now += Duration.ofSeconds(1).toNanos();
+        }
+    }
+
+    @Test
+    void embeddedNodeNeverWaits() {
+        old(400, true);
+        assertThat(guard.isPaused()).isFalse();
+        assertThat(guard.report(now)).isEmpty();
+    }
+
+    @Test
+    void updatesWaitForASnapshotHoweverLongItTakes() {
+        process(20, 140);
+        old(30, true);
+        assertThat(guard.isScarce()).isTrue();
+        assertThat(guard.isPaused()).isFalse();
+        old(41, true);
+        assertThat(guard.holdsBackPeers()).isTrue();
+        assertThat(guard.isOverdue(now)).isFalse();
+        collectFor(31);
+        old(41, true);
+        assertThat(guard.isOverdue(now)).isTrue();
+        old(0, false);
+        assertThat(guard.isPaused()).isFalse();
+        assertThat(guard.report(now).orElseThrow().paused()).hasSeconds(31);
+    }
+
+    @Test
+    void unknownReaderDoesNotStopUpdatesForGood() {
+        process(20, 140);
+        old(41, false);
+        collectFor(3);
+        old(41, false);
+        assertThat(guard.isPaused()).isFalse();
+        assertThat(dataLimit).isEqualTo(Long.MAX_VALUE);
+        old(0, false);
+        old(41, false);
+        assertThat(guard.isPaused()).isTrue();
+    }
+
+    @Test
+    void onlyALongReaderTakesTheRoomOfAMerge() {
+        process(20, 160);
+        guard.reportData(new MemoryGuard.Data(128 << 20, 30 << 20, true, true, false), now);
+        assertThat(guard.isPaused()).isTrue();
+        guard.reportData(new MemoryGuard.Data(128 << 20, 30 << 20, true, true, true), now);
+        assertThat(guard.isPaused()).isFalse();
+    }
+
+    @Test
+    void dataThatFillsTheProcessMayOnlyShrink() {
+        old(0, false);
+        process(150, 0);
+        assertThat(guard.isPaused()).isFalse();
+        process(150, 150);
+        assertThat(guard.awaitsCollection()).isTrue();
+        collectFor(3);
+        process(150, 150);
+        assertThat(guard.isPaused()).isFalse();
+        assertThat(dataLimit).isEqualTo(100 << 20);
+        process(50, 150);
+        assertThat(dataLimit).isEqualTo(Long.MAX_VALUE);
+    }
+
+    @Test
+    void largeUpdateWaitsForRoomAndIsRefusedIfNoneComes() {
+        process(100, 186);
+        assertThat(guard.isPaused()).isFalse();
+        assertThat(guard.announce(31 << 20, now)).isTrue();
+        assertThat(guard.isPaused()).isTrue();
+        collectFor(3);
+        assertThat(guard.announce(31 << 20, now)).isFalse();
+        assertThat(guard.announce(2 << 20, now)).isTrue();
+    }
+}

@@ -1,0 +1,49 @@
+package io.minidote.memory;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.OptionalLong;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class MemoryPlanTest {
+
+    private static final long GIB = 1 << 30;
+
+    @ParameterizedTest
+    @CsvSource({
+        "256, 64",
+        "512, 128",
+        "1024, 256",
+        "2048, 640",
+        "3900, 1560",
+        "4096, 1639",
+        "65536, 26215"
+    })
+    void dataFollowsTheTotal(long total, long data) {
+        var plan = MemoryPlan.of(OptionalLong.empty(), total << 20, total << 19, true);
+        assertThat(plan.data()).isEqualTo(data << 20);
+        assertThat(2 * plan.data() + MemoryPlan.jvm(0)).isLessThan(plan.aim());
+    }
+
+    @Test
+    void sharesReferToHalfOfTheTotalWhateverTheLauncherGivesTheHeap() {
+        assertThat(MemoryPlan.of(OptionalLong.empty(), 8 * GIB, 6 * GIB, true).base())
+                .isEqualTo(4 * GIB);
+        assertThat(MemoryPlan.of(OptionalLong.of(2 * GIB), 8 * GIB, 6 * GIB, true))
+                .isEqualTo(new MemoryPlan(2 * GIB, GIB, 640 << 20));
+    }
+
+    @Test
+    void heapOfTheOperatorKeepsItsMeaning() {
+        assertThat(MemoryPlan.of(OptionalLong.empty(), 32 * GIB, 25 * GIB, false))
+                .isEqualTo(new MemoryPlan(32 * GIB, 25 * GIB, 25 * GIB / 2));
+    }
+
+    @Test
+    void totalIsNotMoreThanTheMachineHas() {
+        assertThat(MemoryPlan.of(OptionalLong.of(8 * GIB), 2 * GIB, GIB, true).total())
+                .isEqualTo(2 * GIB);
+    }
+}
