@@ -12,9 +12,13 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.locks.LockSupport;
 
 /// Many connections from one thread, on which anything may be said, in pieces or not to the end.
 final class Crowd implements AutoCloseable {
+
+    /// Longer than a large request waits for the turn of another.
+    private static final Duration SILENCE = Duration.ofSeconds(2);
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
@@ -46,17 +50,17 @@ final class Crowd implements AutoCloseable {
     void say(byte[] bytes) throws IOException {
         var left = connections.stream().map(_ -> ByteBuffer.wrap(bytes)).toList();
         var until = Instant.now().plus(PATIENCE);
-        var idle = 0;
-        while (idle < 100 && left.stream().anyMatch(ByteBuffer::hasRemaining)) {
+        var takenAt = Instant.now();
+        while (Instant.now().isBefore(takenAt.plus(SILENCE))
+                && left.stream().anyMatch(ByteBuffer::hasRemaining)) {
             var taken = 0;
             for (var i = 0; i < connections.size(); i++) {
                 taken += write(connections.get(i), left.get(i));
             }
             if (taken == 0) {
-                idle++;
-                Thread.yield();
+                LockSupport.parkNanos(1_000_000);
             } else {
-                idle = 0;
+                takenAt = Instant.now();
             }
             assertThat(Instant.now()).as("the node takes bytes, but too slowly").isBefore(until);
         }

@@ -41,6 +41,11 @@ class LogReplayTest {
 
     /// A log of two origins that write to a few keys, each after all that came before.
     private static List<Frame> log(int length) {
+        return log(length, 1);
+    }
+
+    /// @param longest the maximum number of repetitions in a value
+    private static List<Frame> log(int length, int longest) {
         var random = new Random(5);
         var frames = new ArrayList<Frame>();
         var heads = new Head[] {Head.START, Head.START};
@@ -48,7 +53,9 @@ class LogReplayTest {
         for (var i = 0; i < length; i++) {
             var by = random.nextInt(2);
             var key = new Key<>(Bytes.of("0"), Bytes.of(random.nextInt(50)), StringValue.TYPE);
-            var assign = new StringValue.Effect.Assign(Bytes.of(i), List.of());
+            var assign =
+                    new StringValue.Effect.Assign(
+                            Bytes.of(Integer.toString(i).repeat(1 + i % longest)), List.of());
             var tagged =
                     new Tagged<Transaction>(
                             new Dot(ORIGINS.get(by), clock.get(ORIGINS.get(by)) + 1),
@@ -93,6 +100,21 @@ class LogReplayTest {
             assertThat(Digest.of(view, VectorClock.EMPTY))
                     .isEqualTo(Digest.of(view(oneByOne), VectorClock.EMPTY));
         }
+    }
+
+    @Test
+    void replacedValuesAreFreedOnTheWay() {
+        var oneByOne = replica(Layout.VALUES);
+        var behind = replica(Layout.OUTSIDE.strict());
+        var replay = new LogReplay(behind, Map.of(), "log");
+        for (var frame : log(20_000, 300)) {
+            oneByOne.replay(frame);
+            replay.accept(frame);
+        }
+        replay.await();
+        assertThat(behind.recovered().tables().oldBytes()).isBetween(1L, 4L << 20);
+        assertThat(Digest.of(view(behind), VectorClock.EMPTY))
+                .isEqualTo(Digest.of(view(oneByOne), VectorClock.EMPTY));
     }
 
     @Test

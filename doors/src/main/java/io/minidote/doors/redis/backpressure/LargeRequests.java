@@ -23,6 +23,9 @@ public final class LargeRequests {
     /// `limit.input`.
     public static final Duration TURN = Duration.ofMillis(500);
 
+    /// When so many turns would expire together, turns don't help, and end until one succeeds.
+    private static final int MOST_EXPIRING = 16;
+
     private final BooleanSupplier isQueueFull;
     private final BooleanSupplier hasMuchInput;
     private final LongSupplier nanos;
@@ -65,7 +68,8 @@ public final class LargeRequests {
     }
 
     private boolean admitsAll() {
-        return !isQueueFull.getAsBoolean() && !hasMuchInput.getAsBoolean();
+        return !isQueueFull.getAsBoolean()
+                && (!hasMuchInput.getAsBoolean() || expiring == MOST_EXPIRING);
     }
 
     /// The request of a connection is complete, but the node has not accepted it.
@@ -74,11 +78,12 @@ public final class LargeRequests {
     }
 
     /// The node has accepted the request of a connection, or the connection has closed.
-    public synchronized void leave(Runnable connection) {
+    public synchronized void leave(Runnable connection, boolean isAccepted) {
         var wasFirst = !waiting.isEmpty() && waiting.getFirst().equals(connection);
         waiting.remove(connection);
         complete.remove(connection);
-        if (slow.remove(connection) || wasFirst) {
+        slow.remove(connection);
+        if (wasFirst && isAccepted) {
             expiring = 1;
         }
         if (wasFirst && !waiting.isEmpty()) {
@@ -90,6 +95,9 @@ public final class LargeRequests {
     /// Lets a long turn expire, and wakes the connections that may read. Called regularly.
     public synchronized void check() {
         var now = nanos.getAsLong();
+        if (!hasMuchInput.getAsBoolean()) {
+            expiring = 1;
+        }
         if (admitsAll()) {
             turnBegan = now;
             waiting.forEach(Runnable::run);
@@ -99,7 +107,7 @@ public final class LargeRequests {
             for (var i = 0; i < expiring && !waiting.isEmpty(); i++) {
                 slow.add(waiting.removeFirst());
             }
-            expiring = Math.min(2 * expiring, slow.size() + 1);
+            expiring = Math.min(2 * expiring, MOST_EXPIRING);
             turnBegan = now;
             waiting.stream().findFirst().ifPresent(Runnable::run);
         }

@@ -56,7 +56,7 @@ public final class InputTurn {
     public void leave() {
         if (hasPlace) {
             hasPlace = false;
-            client.door().largeRequests().leave(wakeup);
+            client.door().largeRequests().leave(wakeup, begun != incoming.taken());
         }
     }
 }

@@ -31,7 +31,7 @@ class LargeRequestsTest {
     @Test
     void clientsTakeTurnsOnlyWhileInputIsCrowded() {
         assertThat(admitted()).isOne();
-        requests.leave(clients.getFirst());
+        requests.leave(clients.getFirst(), true);
         assertThat(woken).containsExactly(1);
         isCrowded = false;
         requests.check();
@@ -42,7 +42,7 @@ class LargeRequestsTest {
     @Test
     void stalledClientsDelayOthersBriefly() {
         assertThat(admitted()).isOne();
-        passTurns(7);
+        passTurns(4);
         assertThat(admitted()).isEqualTo(100);
     }
 
