@@ -25,6 +25,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
@@ -345,5 +346,23 @@ class ReshardingTest {
         assertThat(itself.err()).contains("the same database");
         assertThat(Moves.imports(from.port(0, 0), to.port(0, 0), "--abandon").err())
                 .contains("serves already");
+    }
+
+    @Test
+    void aScanOfTheClusterFollowsItsCursorThroughAllShards() throws IOException {
+        var found = new ArrayList<String>();
+        var cursor = "0";
+        for (var page = 0; page == 0 || page < 1_000 && !cursor.equals("0"); page++) {
+            var owner = Moves.owner(cursor, 2);
+            if (page > 0) {
+                assertThat(to.call(1 - owner, 0, "CLUSTERSCAN", cursor)).isEqualTo(moved(cursor));
+            }
+            var reply = to.call(owner, 0, "CLUSTERSCAN", cursor, "COUNT", "2").many();
+            cursor = reply.getFirst().text();
+            found.addAll(reply.getLast().texts());
+        }
+        var keys = new ArrayList<>(to.call(0, 0, "KEYS", "*").texts());
+        keys.addAll(to.call(1, 0, "KEYS", "*").texts());
+        assertThat(found).hasSizeGreaterThan(8).containsExactlyInAnyOrderElementsOf(keys);
     }
 }

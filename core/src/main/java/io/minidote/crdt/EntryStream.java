@@ -446,7 +446,10 @@ public record EntryStream(List<StreamLane> lanes, PersistentMap<Bytes, GroupCrea
                     hasGroup(group)
                             ? Prepared.nothing()
                             : Prepared.as(new StreamOperation.CreateGroup(group, after));
-            case StreamEffect.CreateConsumer _, StreamEffect.Deliver _, StreamEffect.Claim _ ->
+            case StreamEffect.CreateConsumer _,
+                    StreamEffect.RestoreConsumer _,
+                    StreamEffect.Deliver _,
+                    StreamEffect.Claim _ ->
                     Prepared.nothing();
             case StreamEffect.SetLast(var id, _) ->
                     id.compareTo(lastId()) <= 0

@@ -67,6 +67,11 @@ public record Pieces<S, O>(BiConsumer<S, Sink> writer, Reader<O> reader) {
         /// @return false if the piece is needed
         boolean offer(Object operation);
 
+        /// The highest format level that an offered operation may need.
+        default int level() {
+            return 0;
+        }
+
         /// Whether it takes the verbs that backups lack.
         boolean takesAllVerbs();
 

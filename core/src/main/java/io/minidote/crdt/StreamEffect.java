@@ -49,6 +49,11 @@ public sealed interface StreamEffect {
 
     record CreateConsumer(Bytes group, Bytes consumer) implements OfGroup {}
 
+    /// See [StreamOperation.RestoreConsumer].
+    record RestoreConsumer(Bytes group, Bytes consumer, long seen, long active) implements OfGroup {
+        static final int LEVEL = 4;
+    }
+
     record DeleteConsumer(Bytes group, Bytes consumer) implements OfGroup {}
 
     /// @param last the greatest id that was delivered

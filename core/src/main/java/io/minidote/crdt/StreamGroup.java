@@ -9,6 +9,7 @@ import io.minidote.clock.VectorClock;
 import io.minidote.crdt.StreamOperation.Claimed;
 import io.minidote.crdt.dots.DotFun;
 import io.minidote.crdt.dots.Stamp;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -233,6 +234,10 @@ public record StreamGroup(
                                     .with(stamp.dot(), new Place(after, skipped, skipped)));
             case StreamEffect.CreateConsumer(_, var consumer) ->
                     see(consumer, active(consumer), stamp);
+            case StreamEffect.RestoreConsumer(_, var consumer, var seen, var active) -> {
+                var time = Instant.ofEpochMilli(Math.min(seen, stamp.time().millis()));
+                yield see(consumer, new Seen(HybridTime.at(time), active), stamp);
+            }
             case StreamEffect.DeleteConsumer(_, var consumer) -> without(consumer, stamp::saw);
             case StreamEffect.Deliver(_, var consumer, var last, var upTo, var ids) -> {
                 var delivery = new Delivery(consumer, stamp.time().millis(), 1, stamp.time());
@@ -274,11 +279,15 @@ public record StreamGroup(
     }
 
     private StreamGroup see(Bytes consumer, long active, Stamp stamp) {
+        return see(consumer, new Seen(stamp.time(), active), stamp);
+    }
+
+    private StreamGroup see(Bytes consumer, Seen event, Stamp stamp) {
         var seen =
                 consumers
                         .getOrDefault(consumer, DotFun.empty())
                         .without(stamp::saw)
-                        .with(stamp.dot(), new Seen(stamp.time(), active));
+                        .with(stamp.dot(), event);
         return new StreamGroup(places, pending, consumers.with(consumer, seen));
     }
 

@@ -69,6 +69,13 @@ public sealed interface StreamOperation {
 
     record CreateConsumer(Bytes group, Bytes consumer) implements StreamOperation {}
 
+    /// Gives a consumer in a copy the times of its original, in milliseconds since 1970.
+    ///
+    /// @param seen of its latest attempt to get entries
+    /// @param active of its latest delivery, or 0
+    record RestoreConsumer(Bytes group, Bytes consumer, long seen, long active)
+            implements StreamOperation {}
+
     /// Deletes a consumer and its pending entries.
     record DeleteConsumer(Bytes group, Bytes consumer) implements StreamOperation {}
 

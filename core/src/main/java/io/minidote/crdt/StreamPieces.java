@@ -56,9 +56,13 @@ final class StreamPieces {
                                 Bytes.of(delivery.count())));
             }
             for (var consumer : group.consumerNames()) {
-                sink.add(
-                        Verb.CLAIM,
-                        List.of(name, consumer, Bytes.of(Math.max(0, group.active(consumer)))));
+                var active = Math.max(0, group.active(consumer));
+                var times =
+                        new StreamOperation.RestoreConsumer(
+                                name, consumer, group.seen(consumer), active);
+                if (sink.level() < StreamEffect.RestoreConsumer.LEVEL || !sink.offer(times)) {
+                    sink.add(Verb.CLAIM, List.of(name, consumer, Bytes.of(active)));
+                }
             }
         }
     }

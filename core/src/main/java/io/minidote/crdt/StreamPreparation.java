@@ -76,6 +76,15 @@ record StreamPreparation(EntryStream stream, ReplicaId self) {
                         ? Prepared.nothing()
                         : ofGroup(group, _ -> deliver(group, consumer, due, keeps));
             }
+            case StreamOperation.RestoreConsumer(var group, var consumer, var seen, var active) ->
+                    ofGroup(
+                            group,
+                            _ ->
+                                    new StreamEffect.RestoreConsumer(
+                                            group,
+                                            consumer,
+                                            Math.max(0, seen),
+                                            Math.max(0, active)));
             case StreamOperation.Acknowledge(var group, var ids) ->
                     ofGroup(group, _ -> new StreamEffect.Acknowledge(group, sorted(ids)));
             case StreamOperation.Claim(var group, var consumer, var millis, var entries) ->

@@ -37,6 +37,7 @@ final class StreamType extends DeclaredType<EntryStream, StreamOperation, Stream
     private static final int DELIVER = 11;
     private static final int ACKNOWLEDGE = 12;
     private static final int CLAIM = 13;
+    private static final int RESTORE_CONSUMER = 14;
 
     StreamType() {
         super(
@@ -207,6 +208,13 @@ final class StreamType extends DeclaredType<EntryStream, StreamOperation, Stream
     // --- compatibility with the previous release
 
     @Override
+    public int effectLevel(StreamEffect effect) {
+        return effect instanceof StreamEffect.RestoreConsumer
+                ? StreamEffect.RestoreConsumer.LEVEL
+                : super.effectLevel(effect);
+    }
+
+    @Override
     public boolean removes(StreamEffect effect) {
         return switch (effect) {
             case StreamEffect.Delete _,
@@ -221,6 +229,7 @@ final class StreamType extends DeclaredType<EntryStream, StreamOperation, Stream
                     StreamEffect.CreateGroup _,
                     StreamEffect.MoveGroup _,
                     StreamEffect.CreateConsumer _,
+                    StreamEffect.RestoreConsumer _,
                     StreamEffect.Deliver _,
                     StreamEffect.Claim _ ->
                     false;
@@ -271,6 +280,7 @@ final class StreamType extends DeclaredType<EntryStream, StreamOperation, Stream
             case StreamEffect.Deliver _ -> DELIVER;
             case StreamEffect.Acknowledge _ -> ACKNOWLEDGE;
             case StreamEffect.Claim _ -> CLAIM;
+            case StreamEffect.RestoreConsumer _ -> RESTORE_CONSUMER;
         };
     }
 
@@ -293,6 +303,11 @@ final class StreamType extends DeclaredType<EntryStream, StreamOperation, Stream
                 out.writeClock(upTo);
                 writeIds(out, pending);
             }
+            case StreamEffect.RestoreConsumer(_, var consumer, var seen, var active) -> {
+                out.writeBytes(consumer);
+                out.writeVarint(seen);
+                out.writeVarint(active);
+            }
             case StreamEffect.Acknowledge(_, var ids) -> writeIds(out, ids);
             case StreamEffect.Claim(_, var consumer, var millis, var entries) -> {
                 out.writeBytes(consumer);
@@ -308,7 +323,7 @@ final class StreamType extends DeclaredType<EntryStream, StreamOperation, Stream
 
     @Override
     public StreamEffect readEffect(CausalReader in) {
-        var kind = Codes.readKind(in, CLAIM);
+        var kind = Codes.readKind(in, RESTORE_CONSUMER);
         return switch (kind) {
             case ADD ->
                     new StreamEffect.Add(
@@ -331,6 +346,9 @@ final class StreamType extends DeclaredType<EntryStream, StreamOperation, Stream
             case DELIVER ->
                     new StreamEffect.Deliver(
                             group, in.readBytes(), readId(in), in.readClock(), readIds(in));
+            case RESTORE_CONSUMER ->
+                    new StreamEffect.RestoreConsumer(
+                            group, in.readBytes(), readNumber(in), readNumber(in));
             case ACKNOWLEDGE -> new StreamEffect.Acknowledge(group, readIds(in));
             default ->
                     new StreamEffect.Claim(

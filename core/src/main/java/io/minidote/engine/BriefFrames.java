@@ -29,9 +29,7 @@ final class BriefFrames {
         /// It was restored and handed on.
         DONE,
         WAITS,
-        /// An earlier frame of its origin is missing.
-        DROPPED,
-        /// It is a duplicate or malformed.
+        /// It is a duplicate or malformed, or an earlier frame of its origin is missing.
         USELESS
     }
 
@@ -49,7 +47,6 @@ final class BriefFrames {
     /// The event that the first waiting frame of each origin lacked when it was last tried.
     private final Map<ReplicaId, Dot> lacked = new TreeMap<>();
 
-    private long dropped;
     private long malformed;
 
     /// Whether any frame of the current message was new.
@@ -59,10 +56,6 @@ final class BriefFrames {
     BriefFrames(ReplicaContext context, BiPredicate<ReplicaId, Frame> receive) {
         this.context = context;
         this.receive = receive;
-    }
-
-    long dropped() {
-        return dropped;
     }
 
     long malformed() {
@@ -84,21 +77,20 @@ final class BriefFrames {
         for (var frame : frames) {
             var one = new Held(from, frame);
             var outcome = held.containsKey(frame.first().replica()) ? Outcome.WAITS : expand(one);
-            if (outcome == Outcome.WAITS && !hold(one) || outcome == Outcome.DROPPED) {
-                dropped++;
+            if (outcome == Outcome.WAITS) {
+                hold(one);
             }
         }
         return fresh;
     }
 
-    private boolean hold(Held one) {
+    private void hold(Held one) {
         var bytes = one.frame().weight();
         if (heldBytes + bytes > context.settings.limits().waitingBytes() / 4) {
-            return false;
+            return;
         }
         heldBytes += bytes;
         held.computeIfAbsent(one.frame().first().replica(), _ -> new ArrayDeque<>()).add(one);
-        return true;
     }
 
     /// Tries the waiting frames again, after others were taken in.
@@ -126,11 +118,8 @@ final class BriefFrames {
     private Outcome expand(Held one) {
         var frame = one.frame();
         var tail = context.broadcast.tail(frame.first().replica());
-        if (frame.last() <= tail.counter()) {
+        if (frame.last() <= tail.counter() || frame.first().counter() > tail.counter() + 1) {
             return Outcome.USELESS;
-        }
-        if (frame.first().counter() > tail.counter() + 1) {
-            return Outcome.DROPPED;
         }
         return switch (BriefCodec.expand(frame, tail, context.broadcast::past)) {
             case Decoded.Malformed<Expansion> why -> {

@@ -47,7 +47,11 @@ final class RemoteApplier {
     private final PeerReports peerReports;
     private final Evictor evictor;
     private final BriefFrames briefs;
+
+    /// Number of frames beyond `limit.transaction`. Frames behind a lost message, or without room
+    /// for the moment, are normal after a cut or a restart, and don't count.
     private long dropped;
+
     private long malformed;
 
     /// Number of frames that were dropped for lack of memory.
@@ -82,7 +86,7 @@ final class RemoteApplier {
     }
 
     long dropped() {
-        return dropped + briefs.dropped();
+        return dropped;
     }
 
     long droppedForMemory() {
@@ -158,11 +162,11 @@ final class RemoteApplier {
             return false;
         }
         var bytes = frame.bytes().length();
-        if (bytes > context.settings.limits().transactionBytes() || !context.fits(bytes)) {
+        if (bytes > context.settings.limits().transactionBytes()) {
             dropped++;
             return false;
         }
-        if (frame.first().replica().equals(context.self)) {
+        if (!context.fits(bytes) || frame.first().replica().equals(context.self)) {
             return false;
         }
         if (!hasMemory()) {
@@ -172,8 +176,7 @@ final class RemoteApplier {
         var receipt = context.broadcast.receive(arrival, mayWait(), this::deliver);
         switch (receipt) {
             case DELIVERED, WAITING -> peerReports.countReceived(bytes);
-            case DUPLICATE, REFUSED -> {}
-            case GAP, NO_ROOM -> dropped++;
+            case DUPLICATE, REFUSED, GAP, NO_ROOM -> {}
             case MALFORMED -> {
                 faults.heldOrigins.malformed(frame.first().replica());
                 if (malformed++ == 0) {

@@ -28,7 +28,7 @@ import java.util.Optional;
 /// @param notFollowed number of remote times that were too far ahead to be followed
 /// @param clocks the differences between the members' clocks
 /// @param expiredKeys number of expired keys that this replica has removed since the start
-/// @param droppedFrames number of frames that were dropped, and requested again
+/// @param droppedFrames number of peers' frames that were longer than `limit.transaction`
 /// @param malformedFrames number of malformed frames
 public record Status(
         ReplicaId self,

@@ -21,6 +21,7 @@ public final class Description implements Pieces.Sink {
 
     private List<Field<?, ?, ?>> path = List.of();
     private boolean isRefused;
+    private int level;
 
     private Description(Consumer<Piece> pieces, @Nullable List<Object> operations) {
         this.pieces = pieces;
@@ -48,6 +49,7 @@ public final class Description implements Pieces.Sink {
                                 piece.changes(target)
                                         .forEach(change -> operations.add(change.operation())),
                         operations);
+        all.level = level;
         all.add(new Field<>(Bytes.EMPTY, type), state);
         return all.isRefused ? Optional.empty() : Optional.of((List<O>) operations);
     }
@@ -72,6 +74,11 @@ public final class Description implements Pieces.Sink {
     @Override
     public boolean offer(Object operation) {
         return operations != null && operations.add(Piece.along(path, operation).operation());
+    }
+
+    @Override
+    public int level() {
+        return level;
     }
 
     @Override

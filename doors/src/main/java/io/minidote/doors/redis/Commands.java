@@ -116,6 +116,7 @@ public final class Commands {
                             Scripts.COMMANDS,
                             Functions.COMMANDS,
                             Topology.COMMANDS,
+                            Topology.REFUSALS,
                             UnsupportedCommands.COMMANDS,
                             AnyTypeCommands.COMMANDS,
                             RateLimits.COMMANDS,

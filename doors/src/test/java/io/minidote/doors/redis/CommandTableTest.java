@@ -135,7 +135,7 @@ class CommandTableTest {
     private static boolean isDescribed(Command command) {
         return switch (command.group()) {
             case "minidote" -> !OF_TOOLS.matcher(command.name()).matches();
-            case "cluster", "sentinel" -> true;
+            case "cluster", "sentinel" -> !command.isSubcommand();
             default ->
                     DIFFERENT.contains(command.name()) || command.summary().startsWith("Refused");
         };

@@ -145,7 +145,23 @@ class StreamsTest {
             ask(client, "XREADGROUP GROUP g ann STREAMS s >");
             assertThat(ofConsumer(client, "idle")).isLessThan(HOUR);
             assertThat(node.view().clock()).isEqualTo(before);
+            ask(client, "COPY s t");
+            assertThat(field(ask(client, "XINFO CONSUMERS t g"), "idle")).isLessThan(HOUR);
         }
+    }
+
+    @Test
+    void aCopyKeepsTheIdleTimesOfConsumers() throws IOException {
+        ask(a, "XGROUP CREATE s g 0 MKSTREAM");
+        add(a, 1);
+        ask(a, "XREADGROUP GROUP g ann STREAMS s >");
+        replicas.pass(Duration.ofHours(2));
+        ask(a, "COPY s t");
+        assertThat(ask(b, "XINFO STREAM t FULL")).isEqualTo(ask(b, "XINFO STREAM s FULL"));
+        for (var request : List.of("RENAME t s", "MOVE s 1", "SWAPDB 0 1")) {
+            assertThat(ask(a, request)).isIn("+OK", ":1");
+        }
+        assertThat(ofConsumer(b, "idle")).isBetween(HOUR, 3 * HOUR);
     }
 
     @Test

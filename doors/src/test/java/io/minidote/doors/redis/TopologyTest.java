@@ -25,6 +25,24 @@ class TopologyTest {
             assertThat(client.ask("CLUSTER", "KEYSLOT", "a{b}c")).isEqualTo(":3300");
             client.ask("MSET", "a{b}c", "1", "b", "1", "c", "1");
             assertThat(client.ask("CLUSTER", "COUNTKEYSINSLOT", "3300")).isEqualTo(":2");
+            assertThat(client.ask("COMMAND", "LIST", "FILTERBY", "PATTERN", "cluster|*"))
+                    .contains("cluster|slots", "cluster|meet");
+            assertThat(client.ask("CLUSTER", "SLOTS", "x"))
+                    .contains("arguments for 'cluster|slots'");
+            assertThat(client.ask("ACL", "SETUSER", "ann", "+cluster", "-cluster|getkeysinslot"))
+                    .isEqualTo("+OK");
+            assertThat(client.ask("CLUSTERSCAN", "0-{b}-0", "SLOT", "3300", "MATCH", "?"))
+                    .isEqualTo("[\"0\", [\"b\"]]");
+            assertThat(client.ask("CLUSTERSCAN", "0-{b}-0", "TYPE", "hash"))
+                    .isEqualTo("[\"0\", []]");
+            // The place of another range of slots does not count.
+            assertThat(client.ask("CLUSTERSCAN", "8192-{c}-9999999999999"))
+                    .isEqualTo("[\"0\", [\"c\"]]");
+            assertThat(client.ask("CLUSTERSCAN", "0-{b}-0", "SLOT", "1")).contains("slot mismatch");
+            assertThat(client.ask("CLUSTERSCAN", "0", "SLOT", "16384"))
+                    .contains("out of range slot");
+            assertThat(client.ask("CLUSTERSCAN", "0", "COUNT", "0")).isEqualTo("-ERR syntax error");
+            assertThat(client.ask("CLUSTERSCAN", "5")).isEqualTo("-ERR Invalid cursor");
             assertThat(client.ask("READONLY")).isEqualTo("+OK");
             assertThat(client.ask("CLUSTER", "MEET", "127.0.0.1", "1"))
                     .startsWith("-ERR CLUSTER MEET is not supported: ");

@@ -13,6 +13,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Clients with a cache of their own are told what has changed behind it, at whichever replica.
 @Timeout(60)
@@ -282,5 +284,74 @@ class TrackingTest {
             assertThat(client.ask("PUBSUB", "SHARDNUMSUB", "news")).isEqualTo("[\"news\", :1]");
             assertThat(client.ask("PUBSUB", "CHANNELS")).isEqualTo("[]");
         }
+    }
+
+    @Test
+    void theReplyOfAServedCommandPrecedesItsInvalidation() throws IOException {
+        client.ask("CLIENT", "TRACKING", "ON");
+        try (var near = new RespClient(here.address())) {
+            for (var pusher : List.of(near, other, near)) {
+                client.ask("EXISTS", "k", "x");
+                client.say("BLMOVE", "jobs", "k", "LEFT", "LEFT", "0");
+                for (var i = 0; !near.ask("INFO", "clients").contains("blocked_clients:1"); i++) {
+                    assertThat(i).isLessThan(100_000);
+                }
+                pusher.ask("INCR", "x");
+                assertThat(client.answer()).isEqualTo(CHANGED.replace('k', 'x'));
+                pusher.ask("RPUSH", "jobs", "a");
+                assertThat(List.of(client.answer(), client.answer()))
+                        .containsExactly("\"a\"", CHANGED);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "FLUSHALL",
+                "FLUSHDB ASYNC",
+                "MULTI;FLUSHALL;EXEC",
+                "EVAL redis.call('FLUSHDB') 0"
+            })
+    void aFlushInvalidatesAllKeysOnce(String flush) throws IOException {
+        try (var near = new RespClient(here.address());
+                var broadcast = new RespClient(here.address())) {
+            near.ask("EVAL", "for i = 1, 1500 do redis.call('SET', i, i) end", "0");
+            client.ask("CLIENT", "TRACKING", "ON");
+            client.ask("MGET", "1", "2", "1500");
+            broadcast.ask("HELLO", "3");
+            broadcast.ask("CLIENT", "TRACKING", "ON", "BCAST");
+            for (var request : flush.split(";", -1)) {
+                near.ask(request.split(" "));
+            }
+            for (var each : List.of(client, broadcast)) {
+                assertThat(each.answer()).isEqualTo(">[\"invalidate\", nil]");
+                assertThat(each.ask("GET", "k")).isEqualTo("nil");
+            }
+            near.ask("SET", "k", "1");
+            near.ask("DEL", "k");
+            assertThat(List.of(client.answer(), broadcast.answer(), broadcast.answer()))
+                    .containsOnly(CHANGED);
+        }
+    }
+
+    @Test
+    void theTableIsCountedAndALowerLimitInvalidatesItsSurplus() throws IOException {
+        try (var near = new RespClient(here.address())) {
+            client.ask("CLIENT", "TRACKING", "ON");
+            client.ask("MGET", "a", "b", "c", "a");
+            near.ask("CLIENT", "TRACKING", "ON");
+            near.ask("MGET", "a", "b", "c");
+            assertThat(near.ask("INFO", "stats"))
+                    .contains("tracking_total_keys:3", "tracking_total_items:6");
+            near.ask("CONFIG", "SET", "tracking-table-max-keys", "1");
+            assertThat(List.of(client.answer(), client.answer()))
+                    .doesNotHaveDuplicates()
+                    .allMatch(each -> each.startsWith(">[\"invalidate\", ["));
+            assertThat(client.ask("INFO", "stats"))
+                    .contains("tracking_total_keys:1", "tracking_total_items:2");
+        }
+        other.ask("CLIENT", "TRACKING", "ON", "BCAST", "PREFIX", "a", "PREFIX", "b");
+        assertThat(other.ask("INFO", "stats")).contains("tracking_total_prefixes:2");
     }
 }

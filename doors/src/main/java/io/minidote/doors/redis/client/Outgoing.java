@@ -42,6 +42,12 @@ public final class Outgoing {
     /// time.
     private static final Duration LAST_REQUESTS = Duration.ofSeconds(10);
 
+    /// The time for which a client can read a protocol error, even if it keeps sending.
+    private static final Duration AFTER_PROTOCOL_ERROR = Duration.ofSeconds(2);
+
+    /// The same for other errors, after which a client may first finish a long pipeline.
+    private static final Duration AFTER_OTHER_ERRORS = Duration.ofMinutes(1);
+
     /// A message of a subscription.
     ///
     /// @param inTurn whether it follows the replies to all requests that have begun
@@ -75,6 +81,9 @@ public final class Outgoing {
 
     /// Whether a check of the output of all clients together is scheduled.
     private boolean awaitsOthers;
+
+    /// The longest time from the end of the output to the close.
+    private Duration linger = AFTER_OTHER_ERRORS;
 
     /// @param dropReplies drops the replies to all requests that have begun
     /// @param inTurn sends a message behind those replies
@@ -326,7 +335,8 @@ public final class Outgoing {
 
     /// The same for a client that may still be sending. The operating system discards unsent
     /// replies if a connection closes with unread requests. So only the output ends, and the
-    /// connection closes when the client ends its own, or has sent nothing for [#LAST_REQUESTS].
+    /// connection closes when the client ends its own, or has sent nothing for [#LAST_REQUESTS],
+    /// and at the latest after [#linger].
     public void endWhileClientSends() {
         if (channel instanceof DuplexChannel socket) {
             var tls = channel.pipeline().get(SslHandler.class);
@@ -342,6 +352,12 @@ public final class Outgoing {
         } else {
             end();
         }
+    }
+
+    /// Closes the connection soon after the replies so far.
+    public void endAfterProtocolError() {
+        linger = AFTER_PROTOCOL_ERROR;
+        client.endWhileClientSends();
     }
 
     /// Sends the close message of TLS first. Later input of the client is discarded undecrypted.
@@ -363,6 +379,8 @@ public final class Outgoing {
             client.connected().close();
         } else {
             var _ = socket.shutdownOutput();
+            var cancel = client.later(linger, client.connected()::close);
+            var _ = channel.closeFuture().addListener(_ -> cancel.run());
             awaitEnd();
         }
     }

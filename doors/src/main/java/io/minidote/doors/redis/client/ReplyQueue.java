@@ -35,6 +35,9 @@ public final class ReplyQueue {
     /// Runs when a barrier that waits for an unknown time has its reply.
     private @Nullable Runnable unblocked;
 
+    /// Whether that barrier has its result, which waits only for the disk.
+    private volatile boolean isServed;
+
     /// Requests that have begun and are not answered, in their order.
     private final ArrayDeque<Pending> pending = new ArrayDeque<>();
 
@@ -274,6 +277,12 @@ public final class ReplyQueue {
     public void addBlocked(Pending waiting, Runnable then) {
         addBarrier(waiting);
         unblocked = then;
+        isServed = false;
+    }
+
+    /// Tells whether the blocked request has found its element. From any thread.
+    public void served(boolean served) {
+        isServed = served;
     }
 
     /// Adds a request that has begun and that all later ones wait for. Its reply goes through
@@ -302,12 +311,12 @@ public final class ReplyQueue {
     }
 
     /// Sends a message of a subscription behind the replies to all requests that have begun, but
-    /// before that of a blocked one.
+    /// before that of one that is still blocked.
     void addMessage(Answer message) {
         var said = new Pending.Known(client.clientInfo().protocol, message);
         if (pending.isEmpty()) {
             outgoing.write(said.answer(), said.protocol());
-        } else if (unblocked != null) {
+        } else if (unblocked != null && !isServed && !pending.getLast().ready()) {
             var last = pending.removeLast();
             pending.add(said);
             pending.add(last);

@@ -1,6 +1,10 @@
 package io.minidote.doors.redis.command;
 
 import io.minidote.base.Bytes;
+import io.minidote.crdt.EntryStream;
+import io.minidote.crdt.Key;
+import io.minidote.replica.Writing;
+import io.minidote.state.Location;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
 
@@ -31,5 +35,22 @@ public final class ConsumerPolls {
     /// In milliseconds since 1970; 0 if no poll is remembered.
     public synchronized long latest(Consumer consumer) {
         return times.getOrDefault(consumer, 0L);
+    }
+
+    /// Lets the polls of a key's consumers count for those of its copy, if the key is a stream.
+    public void copy(Writing writing, Location from, Location to) {
+        if (!writing.types(from.bucket(), from.key()).contains(EntryStream.TYPE)) {
+            return;
+        }
+        var stream = writing.read(new Key<>(from.bucket(), from.key(), EntryStream.TYPE));
+        for (var group : stream.groupNames()) {
+            for (var name : stream.group(group).orElseThrow().consumerNames()) {
+                var polled = latest(new Consumer(from.bucket(), from.key(), group, name));
+                var copy = new Consumer(to.bucket(), to.key(), group, name);
+                if (polled != latest(copy)) {
+                    add(copy, polled);
+                }
+            }
+        }
     }
 }

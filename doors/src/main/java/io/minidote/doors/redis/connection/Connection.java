@@ -426,7 +426,7 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Co
                 case MALFORMED -> {
                     door.counters().malformed.increment();
                     replyQueue.reply(Answer.error(decoder.error()));
-                    client.endWhileClientSends();
+                    outgoing.endAfterProtocolError();
                 }
             }
         }

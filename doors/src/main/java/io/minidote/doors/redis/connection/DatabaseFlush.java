@@ -11,6 +11,7 @@ import io.minidote.doors.redis.command.Databases;
 import io.minidote.doors.redis.command.Deletion;
 import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.protocol.Answer;
+import io.minidote.doors.redis.pubsub.Invalidations;
 import io.minidote.replica.Intent;
 import io.minidote.replica.Response;
 import io.minidote.replica.Writing;
@@ -71,7 +72,8 @@ final class DatabaseFlush {
     private final List<Bytes> buckets;
     private final Deque<Pass> passes = new ArrayDeque<>();
     private final Deletion deleting;
-    private final Consumer<Response> answer;
+    private final Invalidations invalidations;
+    private Consumer<Response> answer;
 
     /// Covers all replies so far.
     private VectorClock session;
@@ -96,6 +98,7 @@ final class DatabaseFlush {
             VectorClock session,
             List<Bytes> buckets,
             Deletion deleting,
+            Invalidations invalidations,
             Consumer<Response> answer) {
         this.client = client;
         this.thread = thread;
@@ -103,6 +106,7 @@ final class DatabaseFlush {
         this.session = session;
         this.buckets = buckets;
         this.deleting = deleting;
+        this.invalidations = invalidations;
         this.answer = answer;
     }
 
@@ -127,6 +131,13 @@ final class DatabaseFlush {
     }
 
     private void plan() {
+        var invalidate = invalidations.beginFlush(buckets);
+        var reply = answer;
+        answer =
+                response -> {
+                    invalidate.run();
+                    reply.accept(response);
+                };
         view = client.view();
         buckets.stream()
                 .filter(view.strong()::coversAny)

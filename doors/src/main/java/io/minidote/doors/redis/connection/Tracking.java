@@ -11,6 +11,7 @@ import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.protocol.RespWriter;
 import io.minidote.doors.redis.pubsub.Invalidations;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -68,6 +69,13 @@ public final class Tracking implements Invalidations.Cache {
     @Override
     public boolean hearsOfPrefixes() {
         return anyMode(TrackingChoice.Mode::broadcasts);
+    }
+
+    @Override
+    public Collection<Bytes> prefixes() {
+        return choice.mode()
+                .<Collection<Bytes>>map(TrackingChoice.Mode::prefixes)
+                .orElse(List.of());
     }
 
     @Override

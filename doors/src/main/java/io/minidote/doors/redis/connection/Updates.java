@@ -268,12 +268,30 @@ public final class Updates {
                 Optional.of(
                         forwarding == null || forwarding.isLocal(call)
                                 ? client.replica()
-                                        .expect(session.seen(), deadline(), intent, waiting)
+                                        .expect(
+                                                session.seen(),
+                                                deadline(),
+                                                watched(intent),
+                                                waiting)
                                 : forwarding.block(call, intent, waiting));
         flushUpdates.run();
         if (client.hasEnded()) {
             var _ = unblock(Answer.NO_ARRAY);
         }
+    }
+
+    /// The same intent, which tells the queue of replies when it has found its element.
+    private Intent watched(Intent intent) {
+        if (client.door().invalidations().clients() == 0) {
+            return intent;
+        }
+        return intent.instead(writing -> {
+            var outcome = intent.on(writing);
+            replyQueue.served(outcome instanceof Intent.Outcome.Done);
+            return outcome instanceof Intent.Outcome.Expects expects
+                    ? expects.with(this::watched)
+                    : outcome;
+        });
     }
 
     /// Ends the wait of a blocked command.
@@ -326,6 +344,7 @@ public final class Updates {
                         session.seen(),
                         buckets,
                         request.deleting(),
+                        client.door().invalidations(),
                         waiting)
                 .begin();
     }

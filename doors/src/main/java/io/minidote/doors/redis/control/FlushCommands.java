@@ -1,12 +1,17 @@
 package io.minidote.doors.redis.control;
 
+import io.minidote.doors.redis.client.DoorContext;
+import io.minidote.doors.redis.command.Attempt;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Command.Manner;
 import io.minidote.doors.redis.command.Databases;
 import io.minidote.doors.redis.command.Fact;
+import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.command.Trait;
 import io.minidote.doors.redis.connection.ConnectionGroup;
 import io.minidote.doors.redis.connection.ConnectionStep;
+import io.minidote.doors.redis.protocol.Answer;
+import io.minidote.replica.Writing;
 import java.util.List;
 
 /// The commands that empty databases, a part at a time.
@@ -23,7 +28,7 @@ public final class FlushCommands {
                             connection.updates().flushDatabases(request, connection.thread()))
                     .withData()
                     .writing()
-                    .changing(Databases::empty);
+                    .changing(FlushCommands::inTransaction);
 
     public static final List<Command> COMMANDS =
             List.of(
@@ -46,4 +51,16 @@ public final class FlushCommands {
                             Fact.categories("dangerous", "keyspace")));
 
     private FlushCommands() {}
+
+    private static Answer inTransaction(Writing writing, Request request) {
+        var first = writing.next();
+        var answer = Databases.empty(writing, request);
+        // Interactive and strong transactions have no final dots yet.
+        if (!writing.next().equals(first)
+                && !Attempt.isInteractive(writing)
+                && !writing.conditions().isStrong()) {
+            DoorContext.of(request).invalidations().flushesAt(first);
+        }
+        return answer;
+    }
 }

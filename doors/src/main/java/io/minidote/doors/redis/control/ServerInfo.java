@@ -205,6 +205,9 @@ final class ServerInfo {
                         Integer.toString(door.subscriptions().patterns(Where.HERE)));
                 lines.put("evicted_keys", Long.toString(door.eviction().evicted()));
                 lines.put("tracking_total_keys", Integer.toString(door.invalidations().keys()));
+                lines.put("tracking_total_items", Long.toString(door.invalidations().items()));
+                lines.put(
+                        "tracking_total_prefixes", Long.toString(door.invalidations().prefixes()));
                 lines.put(
                         "total_error_replies",
                         Long.toString(

@@ -1,15 +1,18 @@
 package io.minidote.doors.redis.control;
 
 import io.minidote.base.Bytes;
+import io.minidote.doors.redis.client.DoorContext;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Command.Manner;
 import io.minidote.doors.redis.command.Databases;
 import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.command.Fact;
+import io.minidote.doors.redis.command.Keys;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.command.ScriptHash;
 import io.minidote.doors.redis.connection.Connection;
 import io.minidote.doors.redis.connection.ConnectionGroup;
+import io.minidote.doors.redis.data.ClusterScan;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.shard.Shard;
 import io.minidote.shard.Slots;
@@ -17,6 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Function;
 
 /// The questions of clients that look for the right server: CLUSTER, SENTINEL and the like. Every
 /// replica takes reads and writes of all keys of its cluster, so without shards the answer is the
@@ -30,44 +34,32 @@ public final class Topology {
 
     private static final ConnectionGroup SERVER = new ConnectionGroup("server");
 
+    private static final Fact ADMIN = Fact.categories("admin");
+
     /// Clients compare it word by word.
     private static final Answer DISABLED =
             Answer.error("This instance has cluster support disabled");
 
-    /// What CLUSTER has in Redis beside what is answered here.
-    private static final List<String> OTHERS =
+    /// The subcommands of CLUSTER that would manage the cluster, with their arguments.
+    private static final List<String> REFUSED =
             List.of(
-                    "ADDSLOTS",
-                    "ADDSLOTSRANGE",
-                    "BUMPEPOCH",
-                    "COUNT-FAILURE-REPORTS",
-                    "DELSLOTS",
-                    "DELSLOTSRANGE",
-                    "FAILOVER",
-                    "FLUSHSLOTS",
-                    "FORGET",
-                    "MEET",
-                    "REPLICATE",
-                    "RESET",
-                    "SAVECONFIG",
-                    "SET-CONFIG-EPOCH",
-                    "SETSLOT");
-
-    private static final List<String> ANSWERED =
-            List.of(
-                    "COUNTKEYSINSLOT",
-                    "GETKEYSINSLOT",
-                    "HELP",
-                    "INFO",
-                    "KEYSLOT",
-                    "LINKS",
-                    "MYID",
-                    "MYSHARDID",
-                    "NODES",
-                    "REPLICAS",
-                    "SHARDS",
-                    "SLAVES",
-                    "SLOTS");
+                    "addslots slot …",
+                    "addslotsrange first last …",
+                    "bumpepoch",
+                    "count-failure-reports id",
+                    "delslots slot …",
+                    "delslotsrange first last …",
+                    "failover [mode]",
+                    "flushslots",
+                    "forget id",
+                    "meet host port [bus-port]",
+                    "migration action argument …",
+                    "replicate id",
+                    "reset [mode]",
+                    "saveconfig",
+                    "set-config-epoch epoch",
+                    "setslot slot state [id]",
+                    "syncslots action …");
 
     private static final List<String> HELP =
             List.of(
@@ -81,14 +73,52 @@ public final class Topology {
                     "MYID, MYSHARDID: the id of this shard.",
                     "NODES, SHARDS, SLOTS: the shards with their addresses and slots.");
 
+    public static final List<Command> REFUSALS =
+            REFUSED.stream().map(usage -> refusal(usage, ADMIN)).toList();
+
     public static final List<Command> COMMANDS =
             List.of(
-                    CLUSTER.talk(
-                            "cluster subcommand [argument …]",
-                            Manner.CONTAINS,
-                            "The shards, or with cluster-enabled a cluster of one: SLOTS, SHARDS,"
-                                    + " NODES, INFO, MYID, KEYSLOT, … Else that there is none.",
-                            Topology::cluster),
+                    CLUSTER.container(
+                            "cluster",
+                            "Shows each shard as one master, or with cluster-enabled a cluster of one. Subcommands that manage a cluster are refused."),
+                    ofMasters(
+                            "slots",
+                            "Lists the ranges of slots with their addresses.",
+                            Masters::slots),
+                    ofMasters("shards", "Lists the shards.", Masters::shards),
+                    ofMasters("nodes", "Lists the shards as text.", Masters::nodes),
+                    ofMasters("info", "Counts the shards and the reachable slots.", Masters::info),
+                    ofMasters("myid", "Returns the id of this shard.", Masters::ownId),
+                    ofMasters("myshardid", "Returns the id of this shard.", Masters::ownId),
+                    ofMasters("links", "Returns an empty list.", _ -> Answer.NOTHING),
+                    subcommand(
+                            "replicas id",
+                            "Returns an empty list.",
+                            (_, _) -> Answer.NOTHING,
+                            ADMIN),
+                    subcommand(
+                            "slaves id", "Returns an empty list.", (_, _) -> Answer.NOTHING, ADMIN),
+                    refusal("slot-stats filter argument …"),
+                    subcommand(
+                            "keyslot key",
+                            "Returns the slot of a key.",
+                            (_, request) -> Answer.number(Slots.of(request.word(2)))),
+                    subcommand(
+                            "countkeysinslot slot", "Counts the keys of a slot.", Topology::inSlot),
+                    subcommand(
+                            "getkeysinslot slot count", "Lists keys of a slot.", Topology::inSlot),
+                    subcommand("help", "Lists the subcommands.", (_, _) -> Answer.statuses(HELP)),
+                    CLUSTER.read(
+                            "clusterscan cursor [MATCH pattern] [COUNT count] [TYPE type] [SLOT slot]",
+                            Manner.READS,
+                            Keys.NONE,
+                            "Like SCAN, through all shards: MOVED leads to the shard of a cursor. A scan of one slot reads its whole shard.",
+                            (context, request) ->
+                                    DoorContext.of(request).options().cluster()
+                                            ? ClusterScan.page(context, request)
+                                            : DISABLED,
+                            Fact.categories("keyspace"),
+                            new Fact.Slot(ClusterScan::slot)),
                     slotMode("readonly", Manner.TALKS),
                     slotMode("readwrite", Manner.TALKS),
                     slotMode("asking", Manner.ANSWERS),
@@ -162,35 +192,33 @@ public final class Topology {
 
     // --- CLUSTER
 
-    private static Answer cluster(Connection connection, Request request) {
-        var asked = request.keyword(1);
-        if (!ANSWERED.contains(asked) && !OTHERS.contains(asked)) {
-            return Errors.unknownSubcommand(request);
-        }
-        if (!isCluster(connection)) {
-            return DISABLED;
-        }
-        return switch (asked) {
-            case "HELP" ->
-                    request.size() == 2 ? Answer.statuses(HELP) : Errors.wrongArity("cluster|help");
-            case "SLOTS" -> masters(connection).slots();
-            case "SHARDS" -> masters(connection).shards();
-            case "NODES" -> masters(connection).nodes();
-            case "INFO" -> masters(connection).info();
-            case "MYID", "MYSHARDID" -> masters(connection).ownId();
-            case "LINKS", "REPLICAS", "SLAVES" -> Answer.NOTHING;
-            case "KEYSLOT" ->
-                    request.size() == 3
-                            ? Answer.number(Slots.of(request.word(2)))
-                            : Errors.wrongArity("cluster|keyslot");
-            case "COUNTKEYSINSLOT", "GETKEYSINSLOT" -> inSlot(connection, request);
-            default ->
-                    Errors.notThere(
-                            "cluster|" + asked.toLowerCase(Locale.ROOT),
-                            connection.door().shards() == null
-                                    ? "this replica is a cluster of one, with all slots"
-                                    : "shard.map fixes the shards and their slots");
-        };
+    private static Command subcommand(
+            String usage, String summary, ConnectionGroup.Talking talking, Fact... facts) {
+        return CLUSTER.talk(
+                "cluster|" + usage,
+                Manner.CONTAINS,
+                summary,
+                (connection, request) ->
+                        isCluster(connection) ? talking.answer(connection, request) : DISABLED,
+                facts);
+    }
+
+    private static Command ofMasters(
+            String usage, String summary, Function<Masters, Answer> answer) {
+        return subcommand(usage, summary, (connection, _) -> answer.apply(masters(connection)));
+    }
+
+    private static Command refusal(String usage, Fact... facts) {
+        return subcommand(
+                usage,
+                "Refused: shard.map fixes the shards and their slots.",
+                (connection, request) ->
+                        Errors.notThere(
+                                request.command().name(),
+                                connection.door().shards() == null
+                                        ? "this replica is a cluster of one, with all slots"
+                                        : "shard.map fixes the shards and their slots"),
+                facts);
     }
 
     private static Masters masters(Connection connection) {
@@ -221,9 +249,7 @@ public final class Topology {
 
     private static Answer inSlot(Connection connection, Request request) {
         var lists = request.keyword(1).equals("GETKEYSINSLOT");
-        if (request.size() != (lists ? 4 : 3)) {
-            return Errors.wrongArity("cluster|" + request.word(1).text().toLowerCase(Locale.ROOT));
-        }
+
         var slot = request.word(2).integer();
         var most = lists ? request.word(3).integer() : request.word(2).integer();
         if (slot.isEmpty() || most.isEmpty()) {

@@ -22,6 +22,7 @@ import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.command.Trait;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.replica.Writing;
+import io.minidote.state.Location;
 import java.util.List;
 
 /// Commands that copy or rename keys. A copy gets the values of all objects of the key, and its
@@ -78,7 +79,7 @@ public final class Copies {
         if (onlyNew && !writing.types(bucket, to).isEmpty()) {
             return Answer.ZERO;
         }
-        if (replace(writing, bucket, from, bucket, to) instanceof Answer.Failure failure) {
+        if (replace(writing, request, from, bucket, to) instanceof Answer.Failure failure) {
             return failure;
         }
         return request.deleting().delete(writing, bucket, from) instanceof Answer.Failure failure
@@ -112,8 +113,7 @@ public final class Copies {
                 || !replacing && !writing.types(target, to).isEmpty()) {
             return Answer.ZERO;
         }
-        return replace(writing, request.bucket(), from, target, to)
-                        instanceof Answer.Failure failure
+        return replace(writing, request, from, target, to) instanceof Answer.Failure failure
                 ? failure
                 : Answer.ONE;
     }
@@ -121,7 +121,11 @@ public final class Copies {
     /// Replaces the content of a key by that of another key. Returns OK or the reason for a
     /// refusal.
     private static Answer replace(
-            Writing writing, Bytes bucket, Bytes key, Bytes target, Bytes to) {
+            Writing writing, Request request, Bytes key, Bytes target, Bytes to) {
+        var bucket = request.bucket();
+        request.door()
+                .consumerPolls()
+                .copy(writing, new Location(bucket, key), new Location(target, to));
         return CopyLimit.copy(
                 writing,
                 CopyLimit.weight(writing, bucket, key),

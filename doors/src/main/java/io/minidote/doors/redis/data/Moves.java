@@ -19,6 +19,7 @@ import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.command.Trait;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.replica.Writing;
+import io.minidote.state.Location;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
@@ -71,6 +72,9 @@ public final class Moves {
         if (writing.types(from, key).isEmpty() || !writing.types(to, key).isEmpty()) {
             return Answer.ZERO;
         }
+        request.door()
+                .consumerPolls()
+                .copy(writing, new Location(from, key), new Location(to, key));
         return CopyLimit.copy(
                 writing, CopyLimit.weight(writing, from, key), () -> move(writing, key, from, to));
     }

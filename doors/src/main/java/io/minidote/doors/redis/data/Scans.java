@@ -30,6 +30,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
+import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 
 /// Commands that iterate over keys, fields and members in pages.
@@ -125,8 +127,8 @@ public final class Scans {
             }
         }
 
-        Answer answer(long next) {
-            return Answer.many(new Answer.Bulk(Bytes.of(next)), new Answer.Many(found));
+        Answer answer(Bytes cursor) {
+            return Answer.many(new Answer.Bulk(cursor), new Answer.Many(found));
         }
     }
 
@@ -139,20 +141,33 @@ public final class Scans {
                 request,
                 2,
                 null,
-                options -> {
-                    var page = new Page(options);
-                    return page.answer(
-                            context.bucket(request.bucket())
-                                    .walk(
-                                            place.getAsLong(),
-                                            options.count(),
-                                            page::matches,
-                                            (key, types) -> {
-                                                if (options.wants(KeySpace.shownAs(types))) {
-                                                    page.add(key);
-                                                }
-                                            }));
-                });
+                options ->
+                        keys(context, request, place.getAsLong(), options, _ -> true, Bytes::of));
+    }
+
+    /// A page of the keys that pass a filter.
+    ///
+    /// @param cursor writes the place of the next page
+    static Answer keys(
+            ReadContext context,
+            Request request,
+            long place,
+            ScanOptions options,
+            Predicate<Bytes> filter,
+            LongFunction<Bytes> cursor) {
+        var page = new Page(options);
+        var next =
+                context.bucket(request.bucket())
+                        .walk(
+                                place,
+                                options.count(),
+                                key -> filter.test(key) && page.matches(key),
+                                (key, types) -> {
+                                    if (options.wants(KeySpace.shownAs(types))) {
+                                        page.add(key);
+                                    }
+                                });
+        return page.answer(cursor.apply(next));
     }
 
     private static Answer anyKey(ReadContext context, Request request) {
@@ -239,7 +254,8 @@ public final class Scans {
                 options -> {
                     var page = new Page(options);
                     var count = small ? Integer.MAX_VALUE : options.count();
-                    return page.answer(walk.walk(found.get(), place.getAsLong(), count, page));
+                    return page.answer(
+                            Bytes.of(walk.walk(found.get(), place.getAsLong(), count, page)));
                 });
     }
 }

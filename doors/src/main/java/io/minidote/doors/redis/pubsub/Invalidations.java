@@ -1,6 +1,7 @@
 package io.minidote.doors.redis.pubsub;
 
 import io.minidote.base.Bytes;
+import io.minidote.clock.Dot;
 import io.minidote.clock.VectorClock;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Request;
@@ -12,16 +13,21 @@ import io.minidote.replica.ReplicaAccess;
 import io.minidote.replica.Response;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /// Tells clients with a cache which keys have changed, here or at another replica: the table behind
 /// CLIENT TRACKING. From any thread.
@@ -46,6 +52,8 @@ public final class Invalidations {
 
         /// Whether it receives changes of keys by their prefixes.
         boolean hearsOfPrefixes();
+
+        Collection<Bytes> prefixes();
 
         /// Whether it receives every change of this key.
         boolean hearsOf(Bytes key);
@@ -80,6 +88,18 @@ public final class Invalidations {
 
     /// The approximate memory of these keys.
     private final AtomicLong bytes = new AtomicLong();
+
+    /// The pairs of a key and a reader.
+    private final AtomicLong items = new AtomicLong();
+
+    /// The databases of each flush that is under way.
+    private final List<Set<Bytes>> flushes = new CopyOnWriteArrayList<>();
+
+    /// The first event of each flush inside a transaction or script that is not reported yet.
+    private final Queue<Dot> flushedAt = new ConcurrentLinkedQueue<>();
+
+    /// The latest transaction for which all keys were invalidated.
+    private volatile @Nullable Dot toldWhole;
 
     private final long mostBytes;
 
@@ -125,6 +145,7 @@ public final class Invalidations {
                 end.ifPresent(Runnable::run);
                 end = Optional.empty();
                 isTold = new AtomicBoolean();
+                flushedAt.clear();
                 forgetAll();
             }
         }
@@ -141,6 +162,7 @@ public final class Invalidations {
             return Set.of();
         }
         bytes.addAndGet(-weight(key));
+        items.addAndGet(-told.size());
         return told;
     }
 
@@ -164,6 +186,15 @@ public final class Invalidations {
         return readers.size();
     }
 
+    public long items() {
+        return items.get();
+    }
+
+    /// The different prefixes of all clients.
+    public long prefixes() {
+        return broadcasts.stream().flatMap(each -> each.prefixes().stream()).distinct().count();
+    }
+
     public int mostKeys() {
         return mostKeys;
     }
@@ -171,6 +202,7 @@ public final class Invalidations {
     /// @param most 0 for no limit
     public void mostKeys(int most) {
         mostKeys = most;
+        dropSurplus();
     }
 
     /// Runs an empty update. When it has its reply, all earlier changes are published, and all
@@ -235,9 +267,15 @@ public final class Invalidations {
                         bytes.addAndGet(weight(key));
                     }
                     var all = before == null ? new HashSet<Long>(2) : before;
-                    all.add(reader);
+                    if (all.add(reader)) {
+                        items.incrementAndGet();
+                    }
                     return all;
                 });
+        dropSurplus();
+    }
+
+    private void dropSurplus() {
         for (var left = readers.size(); left > 0 && isOverfull(); left--) {
             nextToDrop().ifPresent(any -> changed(any, NOBODY));
         }
@@ -277,12 +315,49 @@ public final class Invalidations {
                 : intent;
     }
 
+    /// Begins a flush in parts. Deletions in its databases are not reported one by one.
+    ///
+    /// @return ends it, with one invalidation of all keys
+    public Runnable beginFlush(List<Bytes> buckets) {
+        var flushed = Set.copyOf(buckets);
+        flushes.add(flushed);
+        return () -> {
+            flushes.remove(flushed);
+            invalidateAll();
+        };
+    }
+
+    /// Announces a flush in one transaction, by its first event. If it fails, the next change
+    /// invalidates all keys in vain.
+    public void flushesAt(Dot first) {
+        if (!clients.isEmpty() && !flushedAt.contains(first)) {
+            flushedAt.add(first);
+        }
+    }
+
+    private void invalidateAll() {
+        forgetAll();
+        clients.values().forEach(each -> each.tell(EVERYTHING));
+    }
+
+    /// Whether the invalidation of a flush covers a change.
+    private boolean isFlushed(KeyChange.Changed change) {
+        if (!flushedAt.isEmpty()) {
+            var last = change.first().plus(change.effects().getLast().offset());
+            if (flushedAt.removeIf(VectorClock.upTo(last)::contains)) {
+                toldWhole = change.first();
+                invalidateAll();
+            }
+        }
+        return !change.after()
+                && (change.first().equals(toldWhole)
+                        || flushes.stream().anyMatch(each -> each.contains(change.bucket())));
+    }
+
     private void hear(KeyChange notice) {
         switch (notice) {
-            case KeyChange.AnyKey _ -> {
-                forgetAll();
-                clients.values().forEach(each -> each.tell(EVERYTHING));
-            }
+            case KeyChange.AnyKey _ -> invalidateAll();
+            case KeyChange.Changed change when isFlushed(change) -> {}
             case KeyChange.OfKey changed -> changed(changed);
         }
     }

@@ -34,7 +34,10 @@ public final class StreamKeys extends RedisType<EntryStream, StreamOperation, St
             case StreamEffect.DestroyGroup _ -> "xgroup-destroy";
             case StreamEffect.CreateConsumer _ -> "xgroup-createconsumer";
             case StreamEffect.DeleteConsumer _ -> "xgroup-delconsumer";
-            case StreamEffect.Deliver _, StreamEffect.Acknowledge _, StreamEffect.Claim _ ->
+            case StreamEffect.RestoreConsumer _,
+                    StreamEffect.Deliver _,
+                    StreamEffect.Acknowledge _,
+                    StreamEffect.Claim _ ->
                     KeyEvent.NONE;
         };
     }
@@ -94,6 +97,8 @@ public final class StreamKeys extends RedisType<EntryStream, StreamOperation, St
             case StreamEffect.Acknowledge(var group, var ids) ->
                     ids.forEach(id -> changes.pending(group, id));
             case StreamEffect.CreateConsumer(var group, var consumer) ->
+                    changes.consumer(group, consumer);
+            case StreamEffect.RestoreConsumer(var group, var consumer, _, _) ->
                     changes.consumer(group, consumer);
             case StreamEffect.OfGroup other ->
                     changes.add(new Changes.Group(other.group()), other.group().weight());
