@@ -35,6 +35,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /// A cluster of an earlier release is upgraded node by node, while clients write at each node. The
 /// first and the last node begin as processes of that release. The second joins the mixed cluster.
@@ -117,9 +119,10 @@ class MixedReleasesTest {
         noWriteIsLost();
     }
 
-    @Test
-    void thirdReleaseIsUpgradedAndItsStrongKeysStayStrong() throws Exception {
-        start(Released.THIRD, "--http-port=off", "--script-timeout=60s");
+    @ParameterizedTest
+    @EnumSource(names = {"THIRD", "FOURTH"})
+    void laterReleaseIsUpgradedAndItsStrongKeysStayStrong(Released release) throws Exception {
+        start(release, "--http-port=off", "--script-timeout=60s");
         awaitNewFormats();
         for (var database : List.of("0", DATABASE)) {
             call(0, "MINIDOTE.ADMIN", "strong", "add", "lock:*", "--database", database).text();
@@ -129,15 +132,28 @@ class MixedReleasesTest {
             upgrade(i);
             eachNodeDrawsTheNextNumber();
         }
-        earlierNodeReadsEveryTypeFromAnUpgradedOne(Released.THIRD);
+        earlierNodeReadsEveryTypeFromAnUpgradedOne(release);
         try (var connection = connect(LAST)) {
-            Transcript.of(Released.THIRD, "updates").check(connection);
+            Transcript.of(release, "updates").check(connection);
         }
+        earlierNodeFollowsACopiedConsumerAndAReadOnlyMember();
         statesAreEqual();
         upgrade(LAST);
         awaitNewFormats();
         eachNodeDrawsTheNextNumber();
         noWriteIsLost();
+    }
+
+    /// This release stores both in new forms.
+    private void earlierNodeFollowsACopiedConsumerAndAReadOnlyMember() throws IOException {
+        call(0, "XGROUP", "CREATE", "stream", "g", "0", "MKSTREAM").text();
+        call(0, "XGROUP", "CREATECONSUMER", "stream", "g", "ann").number();
+        assertThat(call(0, "COPY", "stream", "copy").number()).isOne();
+        call(0, "MINIDOTE.WRITES", "OFF").text();
+        call(LAST, "MINIDOTE.AFTER", call(0, "MINIDOTE.CLOCK", "NODE").text(), "30000").text();
+        assertThat(call(LAST, "XGROUP", "CREATECONSUMER", "copy", "g", "ann").number()).isZero();
+        call(0, "MINIDOTE.WRITES", "ON").text();
+        everyNodeSeesWhatEachWrites();
     }
 
     /// A request id makes it safe to ask again while the voters change.

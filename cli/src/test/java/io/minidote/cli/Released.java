@@ -15,7 +15,8 @@ import java.util.zip.ZipInputStream;
 enum Released {
     FIRST("0f73bf2", "minidote.jar"),
     SECOND("4e3a289d", "lib/minidote.jar"),
-    THIRD("ada4d1bf", "lib/minidote.jar");
+    THIRD("ada4d1bf", "lib/minidote.jar"),
+    FOURTH("56d83666", "lib/minidote.jar");
 
     private static final Path SAMPLES = Path.of("src/test/resources/io/minidote/cli/released");
 

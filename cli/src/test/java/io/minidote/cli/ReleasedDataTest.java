@@ -1,6 +1,7 @@
 package io.minidote.cli;
 
 import static io.minidote.cli.Released.FIRST;
+import static io.minidote.cli.Released.FOURTH;
 import static io.minidote.cli.Released.SECOND;
 import static io.minidote.cli.Released.THIRD;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -46,19 +48,68 @@ class ReleasedDataTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"killed", "clean"})
-    void dataOfTheThirdReleaseKeepsItsStrongKeys(String archive) throws IOException {
-        try (var node = open(THIRD.unpack(archive, folder), Map.of());
-                var connection = node.connect()) {
-            check(node, Transcript.of(THIRD, "reads"));
-            var at = Integer.toString(node.port());
-            assertThat(Said.by("strong", "list", "--at", at).out()).contains("lock:*");
-            // A copied directory has no vote.
-            var restarted = Said.by("strong", "restart", "--force", "--at", at);
-            assertThat(restarted.exitCode()).as(restarted.err()).isZero();
+    @CsvSource({"THIRD,killed", "THIRD,clean", "FOURTH,killed", "FOURTH,clean"})
+    void dataOfLaterReleasesKeepsItsStrongKeys(Released release, String archive)
+            throws IOException {
+        try (var node = open(release.unpack(archive, folder), Map.of())) {
+            check(node, Transcript.of(release, "reads"));
+            restartGroup(node);
+            check(node, Transcript.of(release, "updates"));
+        }
+    }
+
+    /// A copied directory has no vote.
+    private static void restartGroup(NodeInTest node) throws IOException {
+        var at = Integer.toString(node.port());
+        assertThat(Said.by("strong", "list", "--at", at).out()).contains("lock:*");
+        var restarted = Said.by("strong", "restart", "--force", "--at", at);
+        assertThat(restarted.exitCode()).as(restarted.err()).isZero();
+        awaitGroup(node);
+    }
+
+    private static void awaitGroup(NodeInTest node) throws IOException {
+        try (var connection = node.connect()) {
             await().atMost(Duration.ofMinutes(1))
-                    .until(() -> connection.call("DEL", "lock:none") instanceof Reply.Number);
-            check(node, Transcript.of(THIRD, "updates"));
+                    .until(() -> connection.call("DEL", "lock:{b}") instanceof Reply.Number);
+        }
+    }
+
+    @Test
+    void aMovedDatabaseStillRedirects() throws IOException {
+        try (var node = open(FOURTH.unpack("moved-old", folder), Map.of("node.name", "old"))) {
+            check(node, Transcript.of(FOURTH, "moved-old"));
+        }
+    }
+
+    @Test
+    void itsSuccessorKeepsItsClockScriptsAndRequestIds() throws IOException {
+        var map = "s1@127.0.0.1:%d,s2@127.0.0.1:%d".formatted(FreePorts.find(2).toArray());
+        var settings =
+                Map.of(
+                        "node.name",
+                        "s1",
+                        "shard.name",
+                        "s1",
+                        "shard.map",
+                        map,
+                        "dedup.window.time",
+                        "10000 d");
+        try (var node = open(FOURTH.unpack("moved-new", folder), settings)) {
+            restartGroup(node);
+            check(node, Transcript.of(FOURTH, "moved-new"));
+        }
+    }
+
+    @Test
+    void backupAndDumpsOfTheFourthReleaseBringDocumentsAndPatterns() throws IOException {
+        try (var node = open(folder.resolve("data"), Map.of())) {
+            restore(FOURTH, node);
+            assertThat(Said.by("strong", "list", "--at", "" + node.port()).out())
+                    .contains("lock:*", "jobs");
+            check(node, Transcript.of(FOURTH, "reads"));
+            awaitGroup(node);
+            check(node, Transcript.of(FOURTH, "updates"));
+            check(node, Transcript.of(FOURTH, "dumps"));
         }
     }
 
@@ -91,6 +142,9 @@ class ReleasedDataTest {
         var settings = Map.of("node.name", "a", "found", "true");
         try (var node = open(release.unpack("concurrent", folder), settings)) {
             check(node, Transcript.of(release, "concurrent"));
+            if (release == FOURTH) {
+                check(node, Transcript.of(release, "concurrent-updates"));
+            }
         }
     }
 

@@ -43,6 +43,9 @@ class ReleasedInterfacesTest {
     @TempDir private static Path folder;
     private static String httpPort;
 
+    /// Has the metrics about other shards.
+    private static ShardsInTest shards;
+
     @BeforeAll
     static void start() throws IOException {
         var ports = FreePorts.find(2);
@@ -52,6 +55,8 @@ class ReleasedInterfacesTest {
         nodes.add(NodeInTest.serving(folder.resolve("a"), first));
         var second = Map.of("node.name", "b", "join", NodePlace.HOST + ":" + peerPort);
         nodes.add(NodeInTest.serving(folder.resolve("b"), second));
+        shards = new ShardsInTest(folder, 2, 1, Map.of());
+        shards.start(0, 0, Map.of("http.port", "" + shards.httpPort(0, 0)));
         // Some fields appear only with strong keys.
         await().atMost(SOON)
                 .until(() ->
@@ -59,7 +64,8 @@ class ReleasedInterfacesTest {
     }
 
     @AfterAll
-    static void stop() {
+    static void stop() throws IOException {
+        shards.close();
         nodes.forEach(NodeInTest::close);
     }
 
@@ -125,7 +131,8 @@ class ReleasedInterfacesTest {
     private static Set<String> metrics() throws IOException {
         var metrics = new TreeSet<String>();
         var metric = "";
-        for (var line : get("/metrics").lines().toList()) {
+        for (var line :
+                (get("/metrics") + get("" + shards.httpPort(0, 0), "/metrics")).lines().toList()) {
             if (line.startsWith("# TYPE ")) {
                 metric = line.substring("# TYPE ".length());
             } else if (!line.startsWith("#")) {
@@ -164,7 +171,11 @@ class ReleasedInterfacesTest {
     }
 
     private static String get(String path) throws IOException {
-        var url = URI.create("http://%s:%s%s".formatted(NodePlace.HOST, httpPort, path)).toURL();
+        return get(httpPort, path);
+    }
+
+    private static String get(String port, String path) throws IOException {
+        var url = URI.create("http://%s:%s%s".formatted(NodePlace.HOST, port, path)).toURL();
         var connection = url.openConnection(Proxy.NO_PROXY);
         connection.setReadTimeout((int) SOON.toMillis());
         try (var in = connection.getInputStream()) {

@@ -14,7 +14,8 @@ import java.util.stream.Collectors;
 /// Recorded input and output of `redis-cli`, with one character for each byte.
 record Transcript(List<String> commands, List<String> output) {
 
-    private static final Pattern WORD = Pattern.compile("\"((?:[^\"\\\\]++|\\\\.)*+)\"|\\S+");
+    private static final Pattern WORD =
+            Pattern.compile("'[^']*'|\"((?:[^\"\\\\]++|\\\\.)*+)\"|\\S+");
     private static final Pattern ESCAPE = Pattern.compile("\\\\(x\\p{XDigit}{2}|.)");
 
     static Transcript of(Released release, String name) throws IOException {
@@ -55,7 +56,10 @@ record Transcript(List<String> commands, List<String> output) {
     private static List<String> words(String command) {
         return WORD.matcher(command)
                 .results()
-                .map(word -> word.group(1) == null ? word.group() : unescape(word.group(1)))
+                .map(word ->
+                        word.group(1) == null
+                                ? word.group().replaceFirst("^'(.*)'$", "$1")
+                                : unescape(word.group(1)))
                 .toList();
     }
 
