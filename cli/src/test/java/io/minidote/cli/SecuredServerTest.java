@@ -9,6 +9,7 @@ import io.minidote.client.ConfiguredNode;
 import io.minidote.client.ExitCode;
 import io.minidote.client.Reply;
 import io.minidote.client.RespConnection;
+import io.minidote.doors.redis.options.DoorTls;
 import io.minidote.link.tls.Tls;
 import io.minidote.local.ClusterCertificate;
 import io.minidote.node.Configuration;
@@ -29,8 +30,10 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A server with a password and TLS at its Redis port, as clients and the commands of `minidote`
@@ -130,6 +133,42 @@ class SecuredServerTest {
             var answer = new String(client.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
             assertThat(answer).startsWith("-ERR Protocol error: expected '$'").endsWith("\r\n");
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"rsa:2048, true", "ec -pkeyopt ec_paramgen_curve:P-521, true", "ed25519, false"})
+    void eachKindOfKeyWorksAndUsualOnesAreNative(String kind, boolean isNative) throws Exception {
+        Program.OPENSSL.require();
+        new Shell(folder)
+                .run("openssl req -x509 -nodes -subj /CN=n -keyout key -out pem -newkey " + kind);
+        var pem = folder.resolve("pem");
+        var key = folder.resolve("key");
+        try (var server =
+                serve(
+                        Map.of(
+                                "redis.tls.certificate",
+                                pem.toString(),
+                                "redis.tls.key",
+                                key.toString()))) {
+            var trust = Tls.toNodes("--tls-", Optional.of(pem), Optional.empty(), Optional.empty());
+            for (var protocol : new String[] {"TLSv1.2", "TLSv1.3"}) {
+                try (var client =
+                        (SSLSocket)
+                                trust.getSocketFactory()
+                                        .createSocket("127.0.0.1", server.redis().getPort())) {
+                    client.setEnabledProtocols(new String[] {protocol});
+                    client.setSoTimeout((int) PATIENCE.toMillis());
+                    client.getOutputStream().write("QUIT\r\n".getBytes(StandardCharsets.US_ASCII));
+                    assertThat(client.getInputStream().readAllBytes())
+                            .asString()
+                            .isEqualTo("+OK\r\n");
+                }
+            }
+        }
+        var files = Tls.ofClients("n", "redis.tls.", pem, key, Optional.empty());
+        files.read();
+        assertThat(new DoorTls(files::context, files::identity, false).isNative())
+                .isEqualTo(isNative && OS.LINUX.isCurrentOs());
     }
 
     private static SSLSocket socket(Server server, String protocol) throws Exception {

@@ -31,6 +31,7 @@ public final class DoorSecurity implements AutoCloseable {
 
     private final Configuration configuration;
     private final Optional<Tls> tls;
+    private final Optional<DoorTls> doorTls;
     private final CountDownLatch closed = new CountDownLatch(1);
     private Optional<Bytes> password;
 
@@ -53,6 +54,12 @@ public final class DoorSecurity implements AutoCloseable {
         if (tls.isPresent()) {
             tls.get().read();
         }
+        doorTls =
+                tls.map(each ->
+                        new DoorTls(
+                                each::context,
+                                each::identity,
+                                configuration.get(Setting.REDIS_TLS_CA).isPresent()));
     }
 
     /// Reads the files in a configuration.
@@ -89,8 +96,7 @@ public final class DoorSecurity implements AutoCloseable {
     }
 
     Optional<DoorTls> tls() {
-        return tls.map(each ->
-                new DoorTls(each::context, configuration.get(Setting.REDIS_TLS_CA).isPresent()));
+        return doorTls;
     }
 
     Map<String, Instant> certificateEnds() {

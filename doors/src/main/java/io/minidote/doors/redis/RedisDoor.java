@@ -42,7 +42,8 @@ import java.util.stream.Stream;
 /// An open door for clients of Redis.
 public final class RedisDoor implements AutoCloseable {
 
-    private static final int BACKLOG = 511;
+    /// After a failover all clients connect together. One beyond the backlog waits for a second.
+    private static final int BACKLOG = 4096;
 
     /// The interval of the check for scripts that run for too long.
     private static final Duration BUSY = Duration.ofMillis(100);

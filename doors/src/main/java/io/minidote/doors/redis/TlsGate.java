@@ -6,7 +6,8 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.handler.ssl.SslHandler;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.netty.util.concurrent.EventExecutor;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -14,7 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Looks at the first byte of a client at a port that speaks TLS. One that speaks none is told so,
-/// in the clear, instead of getting bytes that it can't read.
+/// in the clear, instead of getting bytes that it can't read. The others wait for their turn among
+/// the [Handshakes].
 public final class TlsGate extends ChannelInboundHandlerAdapter {
 
     private static final Logger LOG = LoggerFactory.getLogger(TlsGate.class);
@@ -22,7 +24,11 @@ public final class TlsGate extends ChannelInboundHandlerAdapter {
     /// With which every handshake of TLS begins.
     private static final byte HANDSHAKE = 0x16;
 
-    private static final String[] PROTOCOLS = {"TLSv1.3", "TLSv1.2"};
+    /// Maximum bytes that a client may send before the first reply.
+    private static final int LONGEST_HELLO = 64 << 10;
+
+    /// Those of each event loop.
+    private static final ThreadLocal<Handshakes> HANDSHAKES = new ThreadLocal<>();
 
     static final String SPEAK_TLS =
             "-ERR this port speaks TLS: connect with rediss:// (redis-cli --tls)\r\n";
@@ -50,6 +56,11 @@ public final class TlsGate extends ChannelInboundHandlerAdapter {
     private final Failures failures;
     private final String refusal;
 
+    /// The bytes of a client that waits for its handshake.
+    private ByteBuf hello = Unpooled.EMPTY_BUFFER;
+
+    private Runnable handshake = () -> {};
+
     /// @param refusal what a client that speaks no TLS is told
     public TlsGate(DoorTls tls, Failures failures, String refusal) {
         this.tls = tls;
@@ -62,18 +73,16 @@ public final class TlsGate extends ChannelInboundHandlerAdapter {
         var first = (ByteBuf) message;
         if (!first.isReadable()) {
             first.release();
+        } else if (hello.isReadable()) {
+            hello.writeBytes(first);
+            first.release();
+            if (hello.readableBytes() > LONGEST_HELLO) {
+                close(context);
+            }
         } else if (first.getByte(first.readerIndex()) == HANDSHAKE) {
-            var client = String.valueOf(context.channel().remoteAddress());
-            var secured = handler();
-            var _ =
-                    secured.handshakeFuture()
-                            .addListener(done -> {
-                                if (!done.isSuccess()) {
-                                    failures.add(client, done.cause());
-                                }
-                            });
-            context.pipeline().replace(this, null, secured);
-            context.fireChannelRead(first); // the next handler is now the one that took this place
+            hello = first;
+            handshake = () -> begin(context);
+            handshakes(context.executor()).add(handshake);
         } else {
             first.release();
             var _ =
@@ -82,11 +91,59 @@ public final class TlsGate extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private SslHandler handler() {
-        var engine = tls.context().get().createSSLEngine();
-        engine.setUseClientMode(false);
-        engine.setEnabledProtocols(PROTOCOLS);
-        engine.setNeedClientAuth(tls.needsCertificate());
-        return new SslHandler(engine);
+    private static Handshakes handshakes(EventExecutor loop) {
+        if (HANDSHAKES.get() == null) {
+            HANDSHAKES.set(
+                    new Handshakes(
+                            task -> {
+                                var _ = loop.schedule(task, 0, TimeUnit.NANOSECONDS);
+                            },
+                            System::nanoTime));
+        }
+        return HANDSHAKES.get();
+    }
+
+    private void begin(ChannelHandlerContext context) {
+        var client = context.channel().remoteAddress();
+        try {
+            var secured = tls.handler(context.alloc());
+            var _ =
+                    secured.handshakeFuture()
+                            .addListener(done -> {
+                                if (!done.isSuccess()) {
+                                    failures.add(String.valueOf(client), done.cause());
+                                }
+                            });
+            context.pipeline().addAfter(context.name(), null, secured);
+        } catch (RuntimeException | OutOfMemoryError failed) { // the latter for native memory
+            failures.add(String.valueOf(client), failed);
+            close(context);
+            return;
+        }
+        var bytes = hello.retain();
+        context.pipeline().remove(this);
+        context.fireChannelRead(bytes).fireChannelReadComplete();
+    }
+
+    /// A client that has ended its output can't complete a handshake.
+    @Override
+    public void userEventTriggered(ChannelHandlerContext context, Object event) {
+        if (event instanceof ChannelInputShutdownEvent && hello.isReadable()) {
+            close(context);
+        } else {
+            context.fireUserEventTriggered(event);
+        }
+    }
+
+    private void close(ChannelHandlerContext context) {
+        handshakes(context.executor()).remove(handshake);
+        var _ = context.close();
+    }
+
+    @Override
+    public void handlerRemoved(ChannelHandlerContext context) {
+        handshakes(context.executor()).remove(handshake);
+        hello.release();
+        hello = Unpooled.EMPTY_BUFFER;
     }
 }

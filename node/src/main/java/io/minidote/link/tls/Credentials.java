@@ -118,6 +118,7 @@ public final class Credentials {
     private final List<Content> contents;
     private final SSLContext context;
     private final X509Certificate own;
+    private final KeyStore.PrivateKeyEntry identity;
     private final Map<String, Instant> ends = new TreeMap<>();
 
     /// The certificate of the own chain that ends first.
@@ -132,6 +133,7 @@ public final class Credentials {
         ends.put(certificate.setting(), end(shortest));
         demandValid(certificate, own);
         var key = key(contents.get(1), own);
+        identity = new KeyStore.PrivateKeyEntry(key, chain.toArray(X509Certificate[]::new));
         try {
             var keys = KeyStore.getInstance("PKCS12");
             keys.load(null, PASSWORD);
@@ -235,6 +237,11 @@ public final class Credentials {
     /// Whether a file has more than one certificate.
     static boolean isChain(String setting, Path file) throws UnusableTls {
         return certificates(Content.read(setting, file)).size() > 1;
+    }
+
+    /// The key with its chain of certificates.
+    KeyStore.PrivateKeyEntry identity() {
+        return identity;
     }
 
     public SSLContext context() {

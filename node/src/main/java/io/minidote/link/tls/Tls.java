@@ -4,6 +4,7 @@ import io.minidote.base.Excerpt;
 import io.minidote.link.TlsFiles;
 import io.minidote.link.UnusableTls;
 import java.nio.file.Path;
+import java.security.KeyStore;
 import java.security.NoSuchAlgorithmException;
 import java.security.cert.CertPathBuilderException;
 import java.security.cert.CertificateException;
@@ -138,6 +139,11 @@ public final class Tls {
 
     public SSLContext context() {
         return current().context();
+    }
+
+    /// The key with its chain of certificates; the same object until the files change.
+    public KeyStore.PrivateKeyEntry identity() {
+        return current().identity();
     }
 
     /// The earliest end in each file of certificates in use, by its setting.
