@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Types the commands of docs/installing.md. Only addresses change: each machine is a folder, with
+/// Types the commands of docs/installing.md and docs/security.md. Only addresses change: each machine is a folder, with
 /// ports of its own on loopback.
 @Timeout(400)
 @Tag("slow")
@@ -70,7 +70,7 @@ class InstallingPageTest {
     void stop() throws Exception {
         if (valkey != null) {
             valkey.close();
-            run("shopt -s nullglob; for each in machines/*/*/service; do $each stop & done; wait");
+            run("shopt -s nullglob; for each in machines/10.*/*/service; do $each stop & done; wait");
         }
     }
 
@@ -90,6 +90,11 @@ class InstallingPageTest {
 
         type(blocks("### A further machine").getFirst());
         eventually(() -> assertThat(contents("d")).isEqualTo(data));
+
+        var all = List.of("a", "b", "c", "d");
+        changePassword(all, "OK");
+        renewCertificates(all);
+        replaceAuthority(all);
 
         // A second copy finds its ports taken.
         assertThat(run("! shop/d/service start")).contains("the node has ended");
@@ -114,24 +119,7 @@ class InstallingPageTest {
         checkProtection("b/s2");
         assertThat(type(blocks.getLast())).contains("serves", "s2").endsWith("hello");
 
-        var old = password();
-        var steps = blocks("### Changing the password");
-        assertThat(type(steps.get(0))).isEqualTo("OK\nOK");
-        assertThat(password()).isNotEqualTo(old);
-        eventually(() ->
-                assertThat(List.of(logIn("c/s2", old), logIn("c/s2", password())))
-                        .containsOnly("OK"));
-        type(steps.get(1));
-        eventually(() ->
-                assertThat(
-                                run(
-                                        "grep -l 'the password changed' machines/*/*/*/minidote.log || true"))
-                        .hasLineCount(6));
-        assertThat(logIn("a/s1", old)).isEqualTo("OK");
-        assertThat(type(steps.get(2))).isEqualTo("OK\nOK");
-        for (var node : List.of("a/s1", "c/s2")) {
-            eventually(() -> assertThat(logIn(node, old)).contains("WRONGPASS"));
-        }
+        changePassword(List.of("a/s1", "a/s2", "b/s1", "b/s2", "c/s1", "c/s2"), "OK\nOK");
 
         // The second shard has the greeting.
         run("kill -9 $(cat machines/10.0.0.1/a/s2/minidote.pid)");
@@ -143,6 +131,66 @@ class InstallingPageTest {
         eventually(() -> assertThat(contents("a/s2")).containsKey("0/greeting"));
     }
 
+    private void changePassword(List<String> nodes, String replies) throws Exception {
+        var old = password();
+        var steps = blocks("security", "### Changing the password");
+        assertThat(follow(steps.get(0))).isEqualTo(replies);
+        assertThat(password()).isNotEqualTo(old);
+        eventually(() ->
+                assertThat(List.of(logIn(nodes.getLast(), old), logIn(nodes.getLast(), password())))
+                        .containsOnly("OK"));
+        follow(steps.get(1));
+        for (var node : nodes) {
+            eventually(() -> assertThat(run("cat machines/10.*/" + node + "/minidote.log")).contains("the password changed"));
+        }
+        assertThat(logIn(nodes.getFirst(), old)).isEqualTo("OK");
+        assertThat(follow(steps.get(2))).isEqualTo(replies);
+        for (var node : nodes) {
+            eventually(() -> assertThat(logIn(node, old)).contains("WRONGPASS"));
+            assertThat(logIn(node, password())).isEqualTo("OK");
+        }
+    }
+
+    private void renewCertificates(List<String> nodes) throws Exception {
+        var old = run("cp shop/ca.pem client.pem; cat shop/a/node.pem");
+        follow(blocks("security", "### Renewing certificates").getFirst());
+        assertThat(run("cat shop/a/node.pem")).isNotEqualTo(old);
+        awaitCertificates(nodes);
+    }
+
+    private void replaceAuthority(List<String> nodes) throws Exception {
+        var steps = blocks("security", "### Replacing the authority");
+        run("cp shop/a/node.pem stolen.pem");
+        for (var step : steps) {
+            follow(step);
+            awaitCertificates(nodes);
+            run("cp shop/ca.pem client.pem");
+        }
+        assertThat(run("for ca in shop/ca.pem machines/10.*/*/ca.pem; do openssl verify -trusted $ca stolen.pem || true; done"))
+                .contains("verification failed")
+                .doesNotContain("OK");
+        eventually(() -> assertThat(follow("ask password 'SET replaced yes'")).isEqualTo("OK"));
+        for (var node : nodes) {
+            eventually(() -> assertThat(contents(node)).containsKey("0/replaced"));
+        }
+        run("minidote-certificates --renew shop");
+    }
+
+    /// Waits until each node presents the certificate in its folder to a client with `client.pem`.
+    private void awaitCertificates(List<String> nodes) throws Exception {
+        for (var node : nodes) {
+            var wanted = run("cat shop/%c/node.pem".formatted(node.charAt(0)));
+            var client = "openssl s_client -CAfile client.pem -connect %s:%d || true".formatted(NodePlace.HOST, port(node));
+            eventually(() -> assertThat(run(client)).contains(wanted, "Verification: OK"));
+        }
+    }
+
+    /// Runs a step of docs/security.md. It finds all machines at loopback, as machines.txt says.
+    private String follow(String step) throws Exception {
+        run("mkdir -p machines/127.0.0.1; cd machines/127.0.0.1; ln -sf ../10.*/? .");
+        return run(blocks("security", "## Changing secrets").getFirst() + "\n" + step);
+    }
+
     private void install(String commands) throws Exception {
         assertThat(commands.lines())
                 .hasSizeLessThanOrEqualTo(8)
@@ -150,9 +198,13 @@ class InstallingPageTest {
         type(commands);
     }
 
-    /// The blocks of commands between a heading and the next one.
     private static List<String> blocks(String heading) throws IOException {
-        var page = Files.readString(Path.of("../docs/installing.md"));
+        return blocks("installing", heading);
+    }
+
+    /// The blocks of commands between a heading and the next one.
+    private static List<String> blocks(String name, String heading) throws IOException {
+        var page = Files.readString(Path.of("../docs/" + name + ".md"));
         var start = page.indexOf("\n" + heading + "\n");
         return Pattern.compile("(?m)(^ {4}.*\n)+")
                 .matcher(page.substring(start, page.indexOf("\n#", start + 1)))
@@ -175,9 +227,6 @@ class InstallingPageTest {
         }
         if (text.contains("-p 6379")) {
             text = text.replace("-p 6379", "-p " + port("a"));
-        }
-        if (text.contains("in 6379 6380")) {
-            text = text.replace("in 6379 6380", "in " + port("a/s1") + " " + port("a/s2"));
         }
         if (text.contains("-p 7001")) {
             text =
