@@ -15,15 +15,19 @@ record Balancer(Process process, Path logFile) implements AutoCloseable {
         return Files.readString(Path.of("../deploy/haproxy/haproxy.cfg"));
     }
 
+    /// The file without its shards.
+    static String defaults() throws IOException {
+        var text = shipped();
+        return text.substring(0, text.indexOf("\nlisten "));
+    }
+
     /// The defaults of the file with its lines for TLS, and the client certificate that they name.
     static String securedDefaults(Secrets secrets, String client) throws IOException {
         Files.writeString(
                 secrets.folder().resolve("haproxy.pem"),
                 Files.readString(secrets.file(client, "node.pem"))
                         + Files.readString(secrets.file(client, "node.key")));
-        var text = shipped();
-        return text.substring(0, text.indexOf("\nlisten "))
-                .replace("#default-server", "default-server");
+        return defaults().replace("#default-server", "default-server");
     }
 
     /// The first section of the file, for a shard with any number of members.

@@ -168,11 +168,12 @@ class InitTest {
                         "https://10.0.0.1:8081",
                         "https://10.0.0.2:8080",
                         "https://10.0.0.2:8081");
+        assertThat(load("b/s2").get(Setting.CONNECT_HAND_BACK)).isTrue();
         var balancer = Files.readAllLines(folder.resolve("b/haproxy.cfg"));
         assertThat(balancer)
                 .endsWith(
                         "    bind 127.0.0.1:7002",
-                        "    server b 10.0.0.2:6380 port 8081 on-marked-up shutdown-backup-sessions",
+                        "    server b 10.0.0.2:6380 port 8081",
                         "    server a 10.0.0.1:6380 port 8081 backup rise 6")
                 .containsAll(
                         Files.readAllLines(Path.of("../deploy/haproxy/haproxy.cfg")).stream()

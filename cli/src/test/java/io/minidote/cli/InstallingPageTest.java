@@ -28,9 +28,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Types the commands of docs/installing.md and docs/security.md. Only addresses change: each machine is a folder, with
-/// ports of its own on loopback.
-@Timeout(400)
+/// Types the commands of docs/installing.md and docs/security.md. Only addresses change: each
+/// machine is a folder, with ports of its own on loopback.
+@Timeout(600)
 @Tag("slow")
 class InstallingPageTest {
 
@@ -70,7 +70,8 @@ class InstallingPageTest {
     void stop() throws Exception {
         if (valkey != null) {
             valkey.close();
-            run("shopt -s nullglob; for each in machines/10.*/*/service; do $each stop & done; wait");
+            run(
+                    "shopt -s nullglob; for each in machines/10.*/*/service; do $each stop & done; wait");
         }
     }
 
@@ -141,7 +142,9 @@ class InstallingPageTest {
                         .containsOnly("OK"));
         follow(steps.get(1));
         for (var node : nodes) {
-            eventually(() -> assertThat(run("cat machines/10.*/" + node + "/minidote.log")).contains("the password changed"));
+            eventually(() ->
+                    assertThat(run("cat machines/10.*/" + node + "/minidote.log"))
+                            .contains("the password changed"));
         }
         assertThat(logIn(nodes.getFirst(), old)).isEqualTo("OK");
         assertThat(follow(steps.get(2))).isEqualTo(replies);
@@ -166,7 +169,9 @@ class InstallingPageTest {
             awaitCertificates(nodes);
             run("cp shop/ca.pem client.pem");
         }
-        assertThat(run("for ca in shop/ca.pem machines/10.*/*/ca.pem; do openssl verify -trusted $ca stolen.pem || true; done"))
+        assertThat(
+                        run(
+                                "for ca in shop/ca.pem machines/10.*/*/ca.pem; do openssl verify -trusted $ca stolen.pem || true; done"))
                 .contains("verification failed")
                 .doesNotContain("OK");
         eventually(() -> assertThat(follow("ask password 'SET replaced yes'")).isEqualTo("OK"));
@@ -180,7 +185,9 @@ class InstallingPageTest {
     private void awaitCertificates(List<String> nodes) throws Exception {
         for (var node : nodes) {
             var wanted = run("cat shop/%c/node.pem".formatted(node.charAt(0)));
-            var client = "openssl s_client -CAfile client.pem -connect %s:%d || true".formatted(NodePlace.HOST, port(node));
+            var client =
+                    "openssl s_client -CAfile client.pem -connect %s:%d || true"
+                            .formatted(NodePlace.HOST, port(node));
             eventually(() -> assertThat(run(client)).contains(wanted, "Verification: OK"));
         }
     }

@@ -17,7 +17,8 @@ record Recipe(String text) {
     private static final Pattern CODE = Pattern.compile("(?s)```\\w+\n(.*?)```");
 
     static Recipe of(String page, String heading) throws IOException {
-        var sections = Files.readString(Path.of("../docs", page)).split("\n## " + heading + "\n", -1);
+        var sections =
+                Files.readString(Path.of("../docs", page)).split("\n## " + heading + "\n", -1);
         assertThat(sections).as("%s has the section %s", page, heading).hasSize(2);
         return new Recipe(sections[1].split("\n## ", -1)[0]);
     }
@@ -30,12 +31,19 @@ record Recipe(String text) {
     static void linkLibraries(Path folder) throws Exception {
         NpmTest.install();
         for (var name : List.of("node_modules", "package.json")) {
-            Files.createSymbolicLink(folder.resolve(name), Path.of("src/test/npm", name).toAbsolutePath());
+            Files.createSymbolicLink(
+                    folder.resolve(name), Path.of("src/test/npm", name).toAbsolutePath());
         }
     }
 
     /// Runs a source file, which can use the others in its folder.
     static Child java(String classPath, String file) {
-        return Child.of(System.getProperty("java.home") + "/bin/java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp", classPath, file);
+        return Child.of(
+                System.getProperty("java.home") + "/bin/java",
+                "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
+                "-cp",
+                classPath,
+                file);
     }
 }

@@ -40,8 +40,10 @@ class WebSessionsPageTest {
         Recipe.linkLibraries(folder);
         var code = Recipe.of(PAGE, "Express").code();
         Files.writeString(folder.resolve("clock-cookie.js"), code.getFirst());
-        Files.writeString(folder.resolve("shop.js"),
-                Files.readString(Recipe.PROGRAMS.resolve("shop.js")).replace("// The lines of the page.", code.getLast()));
+        Files.writeString(
+                folder.resolve("shop.js"),
+                Files.readString(Recipe.PROGRAMS.resolve("shop.js"))
+                        .replace("// The lines of the page.", code.getLast()));
         check(Child.of("node", "shop.js"));
     }
 
@@ -49,11 +51,17 @@ class WebSessionsPageTest {
     void springKeepsACartAcrossSites() throws Exception {
         Program.MAVEN.require();
         var jars = folder.resolve("jars");
-        Child.of("mvn", "--quiet", "--batch-mode", "dependency:build-classpath", "-Dmdep.outputFile=" + jars)
+        Child.of(
+                        "mvn",
+                        "--quiet",
+                        "--batch-mode",
+                        "dependency:build-classpath",
+                        "-Dmdep.outputFile=" + jars)
                 .in(Recipe.PROGRAMS.resolve("spring"))
                 .with(Map.of("MAVEN_OPTS", "-XX:TieredStopAtLevel=1"))
                 .expect(0);
-        Files.writeString(folder.resolve("ClockCookie.java"), Recipe.of(PAGE, "Spring").code().getFirst());
+        Files.writeString(
+                folder.resolve("ClockCookie.java"), Recipe.of(PAGE, "Spring").code().getFirst());
         Files.copy(Recipe.PROGRAMS.resolve("spring/Shop.java"), folder.resolve("Shop.java"));
         check(Recipe.java(Files.readString(jars), "Shop.java"));
     }
@@ -62,12 +70,29 @@ class WebSessionsPageTest {
         var ports = FreePorts.find(3);
         var peers = ports.getLast().toString();
         var output = folder.resolve("output");
-        try (var a = NodeInTest.serving(folder.resolve("a"), Map.of("node.name", "a", "peer.port", peers, "test.faults", "true"));
-                var b = NodeInTest.serving(folder.resolve("b"), Map.of("node.name", "b", "join", "127.0.0.1:" + peers));
+        try (var a =
+                        NodeInTest.serving(
+                                folder.resolve("a"),
+                                Map.of(
+                                        "node.name",
+                                        "a",
+                                        "peer.port",
+                                        peers,
+                                        "test.faults",
+                                        "true"));
+                var b =
+                        NodeInTest.serving(
+                                folder.resolve("b"),
+                                Map.of("node.name", "b", "join", "127.0.0.1:" + peers));
                 var operator = Peer.at(a.port())) {
-            var process = shop.and(ports.get(0) + ":" + a.port(), ports.get(1) + ":" + b.port()).in(folder).start(output);
+            var process =
+                    shop.and(ports.get(0) + ":" + a.port(), ports.get(1) + ":" + b.port())
+                            .in(folder)
+                            .start(output);
             try {
-                await().atMost(Duration.ofMinutes(3)).until(() -> !process.isAlive() || Files.readString(output).contains("is open"));
+                await().atMost(Duration.ofMinutes(3))
+                        .until(() ->
+                                !process.isAlive() || Files.readString(output).contains("is open"));
                 assertThat(output).content().contains("is open");
                 for (var path : List.of("/add", "/add-and-redirect", "/add-silently")) {
                     changeSites(operator, ports.get(0), ports.get(1), path);
@@ -97,15 +122,23 @@ class WebSessionsPageTest {
     }
 
     private String served(int port, String path, Map<String, String> cookies) {
-        return await().pollDelay(Duration.ZERO).atMost(Peer.PATIENCE).until(() -> visit(port, path, cookies), reply -> !reply.startsWith("503"));
+        return await().pollDelay(Duration.ZERO)
+                .atMost(Peer.PATIENCE)
+                .until(() -> visit(port, path, cookies), reply -> !reply.startsWith("503"));
     }
 
     /// Returns status and body, and updates the cookies.
-    private String visit(int port, String path, Map<String, String> cookies) throws IOException, InterruptedException {
-        var request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
-                .version(HttpClient.Version.HTTP_1_1)
-                .timeout(Peer.PATIENCE)
-                .header("Cookie", cookies.entrySet().stream().map(Object::toString).collect(Collectors.joining("; ")));
+    private String visit(int port, String path, Map<String, String> cookies)
+            throws IOException, InterruptedException {
+        var request =
+                HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
+                        .version(HttpClient.Version.HTTP_1_1)
+                        .timeout(Peer.PATIENCE)
+                        .header(
+                                "Cookie",
+                                cookies.entrySet().stream()
+                                        .map(Object::toString)
+                                        .collect(Collectors.joining("; ")));
         var response = browser.send(request.build(), HttpResponse.BodyHandlers.ofString());
         for (var header : response.headers().allValues("Set-Cookie")) {
             HttpCookie.parse(header).forEach(each -> cookies.put(each.getName(), each.getValue()));

@@ -38,6 +38,10 @@ public enum Program {
     DPKG("dpkg", "dpkg", "dpkg-deb --version"),
     HAPROXY("HAProxy", "haproxy", "/usr/sbin/haproxy -v"),
     REDIS_PY("redis-py 4", "python3-redis", python("redis", 4)),
+    GO(
+            "Go with Redigo",
+            "golang-go golang-github-gomodule-redigo-dev",
+            "go version && test -d /usr/share/gocode/src/github.com/gomodule/redigo"),
     STRACE("strace", "strace", "strace -V"),
     MAVEN("mvn on the PATH", "maven", "command -v mvn"),
     NPM(

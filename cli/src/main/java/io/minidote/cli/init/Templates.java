@@ -89,6 +89,7 @@ record Templates(Plan plan) {
                 # The addresses are those of this machine's HAProxy.
                 shard.name = "%s"
                 shard.map = "%s"
+                connect.hand-back = true
                 """
                         .formatted(
                                 member.shardName(),
@@ -117,6 +118,13 @@ record Templates(Plan plan) {
                             default-path config
                             max-spread-checks 200ms
 
+                        resolvers dns
+                            parse-resolv-conf
+                            # A name keeps its address while DNS fails.
+                            hold timeout 1d
+                            hold refused 1d
+                            hold other 1d
+
                         defaults
                             mode tcp
                             timeout connect 5s
@@ -129,27 +137,35 @@ record Templates(Plan plan) {
                             default-server check inter 5s fastinter 500ms downinter 1s fall 2 rise 2
                             default-server observe layer4 error-limit 1
                             default-server on-marked-down shutdown-sessions
-                            default-server check-ssl ca-file ca.pem init-addr libc,none
+                            default-server init-addr none resolve-prefer ipv4 resolve-opts allow-dup-ip
+                            default-server check-ssl ca-file ca.pem
                         """
                                 .formatted(name));
         for (var own : plan.at(name)) {
             text.append(
                     "\nlisten %s\n    bind %s\n"
                             .formatted(own.shardName(), Host.LOOPBACK.at(own.balancer())));
-            text.append(server(own, "on-marked-up shutdown-backup-sessions"));
-            // Backups come up later. Otherwise the first clients of a new shard might reach one,
-            // and be cut off.
+            text.append(server(own, ""));
+            // Backups come up later. Otherwise the first clients of a new shard might reach one.
             plan.of(own.shard()).stream()
                     .filter(other -> !other.equals(own))
                     .sorted(Comparator.comparing(other -> !other.site().equals(own.site())))
-                    .forEach(other -> text.append(server(other, "backup rise 6")));
+                    .forEach(other -> text.append(server(other, " backup rise 6")));
         }
         return text.toString();
     }
 
     private static String server(Member member, String options) {
-        return "    server %s %s port %s %s\n"
-                .formatted(member.name(), member.host().at(member.redis()), member.http(), options);
+        var place = member.host().at(member.redis()) + " port " + member.http();
+        if (!member.host().isName()) {
+            return "    server %s %s%s\n".formatted(member.name(), place, options);
+        }
+        return """
+            server %1$s %2$s%3$s resolvers dns
+            # The same node at its first address, in case DNS lacks the name: a short one, or one in /etc/hosts.
+            server %1$s:first %2$s%4$s init-addr libc,none
+        """
+                .formatted(member.name(), place, options, options.isEmpty() ? " backup" : options);
     }
 
     /// One address a line. A cluster client needs only that of the first shard.
