@@ -8,7 +8,6 @@ interface AllSettings
                 PeerSettings,
                 DataSettings,
                 LimitSettings,
-                CopySettings,
                 StrongSettings,
                 SearchSettings,
                 NodeSettings,

@@ -13,6 +13,13 @@ interface NodeSettings {
             new Setting<>(
                     "node.name", SettingType.NAME, "minidote", "name of this node in the cluster");
 
+    Setting<String> NODE_SITE =
+            new Setting<>(
+                    "node.site",
+                    SettingType.SITE,
+                    "",
+                    "name of this node's data centre or zone, for write.sites and the choice of voters");
+
     Setting<String> PATHS_RELATIVE_TO =
             new Setting<>(
                     "paths.relative-to",

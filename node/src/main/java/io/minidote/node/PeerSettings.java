@@ -4,6 +4,7 @@ import io.minidote.link.Bandwidth;
 import io.minidote.link.LineOptions;
 import io.minidote.link.PeerAddress;
 import io.minidote.link.Place;
+import io.minidote.replica.CopyRule;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -117,4 +118,25 @@ interface PeerSettings {
                     0,
                     "number of empty nodes that found a cluster after finding each other "
                             + "by `join`; 0: a node with `join` never founds one");
+
+    Setting<Integer> WRITE_COPIES =
+            new Setting<>(
+                    "write.copies",
+                    SettingType.count(1),
+                    CopyRule.LOCAL.copies(),
+                    "number of nodes, including this one, that have a write on disk before its reply");
+
+    Setting<Integer> WRITE_SITES =
+            new Setting<>(
+                    "write.sites",
+                    SettingType.count(1),
+                    CopyRule.LOCAL.sites(),
+                    "number of sites, including this one, that have a write on disk before its reply");
+
+    Setting<Duration> WRITE_TIMEOUT =
+            new Setting<>(
+                    "write.timeout",
+                    SettingType.duration(Duration.ofMillis(100)),
+                    CopyRule.LOCAL.timeout(),
+                    "maximum time for which a reply waits for write.copies and write.sites");
 }

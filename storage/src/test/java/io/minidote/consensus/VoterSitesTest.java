@@ -6,9 +6,11 @@ import io.minidote.clock.ReplicaId;
 import java.io.IOException;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag("slow")
 class VoterSitesTest {
     /// @param sites a letter for each node
     /// @param spread the numbers of voters at the sites, ascending
